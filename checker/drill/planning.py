@@ -7,6 +7,7 @@ import attrs
 from clusterproof.checker.drill.model.cuts import Cut
 from clusterproof.checker.drill.model.events import EVENTS, Event, with_place, with_zone_count
 from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too_large, with_dead_ends
 from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
@@ -99,7 +100,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
             sizes_known=sizes != [],
             dependencies=dependencies,
             coverage=coverage_of(manifests, applications, inputs.folders),
-            accepted=accepted_by(request, written),
+            accepted=accepted_by(request, written, drill_names),
             blocks=blocks,
         ),
         events=with_place(with_zone_count(inputs.topology.nodes, events), choice.node, choice.zone),

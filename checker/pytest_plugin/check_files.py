@@ -13,6 +13,7 @@ import pytest
 from attrs import evolve
 
 from clusterproof.checker.check.selection import instances_of, selected
+from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
 from clusterproof.checker.inputs.targets.division import with_only_properties
@@ -87,7 +88,7 @@ class CheckFile(pytest.File):
                 if not self.request.properties:
                     return
             subject = self.subject
-            self.accepted = accepted_of(subject)
+            self.accepted = accepted_of(subject, drill_names)
             properties = selected(subject.system, subject.named or None)
             property_instances = instances_of(Compiled(subject.system), properties)
         except Exception as error:  # noqa: BLE001  (users see any error in one line)

@@ -6,7 +6,7 @@ by `until DATE` and `because REASON`.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from datetime import date
 from math import inf
 from typing import Any
@@ -17,19 +17,22 @@ from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknow
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
-from clusterproof.checker.reports.accepted import ANNOTATION, ANY, FOR_GOOD, Accepted
+from clusterproof.checker.reports.accepted import ANNOTATION, ANY, FOR_GOOD, Accepted, DrillNames
 from clusterproof.checker.reports.answers import Answer, name_of
 
 
-def accepted_by(request: Request, written: Sequence[Any], own: Collection[str] = ()) -> list[Accepted]:
+def accepted_by(
+    request: Request, written: Sequence[Any], known: Callable[[], DrillNames], own: Collection[str] = ()
+) -> list[Accepted]:
     """Everything that the user accepts. Raises UsageError with the place of an invalid entry.
 
     written: the objects of the manifests, which may have the annotation.
+    known: is called only if there is an entry.
     own: the properties of the user's own system.
     """
     drill = request.drill.accept if request.drill else ()
-    found = [_parse(text, request.place("accept") or "--accept", own) for text in request.accept]
-    found += [_parse(text, request.place("drill", "accept") or "--accept", own) for text in drill]
+    found = [_parse(text, request.place("accept") or "--accept", known(), own) for text in request.accept]
+    found += [_parse(text, request.place("drill", "accept") or "--accept", known(), own) for text in drill]
     names = [*map(name_of, written)] if found else []
     found = [evolve(each, about=about) for each in found for about in _full_names(each.about, names)]
     for each in written:
@@ -37,7 +40,7 @@ def accepted_by(request: Request, written: Sequence[Any], own: Collection[str] =
         place = Place.of(source.file, source.line, shown_as=f"{source}: {ANNOTATION}")
         for text in each.metadata.annotations.get(ANNOTATION, "").splitlines():
             if text.strip():
-                found.append(evolve(_parse(text, place, own), about=name_of(each)))
+                found.append(evolve(_parse(text, place, known(), own), about=name_of(each)))
     return found
 
 
@@ -46,15 +49,15 @@ def _full_names(about: str, names: Sequence[str]) -> Sequence[str]:
     return (objects_called(about, names) if "/" in about else []) or [about]
 
 
-def _parse(text: str, place: str, own: Collection[str]) -> Accepted:
+def _parse(text: str, place: str, known: DrillNames, own: Collection[str]) -> Accepted:
     what, _, reason = text.partition(" because ")
     what, _, until = what.partition(" until ")
     before, sign, length = what.partition("<=")
     about, colon, name = before.rpartition(":")
     about, name = about.strip(), name.strip()
-    events = _events()
-    if name not in events and name not in own and name not in _properties() and name not in _rules():
-        raise unknown("event or property", name, (*events, *own, *_properties(), *_rules()), place)
+    events = (*known.events, ANY)
+    if name not in events and name not in own and name not in _properties() and name not in known.rules:
+        raise unknown("event or property", name, (*events, *own, *_properties(), *known.rules), place)
     if (name in events and not length.strip()) or (colon and not about):
         raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
     if sign and name not in events:
@@ -73,18 +76,6 @@ def _day(text: str, place: str) -> date:
         return date.fromisoformat(text)
     except ValueError:
         raise UsageError.at(place, f"{text!r} is not a date; write for example until 2030-12-31") from None
-
-
-def _events() -> Sequence[str]:
-    from clusterproof.checker.drill.model.events import BY_NAME
-
-    return (*BY_NAME, ANY)
-
-
-def _rules() -> Collection[str]:
-    from clusterproof.checker.drill.rules.table import RULES
-
-    return RULES.keys()
 
 
 def _properties() -> Collection[str]:

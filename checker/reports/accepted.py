@@ -16,6 +16,14 @@ FOR_GOOD = "for good"
 
 
 @frozen(kw_only=True)
+class DrillNames:
+    """What an entry may name besides properties."""
+
+    events: Collection[str]
+    rules: Collection[str]
+
+
+@frozen(kw_only=True)
 class Accepted:
     """An entry that accepts findings."""
 

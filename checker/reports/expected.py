@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.acceptance import accepted_by, with_accepted
-from clusterproof.checker.reports.accepted import Accepted
+from clusterproof.checker.reports.accepted import Accepted, DrillNames
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.baseline import EarlierFindings, differences, read_baseline, with_known
 from clusterproof.checker.reports.terminal import Terminal
@@ -35,16 +35,18 @@ class ExpectedFindings:
         return differences(answers, self.earlier, self.baseline, complete=complete).text(terminal, is_whole=True) + "\n"
 
 
-def expected_findings(subject: Subject, options: argparse.Namespace) -> ExpectedFindings:
+def expected_findings(
+    subject: Subject, options: argparse.Namespace, known: Callable[[], DrillNames]
+) -> ExpectedFindings:
     """Read the options, the check file and the manifests. Raises UsageError, so call it before a long search."""
     return ExpectedFindings(
-        accepted=accepted_of(subject),
+        accepted=accepted_of(subject, known),
         earlier=read_baseline(options.baseline).findings,
         baseline=options.baseline,
     )
 
 
-def accepted_of(subject: Subject) -> list[Accepted]:
+def accepted_of(subject: Subject, known: Callable[[], DrillNames]) -> list[Accepted]:
     """The findings that the user accepts. Raises UsageError."""
     own = [prop.name for prop in subject.system.properties]
-    return accepted_by(subject.request, objects_of(subject), own)
+    return accepted_by(subject.request, objects_of(subject), known, own)

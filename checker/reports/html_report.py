@@ -49,12 +49,7 @@ _GRADES: Mapping[Verdict, Grade] = {
 
 def html_text(report: Report) -> str:
     """The page of a drill, a check or an exploration."""
-    if report.command == "drill":
-        from clusterproof.checker.drill.report.html_report import drill_document
-
-        document = drill_document(report.result)
-    else:
-        document = check_document(report.result)
+    document = report.document() if report.document else check_document(report.result)
     if report.missing:
         document = attrs.evolve(
             document,

@@ -7,13 +7,16 @@ import importlib
 import json
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.reports.answers import Answer, alerts, all_findings
 from clusterproof.checker.reports.comment import Summary, item_of
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted
+
+if TYPE_CHECKING:
+    from clusterproof.checker.render.html.document import Document
 
 
 @frozen(kw_only=True)
@@ -38,6 +41,8 @@ class Report:
     """The files and folders that the user named."""
     diagram: Callable[[], str] = str
     """Returns Markdown for the summary on GitHub."""
+    document: Callable[[], Document] | None = None
+    """Returns the page for browsers; default: that of a check."""
     summary: Summary | None = None
     """The differences from an earlier version or run, if the report is about these."""
 

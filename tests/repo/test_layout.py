@@ -76,11 +76,12 @@ LAYERS = {
         render
         search
         check
-        explore testing
+        explore
         inputs
         logs
         reports
         drill running
+        testing
         cli conformance state_machine
         pytest_plugin
     """,
@@ -91,7 +92,7 @@ LAYERS = {
         outcomes
         fixes
         rules
-        result
+        names result
         report
         run
         planning
@@ -137,7 +138,7 @@ LAYERS = {
         explorer
     """,
 }
-WITHOUT_LAZY_EXCEPTIONS = {"checker/drill"}  # imports inside functions and for types count, too
+WITHOUT_LAZY_EXCEPTIONS = {"checker", "checker/drill"}  # imports inside functions and for types count, too
 GUARDS = {"__name__ == '__main__'", "TYPE_CHECKING"}
 WRITTEN_AS_USERS_DO = ("models/kubernetes/examples/", "models/operators/examples/")  # nothing imports them
 LANGUAGE_MAY_USE = {"attrs"}

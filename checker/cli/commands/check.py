@@ -9,6 +9,7 @@ from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.cores_option import cores_of
 from clusterproof.checker.cli.part_option import part_of
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
+from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.targets.division import divided
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request, is_number
@@ -35,7 +36,7 @@ def run(options: argparse.Namespace) -> int:
     progress = ProgressLine(started=options.began)
     try:
         subject = prepare_subject(asked, request, progress)
-        expected = expected_findings(subject, options)
+        expected = expected_findings(subject, options, drill_names)
         subject = subject if part is None else divided(subject, part)
         progress.shows_findings = not (expected.accepted or expected.earlier)
         check = OneCheck(

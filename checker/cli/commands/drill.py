@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from contextlib import chdir
 from functools import partial
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import attrs
 
@@ -50,6 +51,9 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.workflow_log import is_github
+
+if TYPE_CHECKING:
+    from clusterproof.checker.render.html.document import Document
 
 MAX_COLUMN = 60
 MAX_SEED, MAX_PLACEMENTS = 999_999_999, 10_000
@@ -101,7 +105,7 @@ def _planned(options: argparse.Namespace, request: Request) -> DrillPlan | Chang
         return planned_drill(request)
     new, here = new_side(request), Path.cwd()
     with earlier_version(options, request) as earlier:
-        requested = earlier.options and partial(in_environment_of, request, earlier.options, _request)
+        requested = None if earlier.options is None else partial(in_environment_of, request, earlier.options, _request)
         read = partial(old_side, new, requested, may_fail=earlier.is_revision, is_path=earlier.is_path)
         old = in_namespace_of(read(), new)
         with chdir(here):
@@ -130,9 +134,16 @@ def _report(
         summary=summary,
         data=partial(json_report, result),
         diagram=lambda: map_markdown(service_map(result)),
+        document=partial(_document, result),
         warnings=[*map(note_answer, result.notes)],
         gaps=[*gaps_of(result)],
     )
+
+
+def _document(result: DrillResult) -> Document:
+    from clusterproof.checker.drill.report.html_report import drill_document  # only --html needs it
+
+    return drill_document(result)
 
 
 def _name_the_example(request: Request) -> None:

@@ -14,6 +14,7 @@ import attrs
 
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.cores_option import cores_of
+from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.explore import PROFILES, ScopeChoice, explore_scopes
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.ranges import differing, scopes_of
@@ -51,7 +52,7 @@ def run(options: argparse.Namespace) -> int:
     progress = ProgressLine(started=options.began)
     try:
         first = _with_scopes_row(prepare_for_random_search(scopes[0], progress, asked), request, len(scopes))
-        expected = expected_findings(first, options)
+        expected = expected_findings(first, options, drill_names)
         if first.unstarted:
             result = joined(unexplored(first))
             return deliver(check_report(result, first, options, "undetermined", expected, command="explore"), options)

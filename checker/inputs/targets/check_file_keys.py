@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS, Schema
@@ -55,17 +55,11 @@ def _properties() -> Any:
     return CATALOGUE
 
 
-def _events() -> Any:
-    from clusterproof.checker.drill.model.events import BY_NAME
-
-    return BY_NAME
-
-
 FAULT: Mapping[str, Schema] = {"budget": TIMES, "heals": {"type": ["boolean", "null"]}}
 """The keys of a fault with more than a budget."""
 
 DRILL: Mapping[str, Key] = {
-    "events": Key("the only events", lambda: _one_or_more({"enum": list(_events())})),
+    "events": Key("the only events", dict),
     "accept": Key("accepted outages, such as worker-lost<=60s", lambda: _one_or_more(TEXT)),
     "kinds": Key("files that say what operators make of further kinds", lambda: _one_or_more(TEXT)),
     "twice": Key("workloads that may get a second pod, or all", lambda: _one_or_more(TEXT)),
@@ -194,12 +188,14 @@ ENVIRONMENT = tuple(name for name in KEYS if name not in ("environments", "targe
 """The keys of an environment."""
 
 
-def check_file_schema() -> Schema:
-    """The JSON Schema of check files."""
+def check_file_schema(events: Iterable[str]) -> Schema:
+    """The JSON Schema of check files. events: the names of a drill's events."""
+    properties = _described(KEYS)
+    properties["drill"]["properties"]["events"] |= _one_or_more({"enum": [*events]})
     return {
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "Check file of clusterproof",
         "type": "object",
-        "properties": _described(KEYS),
+        "properties": properties,
         "additionalProperties": False,
     }

@@ -11,6 +11,7 @@ import pytest
 import yaml
 from jsonschema import Draft7Validator
 
+from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
 from clusterproof.checker.inputs.targets.check_file import read_check_file
 from clusterproof.checker.inputs.targets.check_file_keys import DRILL, FAULT, KEYS, SOURCES, check_file_schema
@@ -25,7 +26,7 @@ VALUES = (True, 0, 1, -1, 1.5, "x", "1", "1.5", "8GiB", "2..4", "unbounded", [],
 @pytest.fixture(scope="module")
 def schema() -> Draft7Validator:
     """Return the schema."""
-    found = check_file_schema()
+    found = check_file_schema(drill_names().events)
     Draft7Validator.check_schema(found)
     return Draft7Validator(found)
 
@@ -90,5 +91,5 @@ def test_the_command_prints_it(command: Callable[..., Any]) -> None:
     data = json.loads(ran.out)
 
     assert ran.code == 0
-    assert data == check_file_schema()
+    assert data == check_file_schema(drill_names().events)
     assert all(key["description"] for key in data["properties"].values())

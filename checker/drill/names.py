@@ -1,0 +1,11 @@
+"""The names of events and rules, for the lower layers that validate them. Importing this does not load the model."""
+
+from clusterproof.checker.reports.accepted import DrillNames
+
+
+def drill_names() -> DrillNames:
+    """The names. This loads the model, for which a small check must not wait."""
+    from clusterproof.checker.drill.model.events import BY_NAME  # noqa: PLC0415
+    from clusterproof.checker.drill.rules.table import RULES  # noqa: PLC0415
+
+    return DrillNames(events=BY_NAME.keys(), rules=RULES.keys())
