@@ -31,7 +31,7 @@ def dry_run(api_server: ControlPlane, manifest: Json) -> Answer:
     if not isinstance(metadata, dict) or not metadata.get("name"):
         return Answer(HTTPStatus.BAD_REQUEST, {"message": "kubectl needs a name"})
     scope = "" if kind in CLUSTER_SCOPED else f"namespaces/{metadata.get('namespace') or 'default'}/"
-    plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}"
+    plural = f"{kind.lower()}{'es' if kind.endswith('s') else 's'}".replace("cys", "cies")
     url = f"{api_server.server}/{api_path(manifest['apiVersion'])}/{scope}{plural}?dryRun=All&fieldValidation=Ignore"
     headers = {"Content-Type": "application/json"}
     answer = api_server.session.post(url, data=json.dumps(_as_sent(manifest)), headers=headers, timeout=60)

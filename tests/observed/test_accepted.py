@@ -13,6 +13,7 @@ from functools import cache
 
 import attrs
 import pytest
+import yaml
 from observed.control_plane import ControlPlane
 from observed.dry_run import Answer, dry_run
 from observed.edge_manifests import Edge, Json, edges, seeds
@@ -24,6 +25,7 @@ from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.kinds import READERS, read_object
+from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 pytestmark = pytest.mark.slow
@@ -134,3 +136,24 @@ def test_direct_requests_stand_for_kubectl(api_server: ControlPlane, sample: lis
     stored = json.loads(api_server.kubectl(*words, text=json.dumps(items)).stdout)["items"]
 
     assert [read(each).meaning for each in stored] == [read(body).meaning for _, body in accepted]
+
+
+def test_the_same_network_policies_are_refused(api_server: ControlPlane) -> None:
+    """A policy is refused exactly if the API server refuses one of the fields that are read."""
+    ports = ["80", "'80'", "http", "HTTP", "''", "0", "65536", "null", "80, endPort: 80", "80, endPort: 79"]
+    ports += ["http, endPort: 80", "null, endPort: 80", "80, endPort: null", "80, protocol: tcp", "80, protocol: null"]
+    peers = ["{}", "{podSelector: {}}", "{podSelector: null}", "{namespaceSelector: {matchLabels: null}}"]
+    specs = [f"ingress: [{{ports: [{{port: {each}}}]}}]" for each in ports]
+    specs += [f"egress: [{{to: [{each}]}}]" for each in peers]
+    specs += ["", "ingress: [null]", "ingress: {}", "policyTypes: [ingress]", "policyTypes: []", "podSelector: {a: b}"]
+
+    def agrees(spec: str) -> bool:
+        text = f"{{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {{name: a}}, spec: {{{spec}}}}}"
+        is_accepted = dry_run(api_server, yaml.safe_load(text)).accepted
+        try:
+            load_document_texts([("policy.yaml", text)])
+        except ManifestError:
+            return not is_accepted
+        return is_accepted
+
+    assert [each for each in specs if not agrees(each)] == []
