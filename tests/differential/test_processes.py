@@ -68,7 +68,7 @@ class Program:
                 f"a, b = b, {self._value()}",
                 f"{draw.choice('ab')} ^= 1",
                 f"t = (*t, {self._value()})[-2:]",
-                f"{name} = choose([0, 3])",
+                f"{self._label()}\n" * in_loop + f"{name} = choose([0, 3])",  # loops would multiply the outcomes
                 f"require({self._value()} + {self._value()} > 0)",
                 f"with suppress(ZeroDivisionError):\n    {name} = 4 // ({self._value()})",
                 f"try:\n    a = 4 // ({self._value()})\nexcept ZeroDivisionError:\n    {draw.choice(['b = a', leave])}",
