@@ -31,7 +31,10 @@ from support.harness.checkout import FOLDERS, Checkout, copy_package
 import clusterproof
 from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 
-NOT_FOR_USERS = ("narration", "symmetry", "name", "obstacle", "to_shrink", "reduction_switch", "calm_switch")
+NOT_FOR_USERS = (
+    *("narration", "symmetry", "name", "obstacle"),
+    *("to_shrink", "reduction_switch", "calm_switch", "late_assumptions"),
+)
 """Arguments of System that only the built-in models need."""
 EXTENDING = "docs/extending.md"  # followed in a copy of the package, because it changes the package
 PAGES = (
