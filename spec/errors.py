@@ -7,9 +7,9 @@ from typing import TypeVar
 
 from clusterproof.advice import advice_for
 
-E = TypeVar("E", bound=Exception)
+E = TypeVar("E", bound=BaseException)
 
-LANGUAGE_ERRORS: ContextVar[list[Exception] | None] = ContextVar("clusterproof mistakes", default=None)
+LANGUAGE_ERRORS: ContextVar[list[BaseException] | None] = ContextVar("clusterproof mistakes", default=None)
 """The errors that the language has raised in the running function, where plain Python would have raised none."""
 
 
@@ -46,6 +46,10 @@ class DroppedClaimError(SpecError):
 
 class ImpureError(SpecError):
     """A function depends on more than the state: equal states give different results."""
+
+
+class TimeIsRead(BaseException):
+    """A function has read the time left on a timer while the clock jumps. The check starts again, with ticks."""
 
 
 def impure(who: str, does: str = "gave another result the second time") -> ImpureError:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Annotated, Final, NoReturn
+from collections.abc import Callable
+from typing import Annotated, Any, Final, NoReturn
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
@@ -63,6 +64,57 @@ class Timer:
         return "off" if self.seconds is None else "due" if self.seconds == 0 else f"{self.seconds}s"
 
 
+class WatchedTimer(Timer):
+    """An armed timer as a function gets it. It calls `on_read` when the function could learn the time that is left.
+
+    A due timer counts too: a step property finds it where a jump of the clock has skipped running ones.
+    """
+
+    __slots__ = ("_on_read", "plain")
+    IS_WATCHED = True
+    plain: Timer
+    _on_read: Callable[[], None]
+
+    def __init__(self, plain: Timer, on_read: Callable[[], None]) -> None:
+        object.__setattr__(self, "plain", plain)
+        object.__setattr__(self, "_on_read", on_read)
+
+    def _read(self) -> Timer:
+        self._on_read()
+        return self.plain
+
+    __class__ = property(lambda _self: Timer)  # for `evolve`
+    seconds: Any = property(lambda self: self._read().seconds)
+    armed: Any = True
+
+    def due(self, *, cause: bool = True) -> bool:
+        """Whether the timer has run out."""
+        return self.plain.due(cause=cause)
+
+    def __eq__(self, other: object) -> bool:
+        given = unwatched(other)
+        return other is self or (self._read() if isinstance(given, Timer) and given.seconds else self.plain) == given
+
+    def __hash__(self) -> int:
+        return hash(self._read())
+
+    def __repr__(self) -> str:
+        return repr(self._read())
+
+    def __deepcopy__(self, _memo: object = None) -> WatchedTimer:
+        return self
+
+    __copy__ = __deepcopy__
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Timer, (self.seconds,)
+
+
+def unwatched(value: Any) -> Any:
+    """The plain timer for a watched one; any other value unchanged."""
+    return value.plain if type(value) is WatchedTimer else value
+
+
 @frozen(repr=False)
 class _SerialKind:
     held: bool
@@ -71,14 +123,14 @@ class _SerialKind:
 Serial = Annotated[int, _SerialKind(held=False)]
 """The type of a number that only grows, such as a revision or a uid. Assign `fresh` to get the next one.
 
-The checker keeps only the order of these numbers, so the number of states stays finite, and it does so only if the
-state has a `HeldSerial`. They can be compared with each other and with `fresh`, but not calculated with.
+The checker keeps only the order of these numbers, so the number of states stays finite. They can be compared with
+each other and with `fresh`, but not calculated with.
 """
 
 HeldSerial = Annotated[int | None, _SerialKind(held=True)]
 """The type of a serial number that is kept for a later comparison, such as a resourceVersion that a client has read.
 
-It may be None. All held numbers keep their order, so they can be compared with each other.
+It may be None.
 """
 
 

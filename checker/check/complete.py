@@ -10,7 +10,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
-from clusterproof.checker.check.mistakes import likely_mistakes, stopped_clock
+from clusterproof.checker.check.mistakes import equal_values, likely_mistakes, stopped_clock
 from clusterproof.checker.check.obligations import unchecked_warnings
 from clusterproof.checker.check.run import Run
 from clusterproof.checker.check.selection import OnRefuted
@@ -25,7 +25,7 @@ from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.memory import peak_mib
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.search_options import Progress
-from clusterproof.errors import SpecError
+from clusterproof.errors import SpecError, TimeIsRead
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds, System
 
@@ -69,7 +69,7 @@ def check_system(
         reductions: False searches every state in every order, whatever the other arguments say.
         symmetry: whether the learned engine may use symmetry reduction; default: as the system says.
         orders: "auto" uses partial-order reduction. "all" turns it off, and so does `sliced=False`.
-        audit: whether to test the proofs, with the kernel and with random runs without reductions.
+        audit: whether to test the verdicts, with the kernel and with random runs without reductions.
         verify: how many states the reference engine searches again, calling functions twice. A difference is an ERROR.
         memo: whether to cache the calls of functions, which changes no result.
         machine_code: whether the learned engine, with its compiled loops, may be used.
@@ -98,20 +98,27 @@ def check_system(
         merge_at_once=symmetry is not None,
         reductions=reductions,
     )
-    run = Run(
-        system=system, engine=engine_named(engine), options=options, on_refuted=on_refuted, fewer_faults=fewer_faults
-    )
-    result = _run_check(run, properties, engine, checkpoints, verify)
-    return _tested(result, run, system) if audit else result
-
-
-def _run_check(
-    run: Run, properties: Iterable[str] | None, engine: str, checkpoints: Checkpoints | None, verify: int
-) -> CheckResult:
-    """Run the searches and the verification, and return the result before the audit."""
+    search = engine_named(engine)
+    run = Run(system=system, engine=search, options=options, on_refuted=on_refuted, fewer_faults=fewer_faults)
     chosen = None if properties is None else list(properties)
-    if checkpoints is not None:
-        run.use_checkpoints(checkpoints, chosen, engine)
+    run.use_checkpoints(checkpoints, chosen, engine)
+    return _checked(run, system, chosen, engine, verify, audit=audit)
+
+
+def _checked(
+    run: Run, system: System[Any], chosen: list[str] | None, engine: str, verify: int, *, audit: bool
+) -> CheckResult:
+    """Search, and test the verdicts. If a function reads the time left on a timer, do it all again with ticks."""
+    try:
+        result = _run_check(run, chosen, engine, verify)
+        return _tested(result, run, system) if audit else result
+    except TimeIsRead:
+        run.begin(ticks=True)
+    return _checked(run, system, chosen, engine, verify, audit=audit)
+
+
+def _run_check(run: Run, chosen: list[str] | None, engine: str, verify: int) -> CheckResult:
+    """Run the searches and the verification, and return the result before the audit."""
     results = run.check(chosen)
     taken = (run.summary.engine or engine) if engine == AUTO else engine
     verified = run.verify(chosen, verify, taken) if verify and not run.summary.interrupted else None
@@ -120,7 +127,7 @@ def _run_check(
 
 
 def _tested(result: CheckResult, run: Run, system: System[Any]) -> CheckResult:
-    """The result after the kernel and the audit have tried its proofs. A complete second proof replaces the audit."""
+    """The result after the kernel and the audit have tried it. A complete second proof replaces the audit."""
     if needs_kernel(result, run.whole) and not _was_interrupted(result):
         from clusterproof.checker.check.second_opinion import with_second_opinion  # noqa: PLC0415  (not for clusters)
 
@@ -132,8 +139,8 @@ def _tested(result: CheckResult, run: Run, system: System[Any]) -> CheckResult:
 
 
 def needs_kernel(result: CheckResult, compiled: Compiled) -> bool:
-    """Whether something is proved about a user's specification. Tests compare the built-in models with the kernel."""
-    return compiled.schema.is_own and any(one.verdict is Verdict.PROVED for one in result.properties)
+    """Whether something is decided about a user's specification. Tests compare the built-in models with the kernel."""
+    return compiled.schema.is_own and any(one.verdict in (Verdict.PROVED, Verdict.REFUTED) for one in result.properties)
 
 
 def _was_interrupted(result: CheckResult) -> bool:
@@ -159,6 +166,7 @@ def _result_of(
 ) -> CheckResult:
     """The result of a check that has ended."""
     warnings = [*run.summary.warnings, *run.whole.schema.types.warnings, *unchecked_warnings(run.system, results)]
+    warnings += equal_values(run.whole)
     if any(one.verdict is Verdict.PROVED and one.rests_on_every_state for one in results):
         warnings[:0] = [*likely_mistakes(run.whole), *stopped_clock(run.whole, run.summary.fired)]
     return CheckResult(

@@ -33,8 +33,8 @@ from clusterproof.runtime.rewriting import definition, names_in, outer_names
 from clusterproof.runtime.serial_numbers import SerialNumber
 from clusterproof.runtime.user_code import instrumented, probe_call, reached_from, running, user_functions
 from clusterproof.state_class import is_state_class
-from clusterproof.system import Bounds, System
-from clusterproof.values import Timer
+from clusterproof.system import Bounds
+from clusterproof.values import Timer, unwatched
 
 MAX_STATES, MAX_CALLS = 2_000, 2_000
 """The limits of the search. A function is called only if a field that it reads has a new value."""
@@ -72,13 +72,14 @@ class Condition:
 
 
 def constant_conditions(
-    system: System[Any], obligations: Sequence[PropertyInstance], until: float
+    checked: Compiled, obligations: Sequence[PropertyInstance], until: float
 ) -> tuple[list[str], list[str]]:
     """Search a system again with watched conditions. Return the likely mistakes, and the other constant conditions.
 
     until: the time at which the search has to end.
     """
-    compiled, probe, functions = Compiled(system), _Probe(), user_functions(system.functions)
+    compiled = Compiled(checked.system, ticks_at_first=checked.ticks)
+    probe, functions = _Probe(), user_functions(checked.system.functions)
     compiled.evaluator.purity.is_needed = False
     codes = {each: code for each in functions if (code := instrumented(each, _Watch(probe, each), probe))}
     options = Options(bounds=Bounds(states=MAX_STATES), max_calls=MAX_CALLS, until=until)
@@ -196,7 +197,7 @@ class _Probe:
         node = self.conditions[number].node
         written = getattr(node, "id", None) or getattr(node, "attr", None)
         if not (callable(value) and written and written != getattr(value, "__name__", "")):  # an optional callback
-            self.conditions[number].tested.add(type(value))
+            self.conditions[number].tested.add(type(unwatched(value)))
         self.conditions[number].values.add(isinstance(value, SerialNumber) or bool(value))
         return value
 

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Collection, Iterator
+from numbers import Number
 
 from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.networks import Network
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.rewriting import definition
-from clusterproof.runtime.shapes import ids_text
+from clusterproof.runtime.shapes import ids_text, short_text
 from clusterproof.runtime.user_code import reached_from, user_functions
 
 STOPPED_CLOCK = "time never passes: an urgent step is always possible while a timer runs; give one urgent=False"
@@ -18,6 +20,18 @@ STOPPED_CLOCK = "time never passes: an urgent step is always possible while a ti
 def likely_mistakes(compiled: Compiled) -> list[str]:
     """The warnings that need no search."""
     return [*_unlisted_networks(compiled), *_guessed_ranges(compiled)] if compiled.schema.is_own else []
+
+
+def equal_values(compiled: Compiled) -> Iterator[str]:
+    """A warning for each field that has held equal values which count as two states, such as 0 and 0.0."""
+    schema, warned = compiled.schema, set[str]()
+    for slot in schema.slots if schema.is_own else ():
+        first: dict[object, object] = {}
+        for value in (each for each in schema.decode[slot.number] if isinstance(each, Number) or plain_identity(each)):
+            if (earlier := first.setdefault(value, value)) is not value and slot.field_path not in warned:
+                warned.add(slot.field_path)
+                both = f"{slot.path} holds {short_text(earlier)} and {short_text(value)}"
+                yield f"{both}, which are equal but count as two states; always assign the same one"
 
 
 def _unlisted_networks(compiled: Compiled) -> Iterator[str]:

@@ -89,16 +89,21 @@ class Run:
     def __attrs_post_init__(self) -> None:
         self.time = TimeLeft(self.options.bounds.seconds, self.options.more_seconds)
         self.system = with_exchanged_states(self.system, always=not self.options.reductions)
-        self.whole = Compiled(self.system)
-        self.single_faults = SingleFaults(self.whole)
+        self.begin(ticks=False)
         if self.options.bounds.seconds is not None:
             self.options = attrs.evolve(self.options, until=self.time.started + self.options.bounds.seconds)
 
-    def use_checkpoints(self, wanted: Checkpoints, chosen: Sequence[str] | None, engine: str) -> None:
-        """Save checkpoints from now on.
+    def begin(self, *, ticks: bool) -> None:
+        """Forget all searches so far. Without ticks, the next ones raise TimeIsRead if a function needs them."""
+        self.whole = Compiled(self.system, ticks_at_first=ticks)
+        self.whole.schema.restarts = True
+        self.single_faults, self.summary, self.unmerged = SingleFaults(self.whole), SearchSummary(), []
+        self.time.share, self.time.refuted_at = 1.0, None
 
-        engine: the name of the engine.
-        """
+    def use_checkpoints(self, wanted: Checkpoints | None, chosen: Sequence[str] | None, engine: str) -> None:
+        """Save checkpoints from now on, if they are wanted. engine: the name of the engine."""
+        if wanted is None:
+            return
         if self.system.constraint is not None:
             message = "a check with a constraint cannot save checkpoints.\n"
             raise SpecError(message + "  leave out the checkpoints, or limit the actions with require(...)")
@@ -122,8 +127,8 @@ class Run:
         if obligations.open or not any(result.needs for result in obligations.skipped.values()):
             with contextlib.suppress(UserCodeError):  # the search finds it too, and says after which steps
                 # A checkpoint depends on which values were met, and the time limit may end this test.
-                tested = self.whole if self.options.checkpoints is None else Compiled(self.system)
-                check_symmetry(tested, until=self.options.until)
+                apart = self.options.checkpoints and Compiled(self.system, ticks_at_first=self.whole.ticks)
+                check_symmetry(apart or self.whole, until=self.options.until)
             results = self._answer(obligations.open)
         if not obligations.open and self.summary.error:  # with a property, the property reports it
             return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.summary.error)]

@@ -1,10 +1,10 @@
-"""Asks the kernel about the proofs of a user's specification: see docs/adr/kernel.md."""
+"""Asks the kernel about the verdicts on a user's specification: see docs/adr/kernel.md."""
 
 from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import groupby
 
@@ -12,17 +12,20 @@ import attrs
 
 from clusterproof.checker.check.conditions import constant_conditions
 from clusterproof.checker.check.mistakes import STOPPED_CLOCK
-from clusterproof.checker.kernel.graph import Graph, Node, Obligation, text_of
+from clusterproof.checker.kernel.graph import Graph, Move, Node, Obligation, text_of
 from clusterproof.checker.kernel.steps import Call, Semantics
 from clusterproof.checker.kernel.verdicts import Verdicts, Violation
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.second_opinion import SecondOpinion
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
+from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.replay.building import seconds_of
+from clusterproof.checker.search.replay.replay import replay_steps, start_of, steps_named
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
-from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.errors import SpecError, TimeIsRead, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds
@@ -31,7 +34,7 @@ MAX_STATES, MAX_RUNS = 1_100, 100_000
 """The limits of a complete search by the kernel: its states, and its runs of actions."""
 
 MIN_SAMPLE = 1_500
-"""The least number of runs of actions in a sample. They take a tenth of the time that a check needs to start."""
+"""The least number of runs of actions in a sample."""
 
 STATEMENTS_PER_CALL = 20
 """So many single statements take as long as the call of a whole function."""
@@ -52,25 +55,25 @@ _RENEWAL = (
 def with_second_opinion(
     result: CheckResult, compiled: Compiled, answers: Mapping[PropertyInstance, PropertyResult], bounds: Bounds
 ) -> CheckResult:
-    """The result after the kernel has tried its proofs. If it contradicts one, all of them are UNDETERMINED.
+    """The result after the kernel has tried its verdicts. One that it contradicts is UNDETERMINED, as are all proofs.
 
     answers: the obligations of the check, with the results that `result` has for them.
     bounds: only the seconds and the memory apply.
+
+    Raises TimeIsRead if the check has let the clock jump, but a function reads the time left.
     """
     started = time.monotonic()
     seconds = None if bounds.seconds is None else max(bounds.seconds, OVERTIME * result.seconds)
     until = math.inf if seconds is None else started + seconds
-    proved = {
-        Obligation(each.prop, each.arguments): one for each, one in answers.items() if one.verdict is Verdict.PROVED
-    }
+    results = {Obligation(each.prop, each.arguments): one for each, one in answers.items()}
     watched = [each for each, one in answers.items() if one.verdict is Verdict.PROVED or one.vacuous]
-    opinion, summary, mistakes, constant = _Opinion(compiled, proved), None, list[str](), list[str]()
+    opinion, summary, mistakes, constant = _Opinion(compiled, results), None, list[str](), list[str]()
     try:
         summary = _ask(opinion, result, Options(bounds=attrs.evolve(bounds, seconds=seconds), until=until))
-        if not summary.cut:
-            mistakes, constant = constant_conditions(compiled.system, watched, until)
+        if opinion.proved and not summary.cut:
+            mistakes, constant = constant_conditions(compiled, watched, until)
     except Exception as error:  # noqa: BLE001  (a bug in a safeguard says nothing against the proofs)
-        opinion.warnings[_ERROR] = f"the kernel could not repeat the proofs: {error!r}; {REPORT_IT}"
+        opinion.warnings[_ERROR] = f"the kernel could not repeat the check: {error!r}; {REPORT_IT}"
     known = (line for line in result.warnings if line != STOPPED_CLOCK or _TIMELOCK not in opinion.warnings)
     return attrs.evolve(
         result,
@@ -83,42 +86,68 @@ def with_second_opinion(
 
 
 def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpinion:
-    """Let the kernel search within the printed assumptions, then outside them, and sample what is too large."""
-    semantics = Semantics(opinion.compiled.system, reads_seconds=opinion.compiled.ticks)
-    obligations = [each for each in opinion.proved if each.prop is not NO_DEADLOCK]
+    """Let the kernel replay counterexamples, search within the printed assumptions and outside them, and sample."""
+    compiled = opinion.compiled
+    semantics = Semantics(compiled.system, ticks=compiled.ticks)
+    obligations = [each for each in (*opinion.proved, *opinion.unreached) if each.prop is not NO_DEADLOCK]
     whole, sample = Graph(semantics, obligations), Graph(semantics, obligations)
     is_complete, cut = False, ""
     with deferred_interrupts() as interrupted:
-        poll = partial(Watchdog(options, interrupted).poll, states=0, frontier=0, depth=0, refuted=False)
+        watchdog = Watchdog(options, interrupted)
+
+        def poll() -> None:
+            if semantics.is_time_read and not semantics.ticks:
+                raise TimeIsRead
+            watchdog.poll(states=0, frontier=0, depth=0, refuted=False)
+
         try:
-            is_complete = _may_be_small(result, opinion.compiled) and whole.search(_has_ended(whole, poll), early=False)
-            if not (is_complete and whole.search(_has_ended(whole, poll), early=True)):
+            if opinion.proved or opinion.unreached:
+                is_complete = _may_be_small(result, compiled) and whole.search(_has_ended(whole, poll), early=False)
+            if opinion.proved and not (is_complete and whole.search(_has_ended(whole, poll), early=True)):
                 sample.sample(runs_for(result), poll)
-                if _has_early_steps(opinion.compiled):
+                if _has_early_steps(compiled):
                     sample.probe_timers(partial(_has_run, semantics, semantics.runs + runs_for(result), poll))
+            opinion.replay(semantics, poll)
         except Cut as stop:
             cut = NO_TIME if stop.why.by is StoppedBy.SECONDS else stop.why
+    if semantics.is_time_read and not semantics.ticks:
+        raise TimeIsRead
     is_complete = is_complete and Verdicts(whole, early=False).error() is None
     opinion.read(whole, is_complete=is_complete)
     opinion.read(sample, is_complete=False)
     for call in semantics.urgent_renewals:
         opinion.warnings.setdefault(_RENEWAL, f"{text_of(call)} {_RENEWAL}")
-    states = len(whole.visited) + len(sample.visited)
-    return SecondOpinion(states=states, is_complete=is_complete, failed=bool(opinion.contradicted), cut=cut)
+    return SecondOpinion(
+        states=len(whole.visited) + len(sample.visited),
+        shared_states=len({key for graph in (whole, sample) for key in _states_of_check(graph)}),
+        checked_states=_size_of(result),
+        replayed=opinion.replayed,
+        is_complete=is_complete,
+        failed=bool(opinion.contradicted),
+        cut=cut,
+    )
+
+
+def _states_of_check(graph: Graph) -> Iterator[Hashable]:
+    """The visited states that a check has too: it skips the seconds between two timers, and what only they lead to."""
+    return (graph.semantics.key(node.state) for node in Verdicts(graph, early=False).paths if not node.state.is_quiet)
+
+
+def _size_of(result: CheckResult) -> int:
+    return max((max(one.states, one.full_states) for one in result.explorations), default=0)
 
 
 def runs_for(result: CheckResult) -> int:
-    """The runs of actions that take about a tenth of the time of a check, estimated from its counts."""
+    """The runs of actions in a sample: the minimum, and about one for ten calls of the check."""
     calls = sum(one.calls // (STATEMENTS_PER_CALL if one.in_statements else 1) for one in result.statistics)
     return MIN_SAMPLE + calls // 10 + math.isqrt(result.transitions)
 
 
 def _may_be_small(result: CheckResult, compiled: Compiled) -> bool:
     """Whether a complete search is worth trying. The kernel needs a state for each second of a timer."""
-    sizes = [max(one.states, one.full_states) for one in result.explorations]
     ticking = compiled.timer_slots if compiled.evaluator.timed else ()
-    sizes += [timer.seconds or 0 for slot in ticking for timer in compiled.schema.decode[slot] if timer]
-    return max(sizes, default=0) <= MAX_STATES
+    lengths = [timer.seconds or 0 for slot in ticking for timer in compiled.schema.decode[slot] if timer]
+    return max([_size_of(result), *lengths]) <= MAX_STATES
 
 
 def _has_early_steps(compiled: Compiled) -> bool:
@@ -142,10 +171,14 @@ def _has_ended(graph: Graph, poll: Callable[[], None]) -> Callable[[], bool]:
 
 
 class _Opinion:
-    """What the graphs of the kernel say about some proofs."""
+    """What the graphs of the kernel say about the results of a check."""
 
-    def __init__(self, compiled: Compiled, proved: Mapping[Obligation, PropertyResult]) -> None:
-        self.compiled, self.proved = compiled, proved
+    def __init__(self, compiled: Compiled, results: Mapping[Obligation, PropertyResult]) -> None:
+        self.compiled, self.replayed = compiled, 0
+        self.proved = {each: one for each, one in results.items() if one.verdict is Verdict.PROVED}
+        refuted = {each: one for each, one in results.items() if one.verdict is Verdict.REFUTED}
+        self.unreached = {each: one for each, one in refuted.items() if one.kind == "reachable"}
+        self.violated = {each: one for each, one in refuted.items() if one.kind != "reachable"}
         self.contradicted: dict[int, str] = {}
         """The reason for each contradicted result, by its `id`."""
         self.warnings: dict[str, str] = {}
@@ -156,6 +189,9 @@ class _Opinion:
         assumed = Verdicts(graph, early=False)
         for result, found in self._violations(assumed, is_complete=is_complete):
             self.contradicted.setdefault(id(result), _text(found))
+        for goal, result in self.unreached.items():
+            if is_complete and assumed.missed_goal(goal) is None:
+                self.contradicted[id(result)] = "it reaches the goal"
         if (error := assumed.error()) is not None:
             self._note_error(error)
         if (timelock := assumed.timelock()) is not None:
@@ -165,6 +201,31 @@ class _Opinion:
                 if id(result) not in self.contradicted:
                     text = f"{result.name} does not hold if a fault or a slow step comes between two timers"
                     self.warnings.setdefault(result.name, f"{text}: {_text(found)}")
+
+    def replay(self, semantics: Semantics, poll: Callable[[], None]) -> None:
+        """Take the steps of each counterexample, and look for the violation among the states on the way."""
+        for obligation, result in self.violated.items():
+            is_deadlock = obligation.prop is NO_DEADLOCK
+            for trace in result.traces:
+                graph = Graph(semantics, [] if is_deadlock else [obligation])
+                impossible = graph.follow(*self._moves_of(trace), poll)
+                verdicts = Verdicts(graph, early=True)
+                if verdicts.deadlock() if is_deadlock else verdicts.violation(obligation):
+                    self.replayed += 1
+                elif verdicts.error() is None:  # otherwise it does not know all steps
+                    why = f"{text_of(impossible.call)} cannot happen" if impossible else "the property holds"
+                    self.contradicted[id(result)] = f"{why} in the counterexample of the search"
+
+    def _moves_of(self, trace: Trace) -> tuple[object, list[Move]]:
+        """The first state of a counterexample, and its steps."""
+        compiled = self.compiled
+        steps = steps_named(compiled, trace.run["steps"])
+        first, *states = map(compiled.schema.state, replay_steps(compiled, start_of(compiled, trace.run), steps))
+        moves = []
+        for (instance, label), after in zip(steps, states, strict=True):
+            call = Call(None) if instance.is_expiry else Call(instance.action, instance.arguments)
+            moves.append(Move(call, seconds_of((instance, label)) if instance is compiled.clock else 0, after))
+        return first, moves
 
     def _violations(self, verdicts: Verdicts, *, is_complete: bool) -> Iterator[tuple[PropertyResult, Violation]]:
         for obligation, result in self.proved.items():
@@ -183,7 +244,7 @@ class _Opinion:
             exhaustive = (result for result in self.proved.values() if result.rests_on_every_state)
             self.contradicted |= {id(result): _text(error) for result in exhaustive}
         else:
-            self.warnings[_ERROR] = f"the kernel could not repeat the proofs: {_text(error)}; {REPORT_IT}"
+            self.warnings[_ERROR] = f"the kernel could not repeat the check: {_text(error)}; {REPORT_IT}"
 
     def _fails_in(self, node: Node) -> bool:
         compiled = self.compiled
@@ -196,11 +257,11 @@ class _Opinion:
             return True
 
     def corrected(self, result: PropertyResult) -> PropertyResult:
-        """A result, as UNDETERMINED if it is a proof and the two implementations disagree."""
+        """A result, as UNDETERMINED if the two implementations disagree about it, or about anything beside a proof."""
         if not self.contradicted or not (id(result) in self.contradicted or _is_exhaustive_proof(result)):
             return result
         own = self.contradicted.get(id(result))
-        reason = "the kernel contradicts another proof of this check" if own is None else f"the kernel disagrees: {own}"
+        reason = "the kernel contradicts another verdict" if own is None else f"the kernel disagrees: {own}"
         return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=reason, traces=())
 
 

@@ -294,7 +294,8 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
         "--reductions",
         choices=("on", "off"),
         default="on",
-        help="off: search every state, order and placement; much slower, but a proof then leaves out nothing",
+        help="off: search every state, order and placement, and call whole functions; much slower. The clock still "
+        "jumps, and hash compaction stays unless you add --engine reference",
     )
     how.add_argument("--slicing", choices=("on", "off"), help="off: search all workloads together, in all orders")
     how.add_argument("--symmetry", choices=("on", "off"), help="merge states that differ only in interchangeable names")

@@ -22,7 +22,7 @@ from clusterproof.checker.kernel.objects import (
     types_in,
 )
 from clusterproof.interpreter import INTERPRETER
-from clusterproof.values import Timer
+from clusterproof.values import Timer, unwatched
 
 
 class Disabled(BaseException):
@@ -36,12 +36,12 @@ class NoFreeId(BaseException):
 class Copy:
     """A copy of a state, which one run of an action may change. Other runs can use it until one does."""
 
-    def __init__(self, original: Any, *, timed: bool, keeps_lengths: bool, first: Any = None) -> None:
-        """keeps_lengths: False gives every running timer one second.
+    def __init__(self, original: Any, *, timed: bool, as_stored: Callable[[Timer], Timer], first: Any = None) -> None:
+        """as_stored: returns what a field holds for a timer.
 
         first: the first initial state, which has the ids of all collections; None to copy another copy.
         """
-        self.original, self.timed, self.keeps_lengths, self.is_changed = original, timed, keeps_lengths, False
+        self.original, self.timed, self.as_stored, self.is_changed = original, timed, as_stored, False
         self._own: dict[int, Any] = {}  # the records and collections of the copy, by their `id`
         self._picks: list[int] = []
         self._option_counts: list[int] = []
@@ -56,7 +56,7 @@ class Copy:
 
     def again(self) -> Copy:
         """A copy of this copy."""
-        return Copy(self.root, timed=self.timed, keeps_lengths=self.keeps_lengths)
+        return Copy(self.root, timed=self.timed, as_stored=self.as_stored)
 
     def run(self, function: Callable[[Any], Any], picks: Iterable[int] = ()) -> Any:
         """Call a function with the state. picks: the option to take at each choice; after them, the first one."""
@@ -132,9 +132,9 @@ class Copy:
         """
         kind = kind_of(hint)
         if kind not in ("record", "map", "table", "set"):
-            if isinstance(value, Timer) and value.seconds:
-                self.has_started_timer = True
-                return value if self.keeps_lengths else Timer(1)
+            if isinstance(value, Timer):
+                self.has_started_timer |= bool(unwatched(value).seconds)
+                return self.as_stored(value)
             return value if self._shares_values else snapshot(value)
         if id(value) in self._own:
             return value

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from attrs import Factory
 
 from clusterproof.checker.kernel.objects import UnknownIdError, exact
-from clusterproof.checker.kernel.steps import Call, Semantics, State, Step, is_awaited, order_of_timers
+from clusterproof.checker.kernel.steps import Call, Semantics, State, Step, is_awaited, order_of_timers, plain_values
 from clusterproof.claims import RESPONSES, Property, Whenever
 from clusterproof.data_classes import define
 from clusterproof.values import Timer
@@ -25,6 +25,15 @@ class Obligation(NamedTuple):
 
     prop: Property[Any]
     arguments: tuple[Any, ...] = ()
+
+
+class Move(NamedTuple):
+    """A step of a counterexample."""
+
+    call: Call
+    seconds: int
+    after: Any
+    """The user's state after it."""
 
 
 class Edge(NamedTuple):
@@ -110,6 +119,31 @@ class Graph:
                     is_related = order != order_of_timers(node.state) or is_awaited(node.state, edge.step.call)
                     heapq.heappush(queue, (facts <= known, unrelated + (not is_related), len(seen), edge.target))
                     known |= facts
+
+    def follow(self, start: Any, moves: Iterable[Move], poll: Callable[[], object]) -> Move | None:
+        """Visit the states of a run. Return the first move that is not possible, if any."""
+        nodes = [self._start(start)]
+        for move in moves:
+            poll()
+            found = dict.fromkeys(target for node in nodes for target in self._after(node, move))
+            if not found:
+                return move
+            wanted = plain_values(self.semantics.start(move.after))  # it only tells the choices apart
+            nodes = [node for node in found if plain_values(node.state) == wanted] or list(found)
+        for node in nodes:
+            self._visit(node, leaps=True)
+        return None
+
+    def _after(self, node: Node, move: Move) -> list[Node]:
+        """The states to which a move leads. The clock reaches its state in several steps."""
+        self._visit(node, leaps=True)
+        if not move.seconds:
+            return [edge.target for edge in node.edges if edge.step.call.info == move.call.info]
+        left = move.seconds
+        while ticks := [edge for edge in node.edges if 0 < edge.step.seconds <= left]:
+            node, left = ticks[-1].target, left - ticks[-1].step.seconds
+            self._visit(node, leaps=True)
+        return [] if left else [node]
 
     def _start(self, value: Any) -> Node:
         node = self._node(self.semantics.start(value))

@@ -12,8 +12,9 @@ from clusterproof.checker.kernel.calls import Copy, Disabled, NoFreeId, default_
 from clusterproof.checker.kernel.objects import Field, UnknownIdError, all_fields, exact, fields_of, kind_of, resolved
 from clusterproof.claims import Property, StepInfo
 from clusterproof.components import Action, unbounded
+from clusterproof.interpreter import INTERPRETER
 from clusterproof.system import System
-from clusterproof.values import Timer, fresh
+from clusterproof.values import Timer, WatchedTimer, fresh
 
 
 class Call(NamedTuple):
@@ -59,25 +60,28 @@ class Step(NamedTuple):
 
 
 class Semantics:
-    """The states and steps of one system. reads_seconds: whether a function may read the time left on a timer."""
+    """The states and steps of one system.
 
-    def __init__(self, system: System[Any], *, reads_seconds: bool = False) -> None:
-        self.system, self.timed, self.reads_seconds = system, system.timing == "timed", reads_seconds
+    ticks: whether a claim covers every second. Otherwise it assumes that no function reads the time left on a timer.
+    """
+
+    def __init__(self, system: System[Any], *, ticks: bool = False) -> None:
+        self.system, self.timed, self.ticks = system, system.timing == "timed", ticks
+        self.is_time_read = False
+        """Whether a function has read the time left."""
         self.runs = 0
         """The number of times that an action was run: a measure of the work so far."""
         self.urgent_renewals: dict[Call, None] = {}
         """The urgent calls that were seen to restart a running timer each second."""
         self._ids: dict[Any, tuple[Any, ...]] = {}
-        self._holds_serials = False
         self._first = system.initial_states[0]
         self._survey(self._first, type(self._first))
         actions = [a for component in system.components for a in component.actions if system.budgets.get(a) != 0]
         self.calls = [Call(action, arguments) for action in actions for arguments in self.arguments(action)]
 
     def _survey(self, value: Any, hint: Any) -> None:
-        """Find the ids of each type, and whether the state holds serial numbers. value: None for a missing object."""
+        """Find the ids of each type. value: None for a missing object."""
         kind, inner = kind_of(hint), [*map(resolved, typing.get_args(hint))]
-        self._holds_serials |= kind == "held serial"
         if kind == "record":
             for name, of in fields_of(hint).items():
                 self._survey(default_of(hint, name) if value is None else getattr(value, name), of)
@@ -105,16 +109,16 @@ class Semantics:
     # ---------------------------------------------------------------- states
     def start(self, value: Any) -> State:
         """The state in which a run begins."""
-        copy = Copy(value, timed=self.timed, keeps_lengths=self.timed or self.reads_seconds, first=self._first)
+        copy = Copy(value, timed=self.timed, as_stored=self._watched, first=self._first)
         fields = all_fields(copy.root)
         serial = 1 + max((abs(each.value or 0) for each in fields if _is_serial(each)), default=0)
         return self._with_deadlines(self._numbered(State(copy, fields, {}, {}, serial)))
 
     def key(self, state: State) -> Hashable:
-        """What tells a state from others. Serial numbers count by their order, and only if the state holds some."""
+        """What tells a state from others. Serial numbers count by their order, which is all that a function sees."""
         numbers = {each.path: each.value for each in state.fields if _is_serial(each) and each.value is not None}
         order = sorted(set(numbers.values()))
-        ranks = tuple((path, order.index(number) if self._holds_serials else 0) for path, number in numbers.items())
+        ranks = tuple((path, order.index(number)) for path, number in numbers.items())
         others = tuple(_values([each for each in state.fields if each.path not in numbers]))
         return others, ranks, frozenset(state.used.items()), frozenset(state.deadlines.items())
 
@@ -122,7 +126,7 @@ class Semantics:
         """Replace `fresh` by the next number, and a new object's 0 by one that is older than all others."""
         new = [each for each in state.fields if _is_serial(each) and (each.value is fresh or each.value == 0)]
         for each in new:
-            each.assign(state.serial if each.value is fresh else -state.serial if self._holds_serials else 0)
+            each.assign(state.serial if each.value is fresh else -state.serial)
         return state._replace(fields=all_fields(state.copy.root), serial=state.serial + 1) if new else state
 
     def _with_deadlines(self, state: State, taken: Call | None = None) -> State:
@@ -145,7 +149,7 @@ class Semantics:
             return []
         copy = state.copy.again()
         for each in _running(all_fields(copy.root)):
-            each.assign(Timer(max(each.value.seconds - 1, 1)))
+            each.assign(self._watched(Timer(max(each.value.seconds - 1, 1))))
         later = state._replace(copy=copy, fields=all_fields(copy.root))
         return [call for call, _, after in self._outcomes(later, calls) if after is not None and after is not later]
 
@@ -219,6 +223,15 @@ class Semantics:
         return steps, without_id
 
     # ---------------------------------------------------------------- time
+    def _watched(self, timer: Timer) -> Timer:
+        """A timer as a field holds it. Without a clock its length counts only if a function reads it."""
+        if type(timer) is WatchedTimer or timer.seconds is None:
+            return timer
+        return WatchedTimer(timer if self.timed or self.ticks else Timer(min(timer.seconds, 1)), self._note_read)
+
+    def _note_read(self) -> None:
+        self.is_time_read |= INTERPRETER.get() is not None
+
     def _ticks(self, state: State, *, leaps: bool) -> list[Step]:
         """Let a second pass, if a timer or a deadline is running.
 
@@ -227,13 +240,13 @@ class Semantics:
         timers = [each.value.seconds for each in _running(state.fields)]
         wait = min(filter(None, [*timers, *state.deadlines.values()]), default=0)
         lengths = {wait - 1, wait} if leaps and state.is_quiet else {min(wait, 1)}
-        is_watched = self.reads_seconds and bool(timers)
+        is_watched = self.ticks and bool(timers)
         return [self._tick(state, each, is_quiet=each < wait and not is_watched) for each in sorted(lengths - {0})]
 
     def _tick(self, state: State, seconds: int, *, is_quiet: bool) -> Step:
         copy = state.copy.again()
         for each in _running(all_fields(copy.root)):
-            each.assign(Timer(each.value.seconds - seconds))
+            each.assign(self._watched(Timer(each.value.seconds - seconds)))
         deadlines = {call: max(left - seconds, 0) for call, left in state.deadlines.items()}
         after = State(copy, all_fields(copy.root), state.used, deadlines, state.serial, is_quiet)
         return Step(Call(None), "", self._with_deadlines(after), seconds=seconds)
@@ -242,7 +255,7 @@ class Semantics:
         """Without a clock, each timer counts down by itself."""
         copy = state.copy.again()
         timer = next(each for each in all_fields(copy.root) if each.path == path)
-        timer.assign(Timer(timer.value.seconds - 1))
+        timer.assign(self._watched(Timer(timer.value.seconds - 1)))
         return Step(Call(None, (path,)), "", state._replace(copy=copy, fields=all_fields(copy.root)))
 
 
@@ -262,6 +275,11 @@ def order_of_timers(state: State) -> Hashable:
     left.update(state.deadlines.items())
     order = sorted({0, 1, *left.values()})
     return frozenset((each, order.index(seconds)) for each, seconds in left.items()), state.is_quiet
+
+
+def plain_values(state: State) -> list[tuple[str, Hashable]]:
+    """The values of all fields except the serial numbers."""
+    return _values([each for each in state.fields if not _is_serial(each)])
 
 
 def _running(fields: list[Field]) -> list[Field]:

@@ -35,12 +35,14 @@ def rests_on(result: CheckResult) -> Iterator[str]:
 def audit_lines(result: CheckResult) -> Iterator[str]:
     """A line for the kernel and one for the audit, if they have tried the proofs."""
     audit, opinion = result.audit, result.second_opinion
+    has_proofs = any(one.verdict is Verdict.PROVED for one in result.properties)
     if opinion is not None and opinion.failed:
-        yield "the kernel, a second implementation, contradicts a proof. Please report this as a bug of clusterproof"
-    elif opinion is not None and opinion.is_complete:
+        yield "the kernel, a second implementation, contradicts a verdict. Please report this as a bug of clusterproof"
+    elif opinion is not None and opinion.is_complete and has_proofs:
         yield f"the kernel, a second implementation, repeated the proofs in full: {counted(opinion.states, 'state')}"
-    elif opinion is not None:
-        sampled = f"the kernel, a second implementation, sampled {counted(opinion.states, 'state')}"
+    elif opinion is not None and has_proofs:
+        total = max(opinion.checked_states, opinion.shared_states)  # a reduction may have left out more
+        sampled = f"the kernel, a second implementation, sampled {opinion.shared_states:,} of {counted(total, 'state')}"
         yield f"{sampled}, stopped early: {opinion.cut}" if opinion.cut else f"{sampled} and broke no proof"
     if audit is not None and audit.failed:
         yield "a random run without reductions contradicts a proof. Please report this as a bug of clusterproof"

@@ -34,6 +34,7 @@ class Reduction(Enum):
     PLACEMENT_SYMMETRY = "placement symmetry", Basis.ARGUMENT
     COMPOSITION = "compositional verification", Basis.ARGUMENT
     SET_SPLITTING = "set splitting", Basis.TEST
+    STATEMENT_CACHE = "statement cache", Basis.TEST
     HASH_COMPACTION = "hash compaction", Basis.PROBABILITY
 
     def __init__(self, title: str, basis: Basis) -> None:
@@ -46,8 +47,8 @@ def in_order(reductions: Collection[Reduction]) -> list[Reduction]:
 
 
 def is_reduced(reductions: Collection[Reduction]) -> bool:
-    """Whether a search left something out on purpose. Hash compaction only stores each state in less memory."""
-    return any(each is not Reduction.HASH_COMPACTION for each in reductions)
+    """Whether a search left out states on purpose. The others only save calls and memory."""
+    return any(each not in (Reduction.STATEMENT_CACHE, Reduction.HASH_COMPACTION) for each in reductions)
 
 
 def reductions_json(reductions: Collection[Reduction]) -> list[dict[str, str]]:

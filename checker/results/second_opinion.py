@@ -1,4 +1,4 @@
-"""The summary of what the kernel says about the proofs of a check."""
+"""The summary of what the kernel says about the verdicts of a check."""
 
 from __future__ import annotations
 
@@ -9,18 +9,29 @@ from clusterproof.data_classes import frozen
 
 @frozen(kw_only=True)
 class SecondOpinion:
-    """How far the kernel, a second implementation of the language, has repeated the proofs."""
+    """How far the kernel, a second implementation of the language, has repeated a check."""
 
     states: int = 0
     """The number of its own states that it has visited."""
+    shared_states: int = 0
+    """Those of them that the check has too. The kernel also has states between two timers."""
+    checked_states: int = 0
+    """The number of states of the check, without merging."""
+    replayed: int = 0
+    """The number of counterexamples that it has confirmed."""
     is_complete: bool = False
     """Whether these include all states of the proofs. Otherwise they are a sample."""
     failed: bool = False
-    """Whether it contradicts a proof."""
+    """Whether it contradicts a verdict."""
     cut: str = ""
     """The reason why it stopped early."""
 
     def to_json(self) -> dict[str, Any]:
         """As JSON."""
-        stopped_by = self.cut or None
-        return {"states": self.states, "complete": self.is_complete, "failed": self.failed, "stopped_by": stopped_by}
+        return {
+            "states": self.states,
+            "complete": self.is_complete,
+            "replayed": self.replayed,
+            "failed": self.failed,
+            "stopped_by": self.cut or None,
+        }

@@ -40,6 +40,8 @@ class Compiled:
     """A system prepared for the engines."""
 
     system: System[Any]
+    ticks_at_first: bool | None = field(default=None, kw_only=True)
+    """Whether the clock ticks from the start; None if nobody knows yet."""
     schema: Schema = field(init=False)
     evaluator: Evaluator = field(init=False)
     instances: tuple[Instance, ...] = field(init=False)
@@ -69,8 +71,6 @@ class Compiled:
     """The sets of instances that share one fairness condition."""
     divisible: bool = field(init=False, default=True)
     """Whether actions may be evaluated in parts; see `action_parts`."""
-    ticks: bool = field(init=False, default=False)
-    """Whether timers count down second by second, because a function may read the time that is left."""
     _serials: Renumbering = field(init=False)
     _with_deadline: tuple[Instance, ...] = field(init=False)
     _some_act_last: bool = field(init=False)
@@ -78,10 +78,11 @@ class Compiled:
     def __attrs_post_init__(self) -> None:
         states = self.system.initial_states
         self.schema = Schema(states[0])
-        has_timers = self.schema.is_own and any(slot.role == "timer" for slot in self.schema.slots)
-        self.ticks = has_timers and reads_time_left(self.system.functions)
-        if self.ticks:
-            self.schema.longest_untimed = None
+        ticks = self.ticks_at_first
+        if ticks is None and self.schema.may_tick and self.system.timing == "untimed":  # lengths cannot be restored
+            ticks = reads_time_left(Compiled(self.system, ticks_at_first=False))
+        if ticks:
+            self.schema.set_clock(ticks=True)
         self.instances = self._instances()
         # The instances come first: budgets and deadlines are slots too, and the evaluator needs the number of slots.
         self.evaluator = Evaluator(self.schema, timed=self.system.timing == "timed")
@@ -99,6 +100,11 @@ class Compiled:
         if self.system.constraint is not None:
             self.constraint = tuple(self.property_instances(self.system.constraint))
         self._prepare()
+
+    @property
+    def ticks(self) -> bool:
+        """Whether timers count down second by second, because a function reads the time that is left."""
+        return self.schema.ticks
 
     def _prepare(self) -> None:
         """Compute what every step needs: the slots of timers, serial numbers and deadlines."""
@@ -483,7 +489,7 @@ class Compiled:
         part.system, part.schema, part.evaluator, part.clock = self.system, self.schema, self.evaluator, self.clock
         part.instances = tuple(instances)
         part.observe, part.starts = None, ()
-        part.divisible, part.ticks = False, self.ticks
+        part.divisible, part.ticks_at_first = False, self.ticks_at_first
         part.shared_cache, part.constraint, part.groups = self.shared_cache, self.constraint, self.groups
         part._prepare()
         return part

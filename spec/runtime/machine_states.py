@@ -36,8 +36,9 @@ class ValueTables:
             raise SpecError(f"{state!r} is no state of this machine.\n  begin with machine.initial[0]")
         self._operations += 1
         if self._operations > MAX_OPERATIONS:
-            purity, self.compiled = self.compiled.evaluator.purity, Compiled(self.compiled.system)
-            self.compiled.shared_cache, self.compiled.evaluator.purity = SharedCache(), purity
+            old, self.compiled = self.compiled, Compiled(self.compiled.system)
+            self.compiled.shared_cache, self.compiled.evaluator.purity = SharedCache(), old.evaluator.purity
+            self.compiled.schema.ticks = old.ticks
             self.generation, self._operations = self.generation + 1, 0
         return state.row
 

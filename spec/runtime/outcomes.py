@@ -12,7 +12,7 @@ from clusterproof.runtime.recorder import Reader, Recorder
 from clusterproof.runtime.schema import Schema, Slot
 from clusterproof.runtime.serial_numbers import SerialNumber
 from clusterproof.runtime.source_lines import at
-from clusterproof.values import HeldSerial, Timer, is_fresh
+from clusterproof.values import HeldSerial, Timer, is_fresh, unwatched
 
 _SERIALS = ("serial", "held serial")
 
@@ -63,7 +63,7 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> ActionOutcome
 
 def stored_value(schema: Schema, recorder: Recorder, number: int) -> Any:
     """The value that a run has assigned to a slot, as a row holds it. Raises SpecError if the slot cannot hold it."""
-    slot, value = schema.slots[number], recorder.writes[number]
+    slot, value = schema.slots[number], unwatched(recorder.writes[number])
     if slot.role == "timer" and not (value is None or isinstance(value, Timer)):
         _refuse_no_timer(slot, value, recorder.who)
     elif slot.role in _SERIALS:

@@ -9,11 +9,24 @@ from __future__ import annotations
 import builtins
 import copy
 import enum
+import re
 import sys
 from abc import ABC
 from collections.abc import Iterable, Iterator, Mapping
+from datetime import date, datetime, timedelta
+from decimal import Decimal
+from fractions import Fraction
 from functools import partial
-from types import BuiltinFunctionType, FunctionType, MemberDescriptorType, MethodType, MethodWrapperType, ModuleType
+from types import (
+    BuiltinFunctionType,
+    FunctionType,
+    GenericAlias,
+    MemberDescriptorType,
+    MethodType,
+    MethodWrapperType,
+    ModuleType,
+    UnionType,
+)
 from typing import Any, Generic, Protocol
 
 from attrs import field
@@ -29,6 +42,12 @@ _STATELESS = frozenset({
     "json", "math", "operator", "re", "statistics", "string", "textwrap", "typing",
 })  # fmt: skip
 """The libraries whose functions leave nothing behind that a later call could find, except those in `_REACH_ANY`."""
+
+_IMMUTABLE = frozenset({
+    object, bytes, complex, range, Decimal, Fraction, date, datetime, timedelta, re.Pattern, GenericAlias, UnionType,
+    type(...), type(NotImplemented),
+})  # fmt: skip
+"""The types whose objects never change, beside the plain ones. A hash is no evidence: a ContextVar has one."""
 
 _REACH_ANY = (globals, eval, exec, __import__)
 _CODE = (ModuleType, type, FunctionType, MethodType, BuiltinFunctionType, MethodWrapperType, partial)
@@ -121,9 +140,8 @@ class OuterObjects:
             return [cls, getattr(value, "__dict__", None), *slots.values()]
         if is_built_in(cls):  # an action or a property leads to a function that `user_functions` does not find
             return None if hasattr(value, "function") else contents_of({**value} if isinstance(value, Mapping) else ())
-        is_value = cls is object or (cls.__hash__ not in (None, object.__hash__) and not is_ordinary(cls))
         is_declaration = cls.__module__ == "typing" or (hasattr(cls, "__get__") and not callable(value))
-        return () if is_value or is_declaration or cls is staticmethod else None
+        return () if cls in _IMMUTABLE or is_declaration or cls is staticmethod else None
 
     def _watch(self, owner: Any, content: Any) -> None:
         self._owners.append(owner)

@@ -16,6 +16,7 @@ from clusterproof.errors import SpecError, UserCodeError, impure, varying
 from clusterproof.linearizability import answered, called, linearizable
 from clusterproof.runtime.external_inputs import external_inputs_of, is_built_in
 from clusterproof.runtime.source_lines import at
+from clusterproof.runtime.tracing import Tracer
 from clusterproof.runtime.user_code import running
 from clusterproof.runtime.variations import Variation, is_varied, variations_of
 from clusterproof.state_class import evolve
@@ -30,7 +31,8 @@ MAX_REPEATED = 12
 """The first evaluations of each function are repeated, up to this many."""
 
 MAX_VARIED = 500
-"""If a function uses sets or the clock, up to this many evaluations are repeated with `variations`."""
+"""If a function uses sets or the clock, this many evaluations are repeated with `variations`, and each later one that
+reaches a new line."""
 
 _YIELD_IT = "in a property, write yield claim(...) or yield from other(...)"
 
@@ -44,6 +46,8 @@ class PurityCheck:
     is_varying: bool = field(init=False, default=False)
     """Whether a variation is running, so that the evaluator must call the original function."""
     _evaluated: dict[Function, int] = field(init=False, factory=dict)
+    _tracers: dict[Function, Tracer] = field(init=False, factory=dict)
+    """One for each function of the user. It watches the evaluations after the first MAX_VARIED."""
 
     def evaluate(self, function: Function, who: str, evaluate: Callable[[], T], summary: Callable[[T], object]) -> T:
         """Return the result of `evaluate`, after checking that repeated calls agree. Built-in functions run once.
@@ -53,14 +57,22 @@ class PurityCheck:
         Raises ImpureError for a function whose results differ, and SpecError if they would in another process.
         """
         before = self._evaluated.get(function, 0)
-        if before >= MAX_VARIED or not self.is_needed:
+        if not self.is_needed:
             return evaluate()
         if not before and is_built_in(function):
             self._evaluated[function] = MAX_VARIED
             return evaluate()
-        found = evaluate()
+        if before < MAX_VARIED:
+            found = evaluate()
+        elif (tracer := self._tracers.get(function)) is None:
+            return evaluate()
+        else:
+            unreached, found = len(tracer.unreached), tracer.run(evaluate)
+            if len(tracer.unreached) == unreached:
+                return found
         if not before:
             _refuse_mistakes_in_source(function, who)
+            self._tracers[function] = Tracer(function, watches_lines=is_varied(function), refuses_unknown=False)
         self._evaluated[function] = before + 1
         if before < MAX_REPEATED and any(evaluate() != found for _ in range(1 if before else FIRST_REPEATS)):
             raise impure(who)
@@ -72,7 +84,7 @@ class PurityCheck:
         return found
 
     def has_finished(self, function: Function) -> bool:
-        """Whether further evaluations of a function would not be repeated."""
+        """Whether further evaluations of a function are repeated only if they reach a new line."""
         count = self._evaluated.get(function, 0)
         return not self.is_needed or count >= MAX_VARIED or (count >= MAX_REPEATED and not is_varied(function))
 

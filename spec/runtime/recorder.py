@@ -191,7 +191,7 @@ class Recorder:
     """Whether the action is the user's, so that `lines` is kept and values are checked against their types."""
     lines: dict[int, str] = Factory(dict)
     """The line of the last assignment to each slot."""
-    language_errors: list[Exception] = Factory(list)
+    language_errors: list[BaseException] = Factory(list)
     """See `errors.LANGUAGE_ERRORS`."""
     _in_folds: set[int] = Factory(set)
 
@@ -327,7 +327,7 @@ class Recorder:
 
     def storable(self, value: Any) -> Any:
         """Convert a value to the form that a slot holds. Raises SpecError if it is mutable."""
-        if value.__class__ in SIMPLE or plain_identity(value):
+        if value.__class__ in SIMPLE or plain_identity(value) or hasattr(type(value), "IS_WATCHED"):
             return value
         value = ordered(value)
         try:

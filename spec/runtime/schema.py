@@ -19,18 +19,19 @@ import attrs
 
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.data_classes import frozen
-from clusterproof.errors import SpecError
+from clusterproof.errors import SpecError, TimeIsRead, recorded
 from clusterproof.runtime.declared_types import DeclaredTypes
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.foreign_objects import ForeignObjects
 from clusterproof.runtime.ordered_sets import OrderedSet, normalised, ordered, sort_key, with_shared_members
 from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.recorder import current_recorder
 from clusterproof.runtime.records import everything_in, hints_of_fields, identity_of, refuse_lookalikes, types_in
 from clusterproof.runtime.serial_numbers import SerialNumber, SerialText
 from clusterproof.runtime.shapes import Kind, Shape, assign, short_text
 from clusterproof.runtime.slot_roles import Role, id_type_of, role_of
 from clusterproof.state_class import display_name, is_state_class
-from clusterproof.values import Latch, Timer, is_fresh
+from clusterproof.values import Latch, Timer, WatchedTimer, is_fresh
 
 _PIECE = 64
 """The number of characters that `differing_slots` compares at once."""
@@ -70,7 +71,7 @@ class Schema:
         self.decode: list[list[Any]] = []
         """For each slot: its values, by the code of their character."""
         self.visible: list[list[Any]] = []
-        """The same values as functions see them. They differ only for serial numbers."""
+        """The same values as functions see them. They differ only for serial numbers and a user's timers."""
         self._encode: list[dict[Any, str]] = []
         self.universes: dict[Any, tuple[Any, ...]] = {}
         """The ids of each id type."""
@@ -88,11 +89,15 @@ class Schema:
         """A cache from (slot of a split set, characters of its members) to the character of the whole set."""
         if not is_state_class(type(initial)):
             raise SpecError(_no_state(initial))
-        self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
         self.is_own = not is_built_in(type(initial))
         """Whether the state class is the user's. The built-in models are tested to need fewer states."""
         self.longest_untimed: int | None = int(self.is_own)
         """The time left on every running timer of an untimed system: 0 is due at once. None keeps the lengths."""
+        self.ticks = False
+        """Whether timers count down second by second, because a function reads the time that is left."""
+        self.restarts = False
+        """Whether the first such read raises TimeIsRead. Otherwise the clock ticks from then on."""
+        self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
         self._link_references()
         self._keep_order_of_serials()
         self.serial_slots = frozenset(slot.number for slot in self.slots if slot.role in ("serial", "held serial"))
@@ -127,24 +132,38 @@ class Schema:
             if not plain:
                 self.foreign.watch(slot, code, self.slots[slot].path, value)
             if self.visible[slot] is not self.decode[slot]:
-                self.visible[slot].append(None if value is None else self._serial(self.slots[slot], value))
+                self.visible[slot].append(self._as_seen(value))
         return code
 
-    def _serial(self, slot: Slot, rank: int, shift: int = 0) -> SerialNumber:
-        """A serial number as functions see it. Even ranks are those that no HeldSerial holds; see `renumbering`."""
-        number = SerialNumber(rank + shift)
+    def _as_seen(self, value: Any, shift: int = 0) -> Any:
+        """A timer or the rank of a serial number, as functions see it."""
+        if value is None or isinstance(value, Timer):
+            return WatchedTimer(value, self._note_time_read) if value is not None and value.armed else value
+        number = SerialNumber(value + shift)
         number.shift = shift
-        if slot.role == "serial" and rank % 2 == 0 and self.is_own:
-            number.unheld_in = slot.path
         return number
+
+    @property
+    def may_tick(self) -> bool:
+        """Whether the state has timers whose reads are watched: those of a user."""
+        return self.is_own and any(slot.role == "timer" for slot in self.slots)
+
+    def set_clock(self, *, ticks: bool) -> None:
+        """Decide whether timers keep their lengths and count down second by second. Call it before the first step."""
+        self.ticks, self.longest_untimed = ticks, None if ticks else 1
+
+    def _note_time_read(self) -> None:
+        if not self.ticks and (recorder := current_recorder()) is not None and not recorder.explaining:
+            if self.restarts:
+                raise recorded(TimeIsRead())
+            self.ticks = True
 
     @contextmanager
     def other_serials(self) -> Iterator[None]:
         """A context in which functions see larger serial numbers, in the same order."""
         usual = {slot: [*self.visible[slot]] for slot in self.serial_slots}
         for slot in usual:  # the views hold these lists
-            ranks = self.decode[slot]
-            self.visible[slot][:] = [None if n is None else self._serial(self.slots[slot], n, _SHIFT) for n in ranks]
+            self.visible[slot][:] = [self._as_seen(rank, _SHIFT) for rank in self.decode[slot]]
         try:
             yield
         finally:
@@ -254,7 +273,8 @@ class Schema:
         self.slots.append(Slot(number=number, **description))
         self.presence_slots.append(self._presence_slot)
         self.decode.append([])
-        self.visible.append([] if description.get("role") in ("serial", "held serial") else self.decode[-1])
+        role = self.slots[number].role
+        self.visible.append([] if role.endswith("serial") or (role == "timer" and self.is_own) else self.decode[-1])
         self._encode.append({})
         return number
 
@@ -374,10 +394,9 @@ class Schema:
         )
 
     def _keep_order_of_serials(self) -> None:
-        """Treat several Serials as held if any number is held, because it may be compared with each of them."""
-        serials = [slot for slot in self.slots if slot.role == "serial"]
-        if self.is_own and len(serials) > 1 and any(slot.role == "held serial" for slot in self.slots):
-            for slot in serials:
+        """Treat all Serials of a user as held: a step property may compare any number before a step with any after."""
+        for slot in self.slots if self.is_own else ():
+            if slot.role == "serial":
                 self.slots[slot.number] = attrs.evolve(slot, role="held serial")
 
 

@@ -12,12 +12,10 @@ from clusterproof.runtime.recorder import current_recorder
 class SerialNumber(int):
     """A serial number as functions see it. It can be compared with other serial numbers and with `fresh`.
 
-    The checker keeps only its order relative to the held numbers. So within an evaluation, calculating with it or
-    comparing it with a plain number raises SpecError.
+    The checker keeps only its order. So within an evaluation, calculating with it or comparing it with a plain number
+    raises SpecError.
     """
 
-    unheld_in = ""
-    """The path of its field, if no HeldSerial holds the number. Another field may then wrongly look equal to it."""
     shift = 0
     """The amount by which it exceeds its rank; see `Schema.other_serials`."""
     __hash__ = int.__hash__
@@ -72,10 +70,6 @@ def _comparison(name: str) -> Callable[[SerialNumber, Any], Any]:
     def compared(self: SerialNumber, other: Any) -> Any:
         if type(other) in (int, float, bool):
             _refuse(f"is compared with {other!r}", "compare it with a Serial, a HeldSerial or fresh")
-        ours, theirs = self.unheld_in, getattr(other, "unheld_in", "")
-        if ours and theirs and ours != theirs and int.__eq__(self, other) and current_recorder() is not None:
-            message = f"{ours} is compared with {theirs}, but the order of two Serials is not kept.\n"
-            raise SpecError(message + "  annotate both fields HeldSerial")
         return compare(self, other) if isinstance(other, SerialNumber) or type(other) is int else NotImplemented
 
     return compared

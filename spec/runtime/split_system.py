@@ -49,7 +49,6 @@ class SplitSystem(Compiled):
             whole.groups,
             whole.constraint,
         )
-        self.ticks = whole.ticks
         self.starts = [self.schema.split_row(row) for row in whole.initial_rows()]
         self._confirmed = lru_cache(maxsize=4096)(self._confirm)  # the parts of an action meet the same rows
         self._undivided = {instance.number: instance for instance in whole.instances}

@@ -1,67 +1,47 @@
-"""How timers run out in a user's specification: when the clock has to tick, and the steps that replace the clock."""
+"""The timers of a user's untimed specification: the steps by which they run out, and whether their lengths count."""
 
 from __future__ import annotations
 
-import ast
 import inspect
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from types import FunctionType, NoneType
+import random
+from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
 from clusterproof.components import Action, Component
+from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.fairness import Fairness
-from clusterproof.runtime.rewriting import definition, names_in, outer_names
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
-from clusterproof.runtime.user_code import user_functions
-from clusterproof.values import Timer
+from clusterproof.runtime.shared_cache import SharedCache
+from clusterproof.values import Timer, unwatched
 
 Path = tuple[tuple[Shape, Any], ...]
 """The way from the state to a field: each record or collection, with the name or the id of its part."""
 
-
-def reads_time_left(functions: Iterable[Callable[..., Any]]) -> bool:
-    """Whether a function may tell running timers apart, by `seconds` or by a comparison such as `t == Timer(3)`."""
-    return any(map(_reads_time_left, user_functions(functions)))
+TRIAL_STEPS = 200
 
 
-def _reads_time_left(function: FunctionType) -> bool:
-    tree, known = definition(function), dict(outer_names(function))
-    if tree is None:  # the methods that `dataclass` generates have no source, and touch only their own fields
-        return "seconds" in names_in(function.__code__) and not function.__name__.startswith("__")
-    nodes = list(ast.walk(tree))
-    for node in nodes:  # a parameter or a local variable hides an outer name
-        if isinstance(node, ast.arg) or (isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)):
-            known.pop(node.arg if isinstance(node, ast.arg) else node.id, None)
-    for node in nodes:
-        match node:
-            case ast.Assign([ast.Name(name)], value) if _has_running_timer(value, known):
-                known[name] = Timer(1)
-            case ast.Attribute(owner, "seconds") if isinstance(_value_of(owner, known), (Timer, NoneType)):
-                return True
-    return any(_has_running_timer(node, known) for node in nodes if isinstance(node, (ast.Compare, ast.pattern)))
+def reads_time_left(trial: Any) -> bool:
+    """Whether a random run reads the time left on a timer. A check needs no such guess, because it can start again.
 
-
-def _value_of(node: ast.AST, known: Mapping[str, Any]) -> Any:
-    """The constant that a name such as `LEASE` or `config.lease` stands for; None if it is unknown."""
-    if isinstance(node, ast.Attribute):
-        owner = _value_of(node.value, known)
-        return None if owner is None else getattr(owner, node.attr, None)
-    return known.get(node.id) if isinstance(node, ast.Name) else None
-
-
-def _has_running_timer(tree: ast.AST, known: Mapping[str, Any]) -> bool:
-    for node in ast.walk(tree):
-        match node:
-            case ast.Call(cls, [_]) | ast.Call(cls, keywords=[_]) | ast.MatchClass(cls):
-                if _value_of(cls, known) is Timer:
-                    return True
-            case _:
-                value = _value_of(node, known)
-                listed = value if isinstance(value, (tuple, list, set, frozenset)) else [value]
-                if any(isinstance(each, Timer) and each.seconds for each in listed):
-                    return True
-    return False
+    trial: a new `Compiled`, which this uses up.
+    """
+    trial.evaluator.purity.is_needed, trial.shared_cache = False, SharedCache()
+    chance, row = random.Random(0), None  # noqa: S311  (a sample, not a secret)
+    with suppress(SpecError, UserCodeError):  # whoever takes these steps reports it
+        applying = (prop for prop in trial.system.properties if not prop.timed_only)
+        properties = [each for prop in applying for each in trial.property_instances(prop)]
+        for _ in range(TRIAL_STEPS):
+            row = row or chance.choice(trial.initial_rows())
+            step = chance.choice((not trial.is_beyond(row) and trial.steps(row).steps) or [None])
+            for each in properties:
+                if each.prop.kind != "step":
+                    trial.judge(each, row)
+                elif step:
+                    trial.judge(each, row, step.raw, step.instance.info)
+            row = step and step.row
+    return bool(trial.ticks)
 
 
 def expiries(schema: Schema) -> Iterator[tuple[Action[Any], tuple[Any, ...]]]:
@@ -92,10 +72,10 @@ def _running_out(name: str, path: Path) -> Any:
             value = getattr(parent, key) if shape.kind == "object" else parent.get(key)
             if value is None:
                 return
-        if value.seconds and shape.kind == "object":
-            setattr(parent, key, Timer(value.seconds - 1))
-        elif value.seconds:
-            parent[key] = Timer(value.seconds - 1)
+        if (left := unwatched(value).seconds) and shape.kind == "object":
+            setattr(parent, key, Timer(left - 1))
+        elif left:
+            parent[key] = Timer(left - 1)
 
     function: Any = run_out
     id_types = [shape.key_type for shape, _ in path if shape.kind != "object"]

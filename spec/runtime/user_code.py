@@ -66,14 +66,19 @@ def _is_own(value: Any, package: str) -> bool:
     is_function = isinstance(value, FunctionType)
     module = str(value.__globals__.get("__name__") if is_function else value.__module__)
     is_generated = is_function and value.__code__.co_filename.startswith("<attrs")
-    if is_generated or f"{module}.".startswith(BUILT_IN):
+    return not is_generated and is_own_module(module, package)
+
+
+def is_own_module(module: str, package: str) -> bool:
+    """Whether a module is the user's. package: as for `_is_own`."""
+    if f"{module}.".startswith((BUILT_IN, "namedtuple_")):
         return False
     return module.partition(".")[0] == package or not _is_installed(module)
 
 
 def _named_by(value: Any, package: str) -> Iterable[Any]:
     if isinstance(value, (tuple, list, set, frozenset)):
-        return list(value)
+        return [*value, type(value)]  # a NamedTuple may have methods
     if isinstance(value, dict):
         return list(value.values())
     if isinstance(value, partial):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import contextlib
+import copy
 import dataclasses
 import enum
 from collections.abc import Callable
@@ -30,6 +32,7 @@ from clusterproof import (
 )  # fmt: skip
 from clusterproof.checker import testing
 from clusterproof.checker.check import check_system
+from clusterproof.checker.check.assumptions import SLOW_STEPS
 from clusterproof.checker.reports.proof_basis import audit_lines
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.runtime.compiled import Compiled
@@ -90,9 +93,10 @@ def test_a_small_proof_is_repeated_and_a_large_one_is_sampled(monkeypatch: pytes
     small, large = (check_system(oven(is_not_cold, gets_warm, top=top)) for top in (3, 20))
 
     assert (small.verdict, large.verdict) == (Verdict.PROVED, Verdict.PROVED)
-    assert small.to_json()["kernel"] == {"states": 4, "complete": True, "failed": False, "stopped_by": None}
+    expected = {"states": 4, "complete": True, "replayed": 0, "failed": False, "stopped_by": None}
+    assert small.to_json()["kernel"] == expected
     assert "in full: 4 states" in next(audit_lines(small))
-    assert "sampled" in next(audit_lines(large))
+    assert "sampled 21 of 21 states" in next(audit_lines(large))
     assert check_system(oven(is_not_cold), audit=False).second_opinion is None
 
 
@@ -239,7 +243,44 @@ def by_other_seconds(s: Oven) -> bool:
     return s.heat < BREAD.seconds
 
 
-@pytest.mark.parametrize("is_soon", [by_keyword, by_variable, by_constant, by_other_seconds])
+def by_being_off(s: Oven) -> bool:
+    s.light = copy.deepcopy(s.bell)
+    return s.light not in (Timer(), Timer(0)) and evolve(s, heat=1).bell.armed
+
+
+def by_key(s: Oven) -> bool:
+    return {Timer(3): True}.get(s.bell, False)
+
+
+def by_text(s: Oven) -> bool:
+    return f"{s.bell}" == "3s"
+
+
+def by_pattern(s: Oven) -> bool:
+    match s.bell:
+        case Timer(3):
+            return True
+    return False
+
+
+def by_another_field(s: Oven) -> bool:
+    s.light = s.bell
+    return s.light.seconds == 3
+
+
+def by_swallowing(s: Oven) -> bool:
+    with contextlib.suppress(BaseException):
+        return s.bell.seconds == 3
+    return False
+
+
+@pytest.mark.parametrize(
+    "is_soon",
+    [
+        *(by_keyword, by_variable, by_constant, by_key, by_text, by_pattern, by_another_field, by_swallowing),
+        *(by_other_seconds, by_being_off),
+    ],
+)
 def test_the_clock_ticks_only_if_a_function_can_notice(is_soon: Callable[[Oven], bool]) -> None:
     """A slow step may then come in any second, also for the kernel."""
     cook = Component("cook", urgent=False)
@@ -255,8 +296,10 @@ def test_the_clock_ticks_only_if_a_function_can_notice(is_soon: Callable[[Oven],
 
     system = System(Oven(bell=Timer(5)), components=[cook], properties=[opens])
 
-    assert Compiled(system).ticks is (is_soon is not by_other_seconds)
-    assert check_system(system).verdict is Verdict.PROVED
+    for audit in (True, False):
+        result = check_system(system, audit=audit)
+        assert result.verdict is Verdict.PROVED
+        assert (SLOW_STEPS in result.assumptions) is (is_soon in (by_other_seconds, by_being_off))
 
 
 class Heat(enum.Flag):

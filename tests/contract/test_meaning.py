@@ -206,25 +206,6 @@ def test_the_text_of_a_serial_number_is_refused() -> None:
         check_system(desk(tag))
 
 
-def test_two_serials_without_a_held_one_cannot_be_compared() -> None:
-    """If the state holds no number, the order of its Serials is unknown."""
-
-    @Component("clerk").action
-    def compare(s: Versions) -> None:
-        require(s.one < s.two)
-
-    with pytest.raises(SpecError, match="the order of two Serials is not kept"):
-        compare.outcomes(Versions())
-
-
-@state
-class Versions:
-    """Serials, of which none is held."""
-
-    one: Serial = 0
-    two: Serial = 0
-
-
 NETWORK = Network("sent", loses=True)
 
 

@@ -117,6 +117,19 @@ def test_the_verdicts_are_the_same() -> None:
     assert len({each for each in seen if each[1] is not None}) == 2 * 8
 
 
+def test_every_counterexample_is_confirmed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The kernel replays the counterexamples of all kinds of properties, and contradicts none."""
+    monkeypatch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: True)
+    replayed = 0
+    for seed in seeds(16):
+        system = attrs.evolve(service(seed, actions=4), timing="timed" if seed % 4 else "untimed")
+        refuted = [name for name, verdict in verdicts_of(system, audit=False).items() if verdict is Verdict.REFUTED]
+        opinion = check_system(system, properties=refuted, bounds=Bounds(states=1000)).second_opinion
+        assert opinion is None or not opinion.failed, seed
+        replayed += opinion.replayed if opinion else 0
+    assert replayed > 30
+
+
 def test_more_behaviours_prove_no_more() -> None:
     """More faults, or no timing, never turn a refuted invariant or deadlock into PROVED."""
     refuted = 0

@@ -15,7 +15,7 @@ from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep
 from clusterproof.checker.search.replay.differences import Differences, objects_present, state_values
 from clusterproof.checker.search.replay.messages import follow_messages
 from clusterproof.checker.search.replay.narrated import arrows_of, narrated, with_line
-from clusterproof.checker.search.replay.replay import replay_steps
+from clusterproof.checker.search.replay.replay import TICKS, replay_steps
 from clusterproof.checker.search.replay.whole_states import Serials, serial_names, state_parts
 from clusterproof.checker.search.shared.answers import Counterexample, has_clock, plain
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
@@ -84,7 +84,7 @@ class _TraceBuilder:
         """The whole trace."""
         found, compiled = self.found, self.compiled
         prop, rows = found.instance.prop, found.path.rows
-        liveness = prop.kind in LIVENESS
+        liveness, keeps_lengths = prop.kind in LIVENESS, compiled.schema.longest_untimed is None
         promised = [one for one in found.starved if one.fairness is not None]
         messages, processes = follow_messages(compiled, found.path, self.shown)
         steps = self._steps()
@@ -119,6 +119,7 @@ class _TraceBuilder:
                 "loop_from": found.loop_from,
                 "sliced": False,
                 "slice": None,
+                **({TICKS: keeps_lengths} if compiled.schema.may_tick and not compiled.evaluator.timed else {}),
             },
         )
 

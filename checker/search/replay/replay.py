@@ -14,6 +14,9 @@ from clusterproof.wording import listed
 START_SEED = "start_seed"
 """The key in `Trace.run` for the seed of an initial state that the audit drew at random."""
 
+TICKS = "ticks"
+"""The key in `Trace.run` that says whether the timers of an untimed system keep their lengths."""
+
 
 class ReplayError(Exception):
     """A step is not enabled, or leads to another state."""
@@ -22,6 +25,8 @@ class ReplayError(Exception):
 def start_of(compiled: Compiled, run: Mapping[str, Any]) -> str:
     """The row in which a trace begins. Raises ReplayError if there is none."""
     number, seed = run.get("initial", 0), run.get(START_SEED)
+    if TICKS in run and compiled.schema.may_tick:
+        compiled.schema.set_clock(ticks=bool(run[TICKS]))
     if seed is not None:
         from clusterproof.checker.search.walks.starts import Starts  # noqa: PLC0415  (few traces need it)
 
@@ -61,6 +66,9 @@ def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None,
     named = f"step {number}, {step_text(instance, label)},"
     enabled = compiled.steps(row).steps
     matching = [step for step in enabled if step.instance is instance and step.label == label]
+    if not matching and instance is compiled.clock and compiled.schema.may_tick and not compiled.schema.restarts:
+        compiled.schema.ticks = label == "+1s"  # the function that reads the time left may be in another run
+        matching = [step for step in compiled.steps(row).steps if step.instance is instance and step.label == label]
     if not matching and not compiled.evaluator.timed:  # older traces have no steps by which timers run out
         later = compiled.steps(compiled.with_timers_due(row)).steps
         matching = [step for step in later if step.instance is instance and step.label == label]

@@ -96,11 +96,13 @@ def _is_futile(search: LearnedSearch) -> bool:
     return search.options.find_ends and search.cut is not None
 
 
-def _reductions(classes: Classes | None) -> list[Reduction]:
+def _reductions(search: LearnedSearch, classes: Classes | None) -> list[Reduction]:
     """The reductions of a search that merges states by these ids."""
     merged = () if classes is None else classes.of
     declared = [Reduction.DECLARED_SYMMETRY for each in merged if each.declared]
-    return [Reduction.HASH_COMPACTION, *declared, *(Reduction.SYMMETRY for each in merged if not each.declared)]
+    found = [Reduction.SYMMETRY for each in merged if not each.declared]
+    cached = [Reduction.STATEMENT_CACHE] if any(search.cuts.statements.calls().values()) else []
+    return [Reduction.HASH_COMPACTION, *declared, *found, *cached]
 
 
 def _run_of(
@@ -112,7 +114,7 @@ def _run_of(
     is_over = search.options.is_late or _is_futile(search)
     return EngineRun(
         engine="learned",
-        answers=tuple(answer.using(*_reductions(classes)) for answer in found),
+        answers=tuple(answer.using(*_reductions(search, classes)) for answer in found),
         states=search.states,
         transitions=search.transitions,
         stuttering=search.stuttering,

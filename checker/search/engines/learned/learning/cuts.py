@@ -21,7 +21,7 @@ from clusterproof.checker.search.engines.learned.learning.whole_functions import
 from clusterproof.checker.search.engines.learned.loops import kernel_pieces as pieces
 from clusterproof.checker.search.engines.learned.orbits import SymmetryLost
 from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
-from clusterproof.checker.search.engines.learned.pieces.cache import OutdatedError, PieceCache
+from clusterproof.checker.search.engines.learned.pieces.cache import NEW_LINE, OutdatedError, PieceCache
 from clusterproof.checker.search.engines.learned.pieces.consequences import Consequences
 from clusterproof.checker.search.engines.learned.pieces.following import Followed, Follower
 from clusterproof.checker.search.engines.learned.pieces.mappings import Mappings
@@ -313,6 +313,7 @@ class Cuts:
             of_rows, first_pieces = places[:, 0].tolist(), starts[places[:, 1], 0]
             times = np.array(self.learn(misses, lambda index: pause(of_rows[index])))
             is_due = (times > 0) & (times <= at_first) & (misses[:, pieces.MISSED_PIECE] != first_pieces)
+            is_due |= times == NEW_LINE  # the whole function then varies the order of sets
             is_due[offset::every] = True
             sample.extend(map(tuple, places[is_due & (first_pieces != pieces.WHOLE)].tolist()))
 

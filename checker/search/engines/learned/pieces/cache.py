@@ -31,6 +31,7 @@ MAX_ENTRIES = 1 << 22
 
 FIRST_BUCKETS = 1 << 12
 PAUSE_EVERY = 16
+NEW_LINE = -1
 
 Learned = tuple[Collection[int], Folds | None, Sequence[int]]
 """The result of a piece: the registers that it read, in order; its folds, if any; and its leaf (see `PieceTrees`)."""
@@ -69,6 +70,8 @@ class PieceCache:
     """The number of registers. It grows with the variables of the functions that are cut."""
     misses: int = field(init=False, default=0)
     """The number of calls of pieces so far."""
+    has_new_line: bool = field(init=False, default=False)
+    """A statement sets it if it has run a line for the first time, which may depend on the order of a set."""
     _roots: Growing = field(init=False)
     _table: NDArray[np.int64] = field(init=False)
     leaves: Growing = field(init=False)
@@ -118,7 +121,7 @@ class PieceCache:
     def learn(self, pieces: Sequence[int], registers: NDArray[np.int32], pause: Callable[[int], None]) -> list[int]:
         """Run each piece on its row of `registers`, and add the results to the trees.
 
-        Returns for each row how often its piece has behaved in this way by now.
+        Returns for each row how often its piece has behaved in this way by now, or NEW_LINE.
         pause: is called with the index of a row: before some of them, and after a piece has raised an exception on it.
         Raises what `pause` or a piece raises; then the cache must be cleared before it is used again.
         """
@@ -146,7 +149,8 @@ class PieceCache:
             leaves += leaf
             behaviour = piece, len(reads), *leaf[:2]
             count = behaviours[behaviour] = behaviours.get(behaviour, 0) + 1
-            times.append(count)
+            times.append(NEW_LINE if self.has_new_line else count)
+            self.has_new_line = False
         self.misses += len(pieces)
         self.leaves.extend(np.array(leaves, np.int32))
         failed = add_paths(self.trees(len(paths)), np.array(paths, np.int32), registers, len(paths))

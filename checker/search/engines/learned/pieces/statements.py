@@ -28,6 +28,8 @@ from clusterproof.runtime.outcomes import refuse_open_latches, refuse_writes_to_
 from clusterproof.runtime.outer_objects import OuterObjects
 from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.recorder import Disabled, PoolExhausted
+from clusterproof.runtime.tracing import Tracer, UnknownCode
+from clusterproof.runtime.variations import is_varied
 from clusterproof.values import Timer
 
 ASK_WHOLE = (1, WHOLE, 0)
@@ -108,7 +110,9 @@ class Statements:
         if owner not in self._functions:
             outer = OuterObjects(owner.function)
             source = (cut if outer.can_be_watched else one_statement)(owner.function, views, others)
-            self._functions[owner] = Function(self, owner, source, outer)
+            is_cut = source.function is owner.function
+            tracer = Tracer(owner.function, watches_lines=is_varied(owner.function), refuses_unknown=is_cut)
+            self._functions[owner] = Function(self, owner, source, outer, tracer)
             self.cache.width = max(self.cache.width, self.cache.first_variable + len(source.variables))
         return self._functions[owner]
 
@@ -121,9 +125,10 @@ class Function:
     owner: Action[Any] | Property[Any]
     source: CutFunction
     outer: OuterObjects
+    tracer: Tracer
     calls: int = field(init=False, default=0)
     is_given_up: bool = field(init=False, default=False)
-    """Whether an object outside the state has changed, so that only the whole function is asked."""
+    """Whether only the whole function is asked, as it changes an object outside the state or calls unknown code."""
     _pieces: dict[tuple[Point, bool], int] = field(init=False, factory=dict)
 
     def accepts(self, arguments: Sequence[Any]) -> bool:
@@ -237,6 +242,7 @@ class _Statement:
         made = function.source.statement(self.point, to_the_end=self.to_the_end)
         self.name, self._run, self._yields = function.owner.name, made.run, made.yields
         self._chosen = made.chosen
+        function.tracer.allow(made.run.__code__)
         self._evaluator, self._variables = statements.compiled.evaluator, statements.cache.variables
         self._inputs = dict.fromkeys(map(function.register, made.inputs))
         position = {name: index for index, name in enumerate(made.inputs)}
@@ -247,7 +253,7 @@ class _Statement:
 
     def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
         """Run the statement once for each combination of its choices. Raises OutdatedError."""
-        evaluator, outer = self._evaluator, self.function.outer
+        evaluator, outer, tracer = self._evaluator, self.function.outer, self.function.tracer
         if outer.have_changed():
             raise self.function.give_up()
         recorder = evaluator.recorder
@@ -255,20 +261,22 @@ class _Statement:
         recorder.begin_statement(self._inputs.copy())
         evaluator.before.row, evaluator.after.row = row, after
         leaf: Any = [0]
+        unreached = len(tracer.unreached)
         try:
             self._run_all(registers, leaf)
         except UnstorableError:
             leaf = 1, self.function.piece(self.point, to_the_end=True), 0
-        except (Exception, SystemExit, Disabled, PoolExhausted):  # noqa: BLE001  (the whole function reports it)
+        except (Exception, SystemExit, Disabled, PoolExhausted, UnknownCode):  # noqa: BLE001  (the whole one says why)
             leaf = ASK_WHOLE
         finally:
             evaluator.drafts.reset()
             evaluator.before.row = evaluator.after.row = None
         folds = recorder.recorded_folds() if recorder.folds else None
         reads = recorder.reads if folds is None else folds.all_reads()
-        if outer.have_changed():
+        if tracer.has_met_unknown or outer.have_changed():
             outer.restore()
             raise self.function.give_up()
+        self.function.statements.cache.has_new_line = len(tracer.unreached) < unreached
         return reads, folds, ASK_WHOLE if evaluator.needs_whole_function(reads) else leaf
 
     def _run_all(self, registers: Sequence[int], leaf: list[int]) -> None:
@@ -322,7 +330,7 @@ class _ActionStatement(_Statement):
         while True:
             inputs = self._values(registers)
             try:
-                branch, result = self._run(*inputs)
+                branch, result = self.function.tracer.run(self._run, *inputs)
             except Disabled:
                 branch = None
             # An earlier statement may hold an alias of what a draft was made from, or have assigned what has to change.
@@ -413,10 +421,11 @@ class _PropertyStatement(_Statement):
 
     def _run_all(self, registers: Sequence[int], leaf: list[int]) -> None:
         inputs = self._values(registers)
-        made: Any = self._run(*inputs)
+        traced = self.function.tracer.run
+        made: Any = self._run(*inputs) if self._yields else traced(self._run, *inputs)
         notes: list[Any] = []
         writes: list[int] = []
-        branch, result = _drained(made, notes) if self._yields else made
+        branch, result = traced(_drained, made, notes) if self._yields else made
         following = ANSWER if branch == RETURNED else self._next(branch, result, inputs, writes)
         if following == ANSWER:
             self._add_result(result if branch == RETURNED else None, notes)
@@ -434,7 +443,7 @@ class _PropertyStatement(_Statement):
             if type(result) is not Whenever or is_generator:
                 raise _UnusualError
             notes.append(result)
-        elif (result if is_generator else _drained(_each(result), notes)) is not None:
+        elif (result if is_generator else self.function.tracer.run(_drained, _each(result), notes)) is not None:
             raise _UnusualError
 
 
