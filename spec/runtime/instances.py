@@ -18,7 +18,7 @@ from clusterproof.runtime.action_parts import ActionPart
 def text_of(value: object) -> str:
     """Format a value for steps and differences."""
     if isinstance(value, enum.Enum):
-        return str(value.value) if isinstance(value.value, str) else value.name.lower()
+        return str(value.value) if isinstance(value.value, str) else (value.name or "none").lower()
     if value is None:
         return "-"
     if isinstance(value, bool):
