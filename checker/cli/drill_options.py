@@ -61,7 +61,7 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
     drill.add_argument("--event", metavar="NAME", action="append", default=[], help="only this event")
     place = drill.add_mutually_exclusive_group()
     place.add_argument(
-        "--node", metavar="NAME", default="", help="only drain, reboot and lose this worker, as it is now"
+        "--node", metavar="NAME", action="append", default=[], help="may this worker be drained now? Repeat for several"
     )
     place.add_argument("--zone", metavar="NAME", default="", help="the same for the workers of this zone")
     drill.add_argument("--healthy", action="store_true", help="drill a dump or --live as if all in it were healthy")

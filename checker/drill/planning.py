@@ -17,6 +17,7 @@ from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, s
 from clusterproof.checker.drill.plan.grouping import Application, applications, with_addresses
 from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.drill.plan.present import present_of
+from clusterproof.checker.drill.plan.running_pods import with_injections, with_stand_ins
 from clusterproof.checker.drill.plan.second_pods import ALL
 from clusterproof.checker.drill.rules import certificates
 from clusterproof.checker.drill.rules.rule import Facts
@@ -28,7 +29,7 @@ from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_se
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
-from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
@@ -41,6 +42,7 @@ from clusterproof.checker.inputs.targets.startup import startup_seconds
 from clusterproof.checker.reports.acceptance import accepted_by
 from clusterproof.checker.stages import stage
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
@@ -54,7 +56,9 @@ NODES = {"control_plane": "managed", "workers": "4", "zones": "2"}
 def planned_drill(request: Request) -> DrillPlan:
     """The drill for an expanded request. Raises UsageError and ManifestError, each with one line."""
     _events(request, request.drill.events if request.drill else ())  # a wrong name is refused before the reading
-    plan = plan_of(request, drilled_inputs(request))
+    inputs = drilled_inputs(request)
+    running = with_injections(with_stand_ins(inputs.applied[0], request.namespace))
+    plan = plan_of(request, attrs.evolve(inputs, applied=(running, *inputs.applied[1:])))
     if not plan.facts.applications:
         raise nothing_to_drill(plan.facts.coverage)
     return plan
@@ -147,16 +151,19 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
         may_be_empty=may_be_empty,
         operator_kinds=table_of(complete.drill.kinds if complete.drill else ()),
     )
-    inputs = attrs.evolve(inputs, applied=tuple(with_leaders(without_namesakes(each)) for each in inputs.applied))
+    first, *later = (with_leaders(without_namesakes(each)) for each in inputs.applied)
     if request.drill is not None and request.drill.healthy:
-        first = inputs.applied[0]
-        inputs = attrs.evolve(
-            inputs, applied=(attrs.evolve(first, status=attrs.evolve(first.status, sizes={})), *inputs.applied[1:])
-        )
+        idle = {name: size for name, size in first.status.sizes.items() if not size}
+        first = attrs.evolve(first, status=attrs.evolve(first.status, sizes=idle))
+    inputs = attrs.evolve(inputs, applied=(first, *later))
     if complete.nodes or complete.cluster:
         return inputs
     if _file_of_nodes(request, inputs.applied[0]):
         return attrs.evolve(inputs, topology=read_topology(request, inputs.applied[0].nodes))
+    named = sorted({pod.node for pod in first.status.pods if pod.node and not pod.has_ended})
+    if set(named) - {node.name for node in inputs.topology.nodes} and not NODES.keys() & request.settings.keys():
+        nodes = with_node_size(managed_topology(names=named), request).nodes
+        return attrs.evolve(inputs, topology=attrs.evolve(inputs.topology, nodes=nodes))
     wanted = dict(zip(("workers", "zones"), workers_and_zones(inputs.applied[0]), strict=True))
     size = {key: int(complete.settings[key]) for key in wanted}
     larger = {key: max(size[key], count) for key, count in wanted.items() if key not in request.settings}

@@ -8,6 +8,7 @@ from attrs import Factory, evolve
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
+from clusterproof.checker.drill.model.present import Drain
 from clusterproof.checker.drill.model.proposals import ApplicationResult, Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
@@ -51,6 +52,8 @@ class DrillResult:
     """The Services that each workload needs, certainly or by a guess."""
     only_nodes: frozenset[str] = frozenset()
     """The workers to which the user has limited the events; empty for all."""
+    drain: Drain | None = None
+    """The answer to `--node` for a running cluster."""
     is_strict: bool = False
     """Whether the run fails if something was not drilled."""
     played: Sequence[Event] = ()

@@ -20,6 +20,7 @@ from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
 from clusterproof.checker.drill.outcomes.feared import with_feared
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
 from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.drill.outcomes.real_pods import tried_on_real_pods
 from clusterproof.checker.drill.outcomes.remedies import with_remedies
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
@@ -116,9 +117,13 @@ class DrillPlan:
         shown = self.events if self.are_named else shown_events(self.events, complete.values())
         rows = [with_only((by_name[s.name] for s in subjects_of(each)), shown) for each in simulated]
 
+        is_drained = any(each.name == "upgrade" for each in self.events)
+        failing, drain = ({}, None) if runner.interrupted else tried_on_real_pods(player, is_drained=is_drained)
+        facts = attrs.evolve(self.facts, failing_replacements=failing)
+
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
-            notes = notes_of(attrs.evolve(self.facts, events=self.events, rows=complete, evictions=found.evictions))
-            whole = attrs.evolve(self._result(results, shown, found, runner), complete_rows=complete)
+            notes = notes_of(attrs.evolve(facts, events=self.events, rows=complete, evictions=found.evictions))
+            whole = attrs.evolve(self._result(results, shown, found, runner), complete_rows=complete, drain=drain)
             return self.with_notes(whole, notes)
 
         unfixed = [*map(application_result, simulated, rows)]

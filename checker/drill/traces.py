@@ -74,7 +74,10 @@ def played_again(recorded: Trace, request: Request) -> tuple[Trace, Run]:
         trace, run = _traced(Player(plan.cluster), origin)
     except IndexError:
         raise ReplayError("the cluster no longer has what this trace strikes; drill it again") from None
-    if [*map(str, trace.steps)] != [*map(str, recorded.steps)]:
+    # The releases that recorded one node, and no list, gave the pods of a dump other names.
+    then = recorded.run.get(PRESENT)
+    has_other_names = origin.placement.source is Source.REAL and not (isinstance(then, Mapping) and "nodes" in then)
+    if not has_other_names and [*map(str, trace.steps)] != [*map(str, recorded.steps)]:
         raise ReplayError("the cluster now takes other steps, probably because the manifests have changed")
     return trace, run
 
@@ -97,7 +100,7 @@ def _choice_to_json(plan: DrillPlan) -> dict[str, object]:
     """The options that decide from which state of a dump a run starts."""
     choice, present = plan.facts.choice, plan.cluster.present
     now = datetime.fromtimestamp(present.taken, UTC).isoformat() if present.status.pods else ""
-    return {"healthy": choice.healthy, "now": now, "node": choice.node, "zone": choice.zone}
+    return {"healthy": choice.healthy, "now": now, "nodes": [*choice.node], "zone": choice.zone}
 
 
 def _as_then(request: Request, choice: Any) -> Request:
@@ -105,7 +108,8 @@ def _as_then(request: Request, choice: Any) -> Request:
     if not isinstance(choice, Mapping):
         assumed = {} if request.nodes or request.cluster else {"control_plane": "managed"}
         return attrs.evolve(request, drill=DrillChoice(healthy=True), settings={**assumed, **request.settings})
-    now, node, zone = (str(choice.get(name, "")) for name in ("now", "node", "zone"))
+    now, zone, listed = str(choice.get("now", "")), str(choice.get("zone", "")), choice.get("nodes")
+    node = tuple(map(str, listed if isinstance(listed, list) else filter(None, [choice.get("node")])))
     return attrs.evolve(
         request, drill=DrillChoice(healthy=choice.get("healthy") is True, now=now, node=node, zone=zone)
     )

@@ -207,7 +207,7 @@ def test_one_namespace_is_enough(
     code, report = drill(capsys, *words)
 
     assert code == 1
-    assert "you may not list the nodes, so they are assumed" in report
+    assert "you may not list the nodes, so only those with pods are known" in report
     assert (f"only the namespace {TEAM} was read" in report) == (not words)
     assert "kubectl get" not in report
 

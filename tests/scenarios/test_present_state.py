@@ -57,7 +57,7 @@ def test_a_crashing_pod_is_no_spare(tmp_path: Path) -> None:
     ("others", "n1", "n2"),
     [
         ([CRASHING], "down 360", "ok"),
-        ([pod("web-b", "n2", ready=False, age=5)], "down 360", "ok"),
+        ([pod("web-b", "n2", ready=False, age=5)], "down 5", "ok"),
         ([pod("web-b", "n2", waiting="ImagePullBackOff")], "never", "ok"),
         ([pod("web-b", "")], "never", "ok"),
         ([pod("web-b", "n2"), pod("web-c", "n3", revision="r2", waiting="ImagePullBackOff")], "some", "some"),
@@ -140,7 +140,7 @@ def test_a_note_says_which_namesake_it_means(tmp_path: Path, capsys: pytest.Capt
 
     drill(tmp_path, [*NODES, *WEB, pod("web-b", "n2"), *staging], "--node=n3", "--event=upgrade")
 
-    assert capsys.readouterr().out.startswith("staging/web has 1 healthy pod of 2")
+    assert capsys.readouterr().out.count("staging/web has 1 healthy pod of 2") == 1
 
 
 def test_a_rollout_that_repairs_pods_is_not_stuck(tmp_path: Path) -> None:
@@ -228,10 +228,10 @@ def test_the_request_that_ends_an_outage_is_proposed(tmp_path: Path) -> None:
 
 def test_a_stuck_drain_comes_with_its_commands(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The answer names the node, and the time of the state."""
-    drill(tmp_path, [*NODES, *WEB, CRASHING, budget("web", BLOCKED, minAvailable=1)], "--node=n1", "--event=upgrade")
+    drill(tmp_path, [*NODES, *WEB, CRASHING, budget("web", BLOCKED, minAvailable=1)], "--node=n1", "-v")
 
     report = " ".join(capsys.readouterr().out.split())
-    assert "The worker drain never ends" in report
+    assert report.startswith("Do not drain n1 yet: the drain of n1 hangs.")
     assert "for node in n1; do kubectl --context staging drain $node" in report
     assert f"The state is that of {ago(0)}" in report
 

@@ -30,6 +30,7 @@ from clusterproof.checker.drill.report.json_report import json_report
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.report.service_map import service_map
+from clusterproof.checker.drill.report.verdict import verdict_text
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -121,7 +122,9 @@ def _report(
     """The report. Differences stand alone, unless the user asks for more."""
     terminal = Terminal.of(sys.stdout)
     parts = [summary.text(terminal, is_whole=options.verbose)] if summary else []
-    if not summary or ((options.verbose or explained) and result.all_rows):
+    if result.drain is not None and not (summary or explained):
+        parts.append(verdict_text(result, terminal, verbose=options.verbose))
+    if not parts or ((options.verbose or explained) and result.all_rows):
         parts.append(Screen(result=result, terminal=terminal, verbose=options.verbose, about=explained).text())
     if not summary and any(each.is_weakness for each in result.answers):
         parts[-1] += "Outages that need a fault are weaknesses, and do not fail this run (--fail-on breakage).\n"
@@ -212,7 +215,7 @@ def _request(options: argparse.Namespace) -> Request:
         fail_on=options.fail_on or "",
         healthy=options.healthy,
         now=options.now,
-        node=options.node,
+        node=tuple(dict.fromkeys(options.node)),
         zone=options.zone,
         seed=_number(options.seed, "--seed", MAX_SEED),
         placements=_number(options.placements, "--placements", MAX_PLACEMENTS),

@@ -231,17 +231,18 @@ CHANGE = Event(
 BY_NAME: Mapping[str, Event] = {event.name: event for event in (*EVENTS, CHANGE)}
 
 
-def with_place(events: Sequence[Event], node: str, zone: str) -> Sequence[Event]:
-    """Name the one node or zone to which the user limits the events."""
-    worker = node or f"a worker of {zone}"
-    drained = f"{node} is drained and rebooted" if node else f"the workers of {zone} are drained and rebooted in turn"
+def with_place(events: Sequence[Event], nodes: Sequence[str], zone: str) -> Sequence[Event]:
+    """Name the nodes or the zone to which the user limits the events."""
+    worker = " or ".join(nodes) or f"a worker of {zone}"
+    named = f"{' and '.join(nodes)} {'are' if nodes[1:] else 'is'} drained and rebooted"
+    drained = named if nodes else f"the workers of {zone} are drained and rebooted in turn"
     changes: Mapping[str, Mapping[str, Any]] = {
-        "upgrade": {"says": drained, "heading": ("worker" if node else "zone", "drain")},
+        "upgrade": {"says": drained, "heading": ("worker" if nodes else "zone", "drain")},
         "worker-reboot": {"says": f"{worker} reboots"},
         "worker-lost": {"says": f"{worker} is lost"},
         "zone-lost": {"says": f"{zone} is lost"},
     }
-    return [attrs.evolve(each, **changes.get(each.name, {})) for each in events] if node or zone else events
+    return [attrs.evolve(each, **changes.get(each.name, {})) for each in events] if nodes or zone else events
 
 
 def with_zone_count(nodes: Sequence[NodeSpec], events: Sequence[Event]) -> tuple[Event, ...]:

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Literal
 
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.drill.model.outcome import Outcome
+from clusterproof.checker.drill.model.story import Reason
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import PodDisruptionBudget, PodSpec
 from clusterproof.models.kubernetes.api.pods import MemoryUse
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import ClusterStatus, PodStatus
+from clusterproof.models.kubernetes.state.names import NodeId
 
 
 @frozen(kw_only=True)
@@ -21,18 +25,26 @@ class RealWorkload:
     spec: PodSpec
     """The specification that its pods were planned with. If a fix changes their placement, they are placed anew."""
     pods: tuple[PodStatus, ...] = ()
-    """The pods that stand for its replicas, the healthy ones first."""
+    """The pods that have no replacement, the healthy ones first."""
     all_pods: tuple[PodStatus, ...] = ()
-    """Also the surplus pods of a rollout, and those that are leaving or have ended."""
+    """Also those that are leaving or have ended."""
     healthy: frozenset[str] = frozenset()
     """The names of the pods that are ready, on nodes that are ready."""
     wanted: int = 0
     missing: int = 0
     """How many fewer healthy pods it has than it wants."""
-    starting: int = 0
-    """How many of the missing ones have only just begun to start, or are on a node that is down."""
-    unscheduled: int = 0
-    """How many of the missing ones have no node, or do not exist."""
+    broken: frozenset[str] = frozenset()
+    """The names of the pods that have a node which is up, are not ready, and are not just starting."""
+    unscheduled: frozenset[str] = frozenset()
+    """The names of the pods that find no node."""
+    failing: int = 0
+    """How many of the missing pods are broken. Their replacements fail, too."""
+    unlisted: int = 0
+    """How many more pods its controller counts than the dump lists."""
+    is_refused: bool = False
+    """Whether its controller cannot create a missing pod."""
+    old: frozenset[str] = frozenset()
+    """The names of the pods that a rollout of a Deployment has yet to replace."""
     cannot_start: Literal["", "released", "all"] = ""
     """The new pods that would never start: none, those of the next release, or all."""
     startup_seconds: int | None = None
@@ -48,7 +60,7 @@ class RealWorkload:
     @property
     def is_failing(self) -> bool:
         """Whether it is worse off than its manifest says."""
-        return bool(self.missing or self.cannot_start)
+        return bool(self.missing or self.cannot_start or self.broken or self.unscheduled)
 
 
 @frozen(kw_only=True)
@@ -76,6 +88,8 @@ class Present:
     may_run_out_of_memory: bool = False
     only_nodes: frozenset[str] = frozenset()
     """The nodes to which the user limits the events; empty for all."""
+    named_nodes: tuple[NodeId, ...] = ()
+    """The same in the user's order, if one command drains them all. The workers of a zone take turns."""
 
     @property
     def is_only_placement(self) -> bool:
@@ -88,7 +102,12 @@ class Present:
 
     def counts_pods(self, workloads: Iterable[str]) -> bool:
         """Whether every single pod of some workloads matters, so that none may be left out of the simulation."""
-        return self.may_run_out_of_memory or bool(self.only_nodes) or any(map(self.is_failing, workloads))
+        is_placed = self.has_placement or bool(self.only_nodes)
+        return is_placed or self.may_run_out_of_memory or any(map(self.is_failing, workloads))
+
+    def runs(self, workload: str) -> bool:
+        """Whether a workload has a healthy pod, whatever its manifest suggests."""
+        return workload in self.workloads and bool(self.workloads[workload].healthy)
 
     def is_failing(self, workload: str) -> bool:
         """Whether the simulation lets pods of a workload fail."""
@@ -104,3 +123,38 @@ class Eviction:
     node: str
     times: int
     """How often pods of the workload are evicted in that run."""
+
+
+@frozen(kw_only=True)
+class Hang:
+    """The fact that a drain waits forever for the pods of a workload."""
+
+    why: Reason
+    by_status: Collection[Ref]
+    """Those of its budgets that block only because their real status says so."""
+    unready: Sequence[PodStatus]
+    """The real pods that its budgets count, and that never become ready."""
+    no_replacement: Reason | None
+    """Why the replacement of a pod that was evicted does not start."""
+
+
+@frozen(kw_only=True)
+class Drain:
+    """What `kubectl drain` alone does to a running cluster, if the nodes stay away."""
+
+    nodes: Sequence[str]
+    hangs: Mapping[str, Sequence[Hang]]
+    """By node."""
+    outcomes: Mapping[str, Outcome]
+    """By row."""
+    lost_pods: Mapping[str, Reason | None]
+    """The rows that have fewer pods in the end, with the reason."""
+    starting: Sequence[str]
+    """The pods that are not ready yet, and are taken to become so."""
+    of_unknown_owners: frozenset[str]
+    """The workloads that only stand for real pods, so that the time of their return is unknown."""
+
+
+def is_add_on(name: str) -> bool:
+    """Whether a row or a workload belongs to the platform. What the user runs comes first in a report."""
+    return Ref.named(name).namespace == "kube-system"

@@ -77,6 +77,8 @@ class Site:
     """The nodes that are down before any event."""
     only_nodes: frozenset[str] = frozenset()
     """The nodes to which the user limits the events; empty for all."""
+    named_nodes: Sequence[NodeId] = ()
+    """The same, if one command drains them all."""
     transition: Transition | None = None
 
     def struck(self, nodes: Iterable[NodeId]) -> list[NodeId]:

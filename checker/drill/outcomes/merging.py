@@ -170,9 +170,11 @@ class Merging:
         return None
 
     def _defect(self, name: str) -> Reason | None:
-        having = [each.defects[name].why for each in self.found if name in each.defects]
-        if having and len(having) < len(self.found):
-            return attrs.evolve(having[0], placements=(len(having), len(self.found)))
+        """Why pods do not run. Only the real placement can say that of a running cluster."""
+        found = [each for each in self.found if each.placement.source is Source.REAL] or self.found
+        having = [each.defects[name].why for each in found if name in each.defects]
+        if having and len(having) < len(found):
+            return attrs.evolve(having[0], placements=(len(having), len(found)))
         return next(iter(having), None)
 
 

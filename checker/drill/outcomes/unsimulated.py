@@ -9,6 +9,7 @@ from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.drill.plan.running_pods import ready_pods
 from clusterproof.checker.drill.plan.selecting import services_by_workload, services_without_workload
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
@@ -62,7 +63,7 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
         if workload is None or service_name(service) not in idle or selects_a_leader(service.selector or ()):
             continue
         labels, wanted = template_of(workload).labels, service.selector or {}
-        if REVISION_LABELS.get(kind_of(workload)) in wanted:
+        if REVISION_LABELS.get(kind_of(workload)) in wanted or ready_pods(service, manifests.status.pods):
             continue
         if not services[full_name(workload)] or any(labels.get(key, value) != value for key, value in wanted.items()):
             yield service, workload

@@ -12,7 +12,7 @@ from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.programs import is_load_generator, without_probes_of_sidecars
 from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of, shared_quorum
-from clusterproof.checker.drill.plan.real_workloads import container_uses
+from clusterproof.checker.drill.plan.real_workloads import container_uses, identity_of
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.selecting import (
@@ -133,7 +133,7 @@ def applications(
     scaled = scalers(manifests)
     written = with_limit_ranges(with_min_replicas(manifests, scaled), ranges_of([manifests]))
     served = services_by_workload(written)
-    running = [each for each in workloads_of(written) if replicas_of(each) != 0 and runs_permanently(each)]
+    running = [each for each in workloads_of(written) if _wants_pods(each, manifests) and runs_permanently(each)]
     index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))
     left_out = {*services_of_members(written), *services_of_peers(written)}
     services = [each for each in written.services if service_name(each) not in left_out]
@@ -254,6 +254,12 @@ def with_min_replicas(manifests: api.Manifests, scaled: Mapping[str, Scaler]) ->
         return attrs.evolve(workload, replicas=max(scaler.min_replicas, scaler.size, needed))
 
     return with_each_workload(attrs.evolve(manifests, autoscalers=()), sized)
+
+
+def _wants_pods(workload: Workload, manifests: api.Manifests) -> bool:
+    """Only its status says that a DaemonSet is meant for nodes which the cluster does not have."""
+    replicas = replicas_of(workload)
+    return (manifests.status.sizes.get(identity_of(workload)) if replicas is None else replicas) != 0
 
 
 def runs_permanently(workload: Workload) -> bool:

@@ -10,14 +10,16 @@ from clusterproof.checker.drill.model.outcome import DAY
 from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.real_workloads import Observer, pods_by_workload
+from clusterproof.checker.drill.plan.running_pods import shared
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, PodStatus
+from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, ExistingPod, PodStatus
 from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.manifests.status_fields import parse_time
 from clusterproof.models.kubernetes.setup.workloads import (
@@ -28,6 +30,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
     with_each_workload,
     with_pod_spec,
 )
+from clusterproof.models.kubernetes.state.names import NodeId
 
 TAINTS = {
     "MemoryPressure": "node.kubernetes.io/memory-pressure",
@@ -67,6 +70,7 @@ def present_of(
         dead_nodes=dead & names,
         blocked_budgets=tuple(budget for each in applications for budget in _blocked(each, real, status)),
         only_nodes=_only_nodes(choice, topology.nodes, dead),
+        named_nodes=tuple(map(NodeId, choice.node)),
     )
     nodes = with_present_nodes(topology, present).nodes
     return attrs.evolve(present, may_run_out_of_memory=_may_run_out(present, workloads, nodes))
@@ -104,13 +108,14 @@ def _blocked(
 def _only_nodes(choice: DrillChoice, nodes: Sequence[api.NodeSpec], dead: Collection[str]) -> frozenset[str]:
     names = dict.fromkeys(workers_of(nodes))
     workers = [node for node in nodes if node.name in names and (choice.node or choice.zone)]
-    if choice.node and choice.node not in names:
-        raise unknown("worker", choice.node, [*names], "--node")
-    if choice.node in dead:
-        raise UsageError(f"--node {choice.node}: it is NotReady, so a drain cannot stop its pods; leave --node out")
+    for name in choice.node:
+        if name not in names:
+            raise unknown("worker", name, [*names], "--node")
+        if name in dead:
+            raise UsageError(f"--node {name}: it is NotReady, so a drain cannot stop its pods; leave --node out")
     if choice.zone and choice.zone not in (zones := {node.labels[ZONE] for node in workers if ZONE in node.labels}):
         raise unknown("zone", choice.zone, sorted(zones), "--zone")
-    return frozenset(node.name for node in workers if choice.node == node.name or choice.zone == node.labels.get(ZONE))
+    return frozenset(node.name for node in workers if node.name in choice.node or choice.zone == node.labels.get(ZONE))
 
 
 def with_present_nodes(topology: api.Topology, present: Present) -> api.Topology:
@@ -169,9 +174,9 @@ def memory_use_of(present: Present, workload: Workload) -> int | None:
 
 
 def with_present_pods(manifests: api.Manifests, present: Present) -> api.Manifests:
-    """Give workloads the start-up time, use of memory and sidecars of their real pods, unless a setting says otherwise.
+    """Give workloads the start-up time, use of memory, sidecars and tolerations of their real pods.
 
-    Budgets block as the real ones do.
+    A setting counts more. Budgets block as the real ones do.
     """
     if not present.is_exact or not (present.status.pods or present.blocked_budgets):
         return manifests
@@ -180,12 +185,14 @@ def with_present_pods(manifests: api.Manifests, present: Present) -> api.Manifes
         real, spec = present.workloads.get(full_name(workload)), template_of(workload).spec
         if real is None:
             return workload
+        injected = shared(each.tolerations for each in real.pods if each.name in real.healthy)
         seen = real.startup_seconds and max(real.startup_seconds, present.min_startup_seconds)
         return with_pod_spec(
             workload,
             startup_seconds=seen if spec.startup_seconds is None else spec.startup_seconds,
             memory_use=real.memory_use,
             overhead=dict(Counter(spec.overhead) + Counter(real.injected)),
+            tolerations=(*spec.tolerations, *(each for each in injected if each not in spec.tolerations)),
         )
 
     budgets = tuple(
@@ -193,3 +200,26 @@ def with_present_pods(manifests: api.Manifests, present: Present) -> api.Manifes
         for each in manifests.pod_disruption_budgets
     )
     return attrs.evolve(with_each_workload(manifests, changed), pod_disruption_budgets=budgets)
+
+
+def existing_pods(application: Application, present: Present, nodes: Collection[str]) -> Iterator[ExistingPod]:
+    """The pods with which the real placement begins. A workload has none if a fix changes where its pods may go."""
+    for workload in application.workloads if present.has_placement else ():
+        name, template = full_name(workload), template_of(workload)
+        real = present.workloads.get(name)
+        if real is None or _placement_rules(template.spec) != _placement_rules(real.spec):
+            continue
+        assumed = template.labels if name in application.makers else {}
+        healed = [attrs.evolve(each, phase="Running", is_ready=True) for each in real.pods if each.is_active]
+        for pod in real.all_pods if present.is_exact else healed[: replicas_of(workload)]:
+            is_placed = pod.node in nodes or not (pod.is_terminating or isinstance(workload, api.DaemonSet))
+            if is_placed and not pod.has_ended:
+                status = attrs.evolve(pod, labels={**assumed, **pod.labels})
+                yield ExistingPod(status=status, workload=name, is_broken=present.is_exact and pod.name in real.broken)
+
+
+def _placement_rules(spec: api.PodSpec) -> tuple[object, ...]:
+    """The parts of a specification with which a fix can move pods."""
+    containers = [each.requests for each in spec.containers]
+    spreads = [(each.topology_key, each.match_label_keys) for each in hard_constraints(spec)]
+    return spec.required_pod_affinity, spec.required_pod_anti_affinity, spreads, containers

@@ -32,12 +32,15 @@ MIN_STARTING_SECONDS = 120
 """A pod that was never ready counts as starting for this long, or for twice the start-up time of its workload."""
 MAX_STARTUP_SECONDS = 1800
 """A pod that became ready later than this has probably been ready before."""
+OVERDUE_SECONDS = 600
+"""A pod that is still there this long after its grace period is not expected to go by itself."""
 
 
 def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, list[PodStatus]]:
     """The pods of each workload: by their owners or, for those of Argo Rollouts and operators, by their labels."""
     named = {identity_of(each): full_name(each) for each in workloads}
-    by_labels = [each for each in workloads if isinstance(each, api.Rollout) or identity_of(each) in manifests.made]
+    made = {name for name, maker in manifests.made.items() if not maker.is_unknown}
+    by_labels = [each for each in workloads if isinstance(each, api.Rollout) or identity_of(each) in made]
     found: dict[str, list[PodStatus]] = {}
     for pod in manifests.status.pods:
         name = named.get(pod.workload)
@@ -81,27 +84,34 @@ class Observer:
         healthy = [each for each in all_pods if each.is_active and each.is_ready and each.node not in self.dead_nodes]
         names = frozenset(each.name for each in healthy)
         others = [each for each in all_pods if each.name not in names and self._holds_its_place(each, workload)]
-        others.sort(key=lambda each: not each.node)
         wanted, ready, existing = self._counts(
             workload, len(healthy), len(healthy) + len(others), has_pods=bool(all_pods)
         )
-        missing = max(wanted - ready, 0)
+        missing, startup = max(wanted - ready, 0), _startup_seconds(spec, healthy)
+        faulty = [each for each in others if each.node not in self.dead_nodes and not self._is_starting(each, startup)]
+        broken = frozenset(each.name for each in faulty if each.node)
+        unlisted = existing - len(healthy) - len(others)
+        failing = min(missing, len(broken) + unlisted - (ready - len(healthy)))
         if spec.memory_use is not None and is_killed_at_limit(spec.memory_use.anywhere, memory_limit(spec)):
-            wanted = missing = wanted or replicas_of(workload) or 1
-        lacking, startup = others[:missing], _startup_seconds(spec, healthy)
+            wanted = missing = failing = wanted or replicas_of(workload) or 1
+            broken |= names
+        counted = self.status.workloads.get(identity_of(workload))
         return RealWorkload(
             spec=spec,
-            pods=(*healthy, *others)[: replicas_of(workload)],
+            pods=(*healthy, *others),
             all_pods=tuple(all_pods),
             healthy=names,
             wanted=wanted,
             missing=missing,
-            starting=sum(each.node in self.dead_nodes or self._is_starting(each, startup) for each in lacking),
-            unscheduled=sum(not each.node and not self._is_starting(each, startup) for each in lacking)
-            + self._refused(workload, wanted - existing),
+            broken=broken,
+            unscheduled=frozenset(each.name for each in faulty if not each.node),
+            failing=failing,
+            unlisted=unlisted,
+            is_refused=counted is not None and counted.cannot_create_pods and existing < wanted,
+            old=_of_old_revisions([*healthy, *others]) if isinstance(workload, api.Deployment) else frozenset(),
             cannot_start=self._cannot_start(workload, healthy, others),
             startup_seconds=startup,
-            memory_use=spec.memory_use or self._memory_use(full_name(workload), healthy[: replicas_of(workload)]),
+            memory_use=spec.memory_use or self._memory_use(full_name(workload), healthy),
             injected=_injected(spec, healthy),
         )
 
@@ -121,15 +131,10 @@ class Observer:
             return counted.wanted, min(counted.ready, counted.pods - listed + healthy), counted.pods
         return counted.wanted, healthy, listed
 
-    def _refused(self, workload: Workload, absent: int) -> int:
-        """The pods that its controller could not create."""
-        counted = self.status.workloads.get(identity_of(workload))
-        return max(absent, 0) if counted is not None and counted.cannot_create_pods else 0
-
     def _is_starting(self, pod: PodStatus, startup_seconds: int | None) -> bool:
         """Whether a pod is new, and shows no fault yet. So is one that is leaving, because its successor will be."""
         if pod.is_terminating:
-            return True
+            return not is_overdue(pod, self.taken)
         if (
             pod.reason
             or pod.start_time is None
@@ -167,6 +172,17 @@ class Observer:
                 on.setdefault(pod.node, []).append(sum(use.values()))
         measured = {node: tuple(uses) for node, uses in on.items()}
         return MemoryUse(anywhere=max(map(max, on.values())), workload=name, measured=measured) if on else None
+
+
+def is_overdue(pod: PodStatus, now: int) -> bool:
+    """Whether a pod should have been gone long ago."""
+    return pod.deletion_time is not None and now - pod.deletion_time > OVERDUE_SECONDS
+
+
+def _of_old_revisions(pods: Sequence[PodStatus]) -> frozenset[str]:
+    """The names of all pods but those of the revision that has appeared last."""
+    appeared = [*dict.fromkeys(each.revision for each in sorted(pods, key=lambda each: each.start_time or 0))]
+    return frozenset(each.name for each in pods if each.revision != appeared[-1])
 
 
 def _startup_seconds(spec: api.PodSpec, pods: Sequence[PodStatus]) -> int | None:

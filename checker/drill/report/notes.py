@@ -13,12 +13,17 @@
 """
 
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from math import inf
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
+from clusterproof.checker.drill.model.story import Reason
+from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.words import age, amount, date, duration, moment, some_names
 from clusterproof.checker.drill.rules.rule import Wording
 from clusterproof.checker.drill.rules.table import RULES
@@ -54,6 +59,13 @@ def joined(notes: Iterable[Note]) -> list[list[Note]]:
         key = note.rule, note.severity, note.case, note.objects[1:], repr(note.data), note.accepted
         groups.setdefault(key, []).append(note)
     return [*groups.values()]
+
+
+def with_namespaces(notes: Iterable[Note], namesakes: Counter[tuple[str, str]]) -> Iterator[Note]:
+    """As in the table, a subject has its namespace where the name alone means several. namesakes: by kind and name."""
+    for note in notes:
+        own = [evolve(e, name=e.qualified_name) if namesakes[e.kind, e.name] > 1 else e for e in note.objects[:1]]
+        yield evolve(note, objects=(*own, *note.objects[1:]))
 
 
 def says(*notes: Note) -> str:
@@ -101,6 +113,8 @@ def _shown(value: Any, form: str) -> str:
         return some_names(_shown(each, form) for each in value)
     if isinstance(value, Ref):
         return f"{value.kind}/{value.name}" if form == "kind" and value.kind != ADDRESS else value.name
+    if isinstance(value, Reason):
+        return reason_text(value).rstrip(".")
     if isinstance(value, Event):
         return value.says
     if form in _FORMS:

@@ -7,8 +7,6 @@ from functools import cache, cached_property
 from itertools import chain
 from textwrap import wrap
 
-from attrs import evolve
-
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.report.commands import commands_for
@@ -18,7 +16,7 @@ from clusterproof.checker.drill.report.findings import Finding, Rank, Ranking, j
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.legend import harmless_events, legend, missing_pods
 from clusterproof.checker.drill.report.needs import dependency_lines
-from clusterproof.checker.drill.report.notes import joined, says, sentences
+from clusterproof.checker.drill.report.notes import joined, says, sentences, with_namespaces
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import table_of
 from clusterproof.checker.drill.report.words import duration, some_names
@@ -189,14 +187,7 @@ class Screen:
         )
 
     def _note(self, group: Sequence[Note]) -> str:
-        return sentences(*map(self._with_namespace, group)) + f" [{group[0].rule}]" * self._is_full
-
-    def _with_namespace(self, note: Note) -> Note:
-        """As in the table, the subject has its namespace where the name alone means several."""
-        if not note.objects or self._namesakes[note.objects[0].kind, note.objects[0].name] < 2:
-            return note
-        subject, *others = note.objects
-        return evolve(note, objects=(evolve(subject, name=subject.qualified_name), *others))
+        return sentences(*with_namespaces(group, self._namesakes)) + f" [{group[0].rule}]" * self._is_full
 
     @cached_property
     def _namesakes(self) -> Counter[tuple[str, str]]:

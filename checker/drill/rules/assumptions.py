@@ -85,7 +85,16 @@ def quorum(facts: Facts) -> Iterator[Note]:
 def operator_defaults(facts: Facts) -> Iterator[Note]:
     """The custom objects whose pods come from the table of operator kinds."""
     makers = (one.makers.get(full_name(each)) for one in facts.applications for each in one.workloads)
-    return (note_on(each) for each in dict.fromkeys(Ref.to(each) for each in makers if each))
+    return (note_on(each) for each in dict.fromkeys(Ref.to(each) for each in makers if each and not each.is_unknown))
+
+
+@unchecked(
+    "how fast unknown owners replace their pods",
+    "How {0:kind} {0:replaces its|replace their} pods. The times assume that a new one is made at once, on any worker.",
+)
+def unknown_owner(facts: Facts) -> Iterator[Note]:
+    """Its pods count like any others."""
+    return (note_on(Ref.to(each)) for each in facts.manifests.made.values() if each.is_unknown)
 
 
 @assumption(

@@ -1,17 +1,19 @@
 """Rules on what is wrong right now in a real cluster. Their notes come first, with counts and ages."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Any
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import DAY, HOUR, WEEK, Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
-from clusterproof.checker.drill.rules.rule import Facts, assumption, error, unchecked, warning
+from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked, warning
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
+from clusterproof.models.kubernetes.api.versions import NEWEST, OLDEST
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 MANY_RESTARTS = 3
@@ -88,16 +90,16 @@ def _lacking_pods(facts: Facts) -> Iterator[tuple[ServiceResult, dict[str, Any]]
         if missing := sum(each.missing for each in real):
             wanted = sum(each.wanted or len(each.pods) or row.pods or 0 for each in real)
             pods = [pod for each in real for pod in each.pods if pod.name not in each.healthy]
-            reasons = [_why_not_ready(pod, facts.present) for pod in pods]
+            reasons = [why_unready(pod, facts.present.dead_nodes) for pod in pods]
             why = max(reasons, key=reasons.count, default="")
             alike = (pod for pod, reason in zip(pods, reasons, strict=True) if reason == why and not pod.is_ready)
             age = _age(facts.present, (pod.ready_time or pod.start_time for pod in alike))
             yield row, {"healthy": max(wanted - missing, 0), "wanted": wanted, "why": why, "age": age}
 
 
-def _why_not_ready(pod: PodStatus, present: Present) -> str:
+def why_unready(pod: PodStatus, dead_nodes: Collection[str] = ()) -> str:
     """What `kubectl get pods` shows, or the condition of its node."""
-    if pod.node in present.dead_nodes:
+    if pod.node in dead_nodes:
         return f"{pod.node} {NOT_READY}"
     waiting = [each.waiting for each in pod.containers if each.waiting not in STARTING]
     return "Terminating" if pod.is_terminating else next(iter(waiting), "Pending" if pod.phase == "Pending" else "")
@@ -182,7 +184,7 @@ def evicted_pods(facts: Facts) -> Iterator[Note]:
         age = _age(facts.present, map(_last_time, pods))
         if len(pods) > 1 or (pods and age <= WEEK):
             last = max(pods, key=lambda each: _last_time(each) or 0)
-            yield note_on(name, pods=len(pods), age=age, message=_short(last.message))
+            yield note_on(name, pods=len(pods), age=age, message=first_sentence(last.message))
 
 
 def _last_time(pod: PodStatus) -> int | None:
@@ -190,53 +192,9 @@ def _last_time(pod: PodStatus) -> int | None:
     return max(filter(None, times), default=None)
 
 
-def _short(message: str) -> str:
+def first_sentence(message: str) -> str:
     """The first sentence of a message of Kubernetes."""
     return message.strip().partition(". ")[0].removesuffix(".")[:MAX_MESSAGE]
-
-
-_BLOCKS = {
-    "": "The budget {0} allows no eviction now ({healthy} of {expected:#pod} healthy, {needed} needed)."
-    "[[ A drain of {nodes} waits.]]",
-    "failure": "The budget {0} allows no eviction now: {failure}.[[ A drain of {nodes} waits.]]",
-}
-
-
-@error("A budget of pods that were not drilled blocks the drain", _BLOCKS, comes_first=True)
-def drain_blocked(facts: Facts) -> Iterator[Note]:
-    """No row shows it, and the user has asked about this very drain."""
-    return (note for note, is_drilled in _blocking_budgets(facts) if facts.present.only_nodes and not is_drilled)
-
-
-@warning("A budget allows no eviction right now", _BLOCKS, comes_first=True)
-def budget_blocks_now(facts: Facts) -> Iterator[Note]:
-    """As its status says."""
-    return (note for note, is_drilled in _blocking_budgets(facts) if is_drilled or not facts.present.only_nodes)
-
-
-def _blocking_budgets(facts: Facts) -> Iterator[tuple[Note, bool]]:
-    """A note for each budget that protects a pod on the workers in question, and whether that pod is simulated."""
-    present = facts.present
-    drilled = {Ref.to(each) for one in facts.applications for each in one.manifests.pod_disruption_budgets}
-    for budget in facts.manifests.pod_disruption_budgets if present.is_exact else ():
-        namespace = budget.metadata.namespace
-        if (status := present.status.blocked_budgets.get((namespace, budget.metadata.name))) is None:
-            continue
-        pods = (each for each in present.status.pods if each.namespace == namespace and each.is_active)
-        is_short = status.healthy < status.needed  # otherwise a pod that is not ready may leave
-        nodes = {each.node for each in pods if (each.is_ready or is_short) and matches(budget.selector, each.labels)}
-        if present.only_nodes and not (nodes := nodes & present.only_nodes):
-            continue
-        note = note_on(
-            Ref.to(budget),
-            case="failure" if status.failure else "",
-            healthy=status.healthy,
-            expected=status.expected,
-            needed=status.needed,
-            failure=_short(status.failure),
-            nodes=tuple(sorted(filter(None, nodes))),
-        )
-        yield note, Ref.to(budget) in drilled
 
 
 @warning(
@@ -263,7 +221,7 @@ def rollout_now(facts: Facts) -> Iterator[Note]:
 
 
 def _first_reason(pods: Sequence[PodStatus], present: Present) -> str:
-    return next(filter(None, (_why_not_ready(each, present) for each in pods)), "")
+    return next(filter(None, (why_unready(each, present.dead_nodes) for each in pods)), "")
 
 
 @warning(
@@ -321,14 +279,45 @@ def present_state(facts: Facts) -> Iterator[Note]:
 
 
 @unchecked(
-    "where pods are now (add the nodes)",
-    "Where the pods are now, because their nodes are unknown. Add nodes to kubectl get, or pass --nodes.",
+    "the real nodes (add them)",
+    {
+        "": "Where the pods are now, because their nodes are unknown. Add nodes to kubectl get, or pass --nodes.",
+        "names": "The size, zones, labels and taints of the nodes, and nodes without pods: only the pods name theirs. "
+        "Add nodes to kubectl get, or pass --nodes.",
+    },
 )
 def present_placement(facts: Facts) -> Iterator[Note]:
     """Failing pods count all the same."""
     known = {node.name for node in facts.nodes}
     if any(not known.issuperset(each.nodes) for each in facts.present.workloads.values()):
         yield Note(origin=Basis.ASSUMED)
+    elif facts.present.has_placement and not facts.labels_known:
+        yield Note(case="names", origin=Basis.ASSUMED)
+
+
+@unchecked(
+    "budgets (the dump has none)",
+    "Budgets, because the dump has none. kubectl get all leaves them out, and cluster-info dump also StatefulSets.",
+)
+def missing_budgets(facts: Facts) -> Iterator[Note]:
+    """Only `--live` knows that there are none."""
+    is_live = any(name.startswith(LIVE) for name in facts.request.manifests)
+    if facts.present.has_placement and not (is_live or facts.manifests.pod_disruption_budgets):
+        yield Note()
+
+
+@warning(
+    "The version of Kubernetes is not modelled",
+    "Kubernetes {real} is drilled as {nearest}, the nearest version that is modelled.",
+    comes_first=True,
+)
+def other_version(facts: Facts) -> Iterator[Note]:
+    """The newest kubelet counts."""
+    nearest = facts.cluster.topology.kubernetes_version
+    found = (re.match(r"v?1\.(\d{1,3})\b", each.version) for each in facts.present.status.nodes.values())
+    minor = max((int(each[1]) for each in found if each), default=OLDEST)
+    if not OLDEST <= minor <= NEWEST and "kubernetes_version" not in facts.request.settings:
+        yield Note(data={"real": f"1.{minor}", "nearest": nearest})
 
 
 @unchecked(

@@ -10,6 +10,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Eviction, Present
+from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.plan.blocks import Block
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.coverage import Coverage
@@ -53,6 +54,8 @@ class Facts:
     rows: Mapping[str, ServiceResult] = Factory(dict)
     """The rows of all addresses, Services and workloads by name, with a cell for each of `events`."""
     evictions: Sequence[Eviction] = ()
+    failing_replacements: Mapping[str, Reason] = Factory(dict)
+    """By workload, why a running pod could not be replaced."""
 
     @property
     def choice(self) -> DrillChoice:

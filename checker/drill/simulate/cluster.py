@@ -23,7 +23,7 @@ from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
 from clusterproof.checker.drill.plan.finished_jobs import selected_jobs
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.invented import Invented
-from clusterproof.checker.drill.plan.present import with_present_pods
+from clusterproof.checker.drill.plan.present import existing_pods, with_present_pods
 from clusterproof.checker.drill.plan.quotas import counted_namespaces
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.selecting import selects
@@ -56,6 +56,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
     full_name,
     only_workloads,
     replicas_of,
+    template_of,
     with_pod_spec,
     with_template,
 )
@@ -111,7 +112,7 @@ class DrilledCluster:
         """A value that is equal for applications with the same outcomes. has_sizes: whether their requests count."""
         names = [*map(full_name, application.workloads)]
         real = [self.present.workloads.get(name) for name in names]
-        state = [each and (each.missing, each.cannot_start, each.startup_seconds) for each in real]
+        state = [each and (each.missing, each.failing, each.cannot_start, each.startup_seconds) for each in real]
         failing = [cut.why for cut in self.all_cuts if cut.client in names]
         needs = [[(each.effect, each.pods) for each in self.needs.get(name, ())] for name in names]
         blocked = [each in self.present.blocked_budgets for each in application.manifests.pod_disruption_budgets]
@@ -142,7 +143,10 @@ class DrilledCluster:
     @cached_property
     def manifests(self) -> api.Manifests:
         """All objects that are simulated."""
-        return with_missing(with_needs(self._merged(self.simulated), self.needs), self.unstartable)
+        nodes = {node.name for node in self.topology.nodes}
+        pods = tuple(pod for each in self.simulated for pod in existing_pods(each, self.present, nodes))
+        merged = attrs.evolve(self._merged(self.simulated), existing_pods=pods)
+        return with_missing(with_needs(merged, self.needs), self.unstartable)
 
     @cached_property
     def finished_jobs(self) -> tuple[Job, ...]:
@@ -162,13 +166,17 @@ class DrilledCluster:
     def all_cuts(self) -> Sequence[Cut]:
         """The cuts, with those of the workloads whose manifests show that their pods never start."""
         seconds = self.startup_seconds if self.startup_given else None
-        return [*self.cuts, *(cut for each in self.applications for cut in failing_starts(each, seconds))]
+        found = (cut for each in self.applications for cut in failing_starts(each, seconds))
+        # Admission stops only new pods, which the simulation shows.
+        own = (cut for cut in found if cut.why.kind is not Why.OUTSIDE_LIMIT_RANGE or not self.present.runs(cut.client))
+        return [*self.cuts, *own]
 
     @cached_property
     def unstartable(self) -> Mapping[str, Cut]:
         """The workloads whose pods run, although no new one can start."""
         starts = (each for each in self.all_cuts if each.purpose is Purpose.START)
-        return {each.client: each for each in starts if self.transition or each.why.kind is Why.DELETED}
+        runs = self.present.runs
+        return {e.client: e for e in starts if self.transition or e.why.kind is Why.DELETED or runs(e.client)}
 
     @cached_property
     def defects(self) -> Mapping[str, Defect]:
@@ -201,6 +209,7 @@ class DrilledCluster:
             pools=self.pools,
             dead_nodes=self.present.dead_nodes,
             only_nodes=self.present.only_nodes,
+            named_nodes=self.present.named_nodes,
             workloads=[each for application in self.simulated for each in application.workloads],
             scalers={name: each for one in self.simulated for name, each in _own_scalers(one)},
             may_deadlock=bool(self.manifests.webhook_configurations) or _has_cycle(self.needs, self.applications),
@@ -248,7 +257,19 @@ class DrilledCluster:
             return deployed or [between], {"good": api.Manifests(), **dict(enumerate(waves))}
         own = {name for one in self.applications for name in map(full_name, one.workloads) if name not in one.makers}
         site = attrs.evolve(self.site, workloads=[each for each in self.site.workloads if full_name(each) in own])
-        return deployed, {"good": _released(everything, site, "good"), "bad": _released(everything, site, "bad")}
+        kinds: tuple[Release, ...] = () if self.present.only_nodes else ("good", "bad")
+        return deployed, {**{each: _released(everything, site, each) for each in kinds}, "none": self._before_rollouts}
+
+    @property
+    def _before_rollouts(self) -> api.Manifests:
+        """The Deployments whose rollout is under way, with the template of their old pods. No event applies them."""
+
+        def old(workload: Workload) -> Workload | None:
+            real = self.present.workloads.get(full_name(workload))
+            template = attrs.evolve(template_of(workload), annotations={RELEASED: "old"})
+            return with_template(workload, template) if real and real.old else None
+
+        return only_workloads(self.manifests, old)
 
     def _merged(self, applications: Sequence[Application]) -> api.Manifests:
         parts = [*(each.manifests for each in applications), self.rest]

@@ -1,24 +1,21 @@
-"""Brings a simulated cluster into the state of a real one: pods where they are, as they are, and nodes that are down.
+"""Brings a simulated cluster into the state of a real one.
 
-The cluster is first deployed as a healthy one, and then damaged, because a failing pod may have been healthy when its
-siblings were created.
+The real placement has the pods of the dump, written into the state without admission or scheduling. Other placements
+are deployed, and then as many of their pods fail as in reality.
 """
 
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 
-from clusterproof.checker.drill.model.present import Eviction, Present, RealWorkload
+from clusterproof.checker.drill.model.present import Eviction, Present
+from clusterproof.checker.drill.simulate.first_state import old_replica_set, trust_targets, write_cluster
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
-from clusterproof.checker.search.simulator.memory import Cell
 from clusterproof.checker.search.simulator.simulator import Taken
-from clusterproof.models.kubernetes.api import PodSpec
-from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components import container_runtime, eviction_manager, faults
-from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, PodId, pod_name
+from clusterproof.models.kubernetes.state.names import PodId, WorkloadId
 
 NOTICED_SECONDS = 10
 """How long after Kubernetes has noticed a node that is down the events begin. Its pods are not replaced by then."""
@@ -28,98 +25,77 @@ class RealState:
     """Sets up the present of a cluster in its simulator."""
 
     def __init__(self, sim: SimulatedCluster, present: Present, workloads: Sequence[Workload]) -> None:
-        self._sim, self._present, self._workloads = sim, present, {full_name(each): each for each in workloads}
-        self._pods_of = {name: pods_of(sim.scope, each) for name, each in self._workloads.items()}
-        self._workload_of = {p: name for name, pods in self._pods_of.items() for p in pods}
-        self._others_may_bind = Cell(False)
-        self._nodes = {
-            name: [NodeId(n) for n in present.workloads[name].nodes if n in sim.scope.nodes]
-            for name in self._pods_of.keys() & present.workloads.keys()
-        }
+        self._sim, self._present = sim, present
+        self._workloads = {full_name(each): each for each in workloads if full_name(each) in present.workloads}
+        listed = {each.pod.workload for each in sim.scope.existing_pods.values()}
+        self._written = {n: w for n, w in self._workloads.items() if n in listed or present.workloads[n].is_refused}
         sim.edit(partial(_monitor_memory, is_on=False))
 
-    def pinned(self, p: PodId) -> Sequence[NodeId] | None:
-        """The real node of a pod, whatever the filters say. A pod without one waits until the others have theirs."""
-        node = self._real_node(p)
-        if node is not None:
-            return [node]
-        return None if p in self._sim.scope.job_of or self._sim.read(self._others_may_bind) else []
+    @property
+    def is_complete(self) -> bool:
+        """Whether the dump shows every pod, so that none has to be deployed."""
+        for name, workload in self._workloads.items():
+            real = self._present.workloads[name]
+            is_resized = replicas_of(workload) not in (None, real.wanted)
+            if name not in self._written or real.unlisted or is_resized or set(real.nodes) - set(self._sim.scope.nodes):
+                return False
+        return self._present.is_exact
 
-    def release_other_pods(self) -> None:
-        """Let the scheduler place the pods that have no real node."""
-        self._sim.set(self._others_may_bind, True)
-
-    def _real_node(self, p: PodId) -> NodeId | None:
-        c, name = self._sim.state, self._workload_of.get(p, "")
-        if not self._nodes.get(name):
-            return None
-        real, nodes = self._present.workloads[name], self._nodes[name]
-        if _placement_rules(template_of(self._workloads[name]).spec) != _placement_rules(real.spec):
-            return None
-        if name.startswith("DaemonSet/"):
-            pools = c.scope.daemon_sets[DaemonSetId(name.partition("/")[2])].pods
-            return next((n for n in nodes if p in pools.get(n, ())), None)
-        if name.startswith("StatefulSet/") and self._present.is_exact:
-            named = {qualified(pod.namespace, pod.name): NodeId(pod.node) for pod in real.pods}
-            if not named.keys().isdisjoint(map(pod_name, self._pods_of[name])):
-                return named[pod_name(p)] if named.get(pod_name(p)) in nodes else None
-        bound = Counter(pod.node for q in self._pods_of[name] if q in c.pods and (pod := c.pods[q]).node is not None)
-        return min(Counter(nodes) - bound, key=bound.__getitem__, default=None)
-
-    def damage(self, settle: Callable[[], None], *, is_real: bool) -> None:
-        """Make a deployed cluster as bad as the real one. Raises LimitError.
-
-        settle: runs the cluster until it is quiet.
-        is_real: whether the pods are on their real nodes. What depends on these is left out of other placements.
-        """
-        sim, present = self._sim, self._present
-        is_first = is_real or not present.has_placement
-        sim.edit(partial(self._fail, is_real=is_real, is_first=is_first))
-        if present.may_run_out_of_memory and is_first:
-            sim.edit(partial(_monitor_memory, is_on=True))
-        if sim.scope.failing_workloads or present.may_run_out_of_memory:
-            settle()
-        lost = [sim.do(faults.crash_node, n) for n in sorted(present.dead_nodes)]
+    def lose_nodes(self) -> None:
+        """Take the nodes down that are NotReady, while they have no pods."""
+        sim = self._sim
+        lost = [sim.do(faults.crash_node, n) for n in sorted(self._present.dead_nodes)]
         if any(lost):
             sim.run(until=sim.now + sim.scope.grace_seconds + NOTICED_SECONDS)
 
-    def _fail(self, c: Cluster, *, is_real: bool, is_first: bool) -> None:
+    def write(self) -> None:
+        """Write the workloads and pods of the dump."""
+        self._sim.edit(partial(write_cluster, present=self._present, workloads=[*self._written.values()]))
+        self._sim.edit(partial(self._stop_new_pods, is_settled=False))
+
+    def finish(self, settle: Callable[[], None], *, is_real: bool) -> None:
+        """Let the pods fail that were deployed. settle: runs the cluster until events may begin. Raises LimitError."""
+        sim, present = self._sim, self._present
+        if is_real:
+            sim.edit(partial(self._stop_new_pods, is_settled=True))
+            sim.edit(trust_targets)
+        for name in sim.scope.failing_workloads:
+            if name in self._workloads and not (is_real and name in self._written):
+                sim.edit(partial(self._fail_deployed, name=name))
+        if present.may_run_out_of_memory and (is_real or not present.has_placement):
+            sim.edit(partial(_monitor_memory, is_on=True))
+        settle()
+
+    def _stop_new_pods(self, c: Cluster, *, is_settled: bool) -> None:
+        """Say which new pods fail. All do if a real pod is refused or has no node, and the model sees no reason.
+
+        is_settled: whether the controllers and the scheduler have had their turn, so that the model's view is known.
+        """
+        for name in (each for each in c.scope.failing_workloads if each in self._written):
+            real, failing, existing = self._present.workloads[name], c.failing[name], c.scope.existing_pods
+            own = {p: c.pods[p] for p in c.scope.pods_of_workload(name) if p in c.pods}
+            homeless = [p for p in own if p in existing and existing[p].pod.status.name in real.unscheduled]
+            is_unexplained = any(own[p].node or not is_settled for p in homeless)
+            is_unexplained |= real.is_refused and not (is_settled and own.keys() <= existing.keys())
+            failing.pods = 0 if real.cannot_start == "released" else real.failing
+            failing.new_pods = is_unexplained or bool(real.cannot_start)
+            old = old_replica_set(c, self._written[name]) if real.old else None
+            is_spared = real.cannot_start != "all" and all(own[p].owner != old for p in homeless)
+            failing.spared = old if is_spared else None
+
+    def _fail_deployed(self, c: Cluster, name: WorkloadId) -> None:
         """Stop as many pods as fail in reality, except those of which the model knows why they do not run."""
-        dead = self._present.dead_nodes
-        for name in c.scope.failing_workloads:
-            real, own = self._present.workloads[name], [p for p in self._pods_of[name] if p in c.pods]
-            wanted = replicas_of(self._workloads[name]) or len(own)
-            alive = [p for p in own if p in c.containers and c.containers[p].ready and c.pods[p].node not in dead]
-            on_dead_nodes = sum(each in dead for each in real.nodes)
-            missing = real.missing if is_first else real.missing - real.unscheduled - on_dead_nodes
-            count = min(missing - (wanted - len(alive)), len(alive) - (real.missing < real.wanted))
-            stopped = (_least_healthy_first(c, real, alive) if is_real else alive)[: max(count, 0)]
-            failing = stopped[: max(len(stopped) - max(real.starting - on_dead_nodes, 0), 0)]
-            for p in stopped:  # a completed container is not restarted, and its pod's replacement works
-                (container_runtime.exit_container if p in failing else container_runtime.complete)(c, p)
-            has_no_place = is_first and real.unscheduled > wanted - sum(c.pods[p].node is not None for p in own)
-            c.failing[name].pods, c.failing[name].new_pods = len(failing), has_no_place or bool(real.cannot_start)
-            if real.cannot_start == "released" and not has_no_place and own:
-                c.failing[name].spared = c.pods[own[0]].owner
-
-
-def _least_healthy_first(c: Cluster, real: RealWorkload, pods: Sequence[PodId]) -> list[PodId]:
-    """The pods, first those that stand for no healthy real one."""
-    healthy = [each for each in real.pods if each.name in real.healthy]
-    names, left = {qualified(each.namespace, each.name) for each in healthy}, Counter(each.node for each in healthy)
-    others, matched = list[PodId](), list[PodId]()
-    for p in sorted(pods, key=lambda p: pod_name(p) not in names):
-        node = c.pods[p].node or ""
-        (matched if left[node] > 0 else others).append(p)
-        left[node] -= 1
-    return [*others, *matched]
-
-
-def _placement_rules(spec: PodSpec) -> tuple[object, ...]:
-    """The parts of a specification with which a fix can move pods."""
-    containers = [each.requests for each in spec.containers]
-    spreads = [(each.topology_key, each.match_label_keys) for each in hard_constraints(spec)]
-    return spec.required_pod_affinity, spec.required_pod_anti_affinity, spreads, containers
+        real, workload = self._present.workloads[name], self._workloads[name]
+        own = [p for p in pods_of(c.scope, workload) if p in c.pods]
+        ready = [p for p in own if c.pods[p].ready]
+        count = real.failing if self._present.has_placement else real.missing
+        count -= (replicas_of(workload) or len(own)) - len(ready)
+        stopped = ready[: max(min(count, len(ready) - (real.missing < real.wanted)), 0)]
+        for p in stopped:
+            container_runtime.exit_container(c, p)
+        c.failing[name].pods, c.failing[name].new_pods = len(stopped), bool(real.cannot_start)
+        if real.cannot_start == "released" and own:
+            c.failing[name].spared = c.pods[own[0]].owner
 
 
 def _monitor_memory(c: Cluster, *, is_on: bool) -> None:

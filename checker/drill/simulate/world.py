@@ -33,7 +33,7 @@ from clusterproof.checker.search.simulator.simulator import LimitError, Mark, Ou
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.components import application, kubectl
 from clusterproof.models.kubernetes.components.endpoints import Availability
-from clusterproof.models.kubernetes.setup.workloads import full_name, pods_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, pods_of, workloads_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.runtime.compiled import Compiled
@@ -133,7 +133,8 @@ class World:
             self.sim.watch((name, "running"), subject.running)
             if subject.leader is not None:
                 self.sim.watch((name, "candidates"), subject.leader.candidates)
-        self._real = RealState(self.sim, cluster.present, workloads)
+        self._first_workloads = next((n for n, each in enumerate(deployed) if any(workloads_of(each))), 0)
+        self._real = RealState(self.sim, cluster.present, [*workloads_of(deployed[self._first_workloads])])
         self._together: Colocation | None = None
         self._choice: object = None
         self._restarts_history = False
@@ -169,19 +170,23 @@ class World:
         sim.seed = placement.number
         sim.arrival = together.arrival if together else None
         sim.taint_order = together.tainted if together else None
-        sim.pin(self._real.pinned if is_real else None)
+        real = self._real
+        real.lose_nodes()
+        is_frozen = is_real and real.is_complete and not self.cluster.transition
         for batch in range(self._batches):
+            if is_real and batch == self._first_workloads:
+                real.write()
+            if is_frozen and batch >= self._first_workloads:  # no time passes, so that second 0 is the dump
+                sim.do(kubectl.apply)
+                sim.settle()
+                continue
             self._follow(deque([EventStep(action=kubectl.apply)]))
             if batch == 0 and self.cluster.finished_jobs:  # the first batch has no other pods
                 complete = EventStep(action=application.complete, is_optional=True)
                 self._follow(deque(map(complete.on, self.state.pods)))
-        if is_real:
-            self._real.release_other_pods()
-            self._follow(deque())
-        sim.pin(None)
         if together is not None:
             together.separates_volumes = True
-        self._real.damage(lambda: self._follow(deque()), is_real=is_real)
+        real.finish(sim.settle if is_frozen else lambda: self._follow(deque()), is_real=is_real)
         if self.cluster.unstartable:
             sim.edit(delete_missing)
         self._deployed = placement, sim.mark()
@@ -250,7 +255,7 @@ class World:
 
     def apply_again(self) -> None:
         """Apply the manifests with which the cluster was deployed. Raises LimitError."""
-        self._send(0, self.documents["good"].start)
+        self._send(0, self.sim.scope.batches[self._batches - 1])
         self.follow(())
 
     def on_rows(self, event: Event, script: Script) -> tuple[Compiled, Path]:

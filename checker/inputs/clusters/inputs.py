@@ -173,13 +173,13 @@ def _nothing_to_check(request: Request, skipped: Sequence[str]) -> str:
 def read_topology(request: Request, nodes: Sequence[ParsedDocument] = ()) -> Topology:
     """The nodes: those that were found among the manifests, or else from a file or from the settings."""
     given = checked_choice(request, "control_plane", request.settings.get("control_plane", "kind"), CONTROL_PLANES)
-    version = _version(request)
+    version, is_exact = _version(request), request.drill is None  # a proof must be about the real version
     if nodes:
-        topology = topology_of(nodes, version)
+        topology = topology_of(nodes, version, is_exact=is_exact)
     elif request.nodes in request.texts:
-        topology = read_nodes(request.texts[request.nodes], request.nodes, version)
+        topology = read_nodes(request.texts[request.nodes], request.nodes, version, is_exact=is_exact)
     elif request.nodes:
-        topology = load_nodes(request.nodes, version)
+        topology = load_nodes(request.nodes, version, is_exact=is_exact)
     elif request.cluster or given == "kind":
         topology = load_topology(request.cluster or None)
     else:

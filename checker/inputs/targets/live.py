@@ -227,7 +227,7 @@ def _refuse_without_workloads(forbidden: Sequence[_Kind], namespace: str) -> Non
 def _warnings(forbidden: Sequence[str], *, has_no_nodes: bool) -> Iterator[str]:
     if _NODES.name in forbidden or has_no_nodes:
         why = "the cluster lists no nodes" if has_no_nodes else "you may not list the nodes"
-        yield f"{LIVE}: {why}, so they are assumed; --workers and --zones describe yours."
+        yield f"{LIVE}: {why}, so only those with pods are known; --nodes describes all."
     if others := [kind for kind in forbidden if kind != _NODES.name]:
         yield f"{LIVE}: left out, because you may not list them: {', '.join(others)}."
 

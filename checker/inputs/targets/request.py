@@ -87,8 +87,8 @@ class DrillChoice:
     """Whether to drill a dump as if all its pods and nodes were healthy."""
     now: str = ""
     """The date to assume; empty for the present one."""
-    node: str = ""
-    """The only worker that events affect; empty for all."""
+    node: tuple[str, ...] = ()
+    """The only workers that events affect; empty for all."""
     zone: str = ""
 
 

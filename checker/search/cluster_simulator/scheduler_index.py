@@ -7,7 +7,7 @@ only the related pods: those that a selector of the incoming pod may match, and 
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -55,8 +55,6 @@ class SchedulerIndex:
     """The pods on each node, indexed by label and kept up to date during a simulation."""
 
     def __init__(self, scope: ClusterScope) -> None:
-        self.pinned: Callable[[PodId], Sequence[NodeId] | None] | None = None
-        """Overrides all filters but that of volumes: it returns a pod's node, no node to let it wait, or None."""
         self._scope = scope
         self._scores = score_plugins(scope.kubernetes_version)
         self._has_soft_taints = any(t.effect in PREFERRING_EFFECTS for n in scope.nodes.values() for t in n.taints)
@@ -144,7 +142,7 @@ class SchedulerIndex:
     # ---------------------------------------------------------------- inputs of the plugins
     def _unplaced_pod(self, p: PodId, owner: OwnerId | None) -> PlacedPod:
         """A pod without a node. The pods of a ReplicaSet share it."""
-        key = owner, (None if owner in self._scope.replica_sets else p)
+        key = owner, (None if owner in self._scope.replica_sets and p not in self._scope.existing_pods else p)
         if key not in self._incoming:
             self._incoming[key] = scheduler.from_template(self._scope, p, owner)
         return self._incoming[key]
@@ -247,9 +245,6 @@ class SchedulerIndex:
     # ---------------------------------------------------------------- scores
     def nodes_to_bind_to(self, p: PodId) -> Sequence[NodeId]:
         """The feasible nodes that the scheduler may choose."""
-        pinned = self.pinned and self.pinned(p)
-        if pinned is not None and all(n in each.nodes for n in pinned for each in self._pending_pod(p).volumes):
-            return pinned
         feasible, c = self.feasible_nodes(p), self._simulator.state
         if (nominated := c.pods[p].nominated) is not None and nominated in feasible:
             return [nominated]

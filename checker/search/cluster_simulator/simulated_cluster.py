@@ -85,10 +85,6 @@ class SimulatedCluster(Simulator[Cluster]):
         self.settle()
 
     # ---------------------------------------------------------------- placing pods
-    def pin(self, pinned: Callable[[PodId], Sequence[NodeId] | None] | None) -> None:
-        """Bind pods to nodes that the filters may refuse: see `SchedulerIndex.pinned`."""
-        self._index.pinned = pinned
-
     def fixed_pods(self, keep: Callable[[PodId], bool] = lambda _: True) -> list[FixedPod]:
         """The pods that are on nodes now, as the background of another simulation."""
         self._settle(self.steps, stage=FOLLOWERS)

@@ -22,7 +22,7 @@ from clusterproof.models.kubernetes.api.other import OtherObject, Secret
 from clusterproof.models.kubernetes.api.pods import Pod
 from clusterproof.models.kubernetes.api.remarks import Remark
 from clusterproof.models.kubernetes.api.services import ConfigMap, CustomResource, PodDisruptionBudget, Service
-from clusterproof.models.kubernetes.api.status import ClusterStatus
+from clusterproof.models.kubernetes.api.status import ClusterStatus, ExistingPod
 from clusterproof.models.kubernetes.api.storage import (
     PersistentVolume,
     PersistentVolumeClaim,
@@ -71,6 +71,8 @@ class Manifests:
     """All objects as they are written in their files."""
     status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)
     """What a dump says about the present."""
+    existing_pods: tuple[ExistingPod, ...] = field(default=(), repr=False)
+    """The pods that a simulation writes into its first state."""
     nodes: tuple[ParsedDocument, ...] = field(default=(), repr=False, eq=False)
     """The Nodes in the files, which `node_list.topology_of` reads."""
     made: Mapping[tuple[str, str, str], Maker] = field(factory=dict, repr=False, eq=False)

@@ -29,6 +29,8 @@ class Maker:
     replicas_field: str = ""
     safe_replicas: int = 0
     """The number of replicas that survives the loss of one, if setting `replicas_field` is enough for that."""
+    is_unknown: bool = False
+    """Whether only its pods are known, so that the workload merely stands for them."""
 
 
 OTHERS_WITH_PODS = {

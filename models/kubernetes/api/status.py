@@ -8,6 +8,8 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import Labels, Source
+from clusterproof.models.kubernetes.api.pods import ContainerPort
+from clusterproof.models.kubernetes.api.scheduling import Toleration
 
 Identity = tuple[str, str, str]
 """Kind, namespace and name."""
@@ -52,7 +54,15 @@ class PodStatus:
     """What the scheduler counts for it."""
     resources: Mapping[str, ContainerResources] = Factory(dict)
     """By the name of the container."""
+    ports: tuple[ContainerPort, ...] = ()
+    tolerations: tuple[Toleration, ...] = ()
+    has_readiness_probe: bool = False
+    runs_permanently: bool = True
+    """Whether its restartPolicy is Always."""
+    finalizers: tuple[str, ...] = ()
     is_terminating: bool = False
+    deletion_time: int | None = None
+    """When its grace period ends."""
     phase: str = "Running"
     reason: str = ""
     """Why it has failed or has no node, such as Evicted or Unschedulable."""
@@ -66,14 +76,30 @@ class PodStatus:
     source: Source
 
     @property
+    def has_ended(self) -> bool:
+        """Whether its containers will not run again."""
+        return self.phase in ("Succeeded", "Failed")
+
+    @property
     def is_active(self) -> bool:
-        """Whether it counts as a replica: it has not finished, and is not being deleted."""
-        return not self.is_terminating and self.phase not in ("Succeeded", "Failed")
+        """Whether it counts as a replica: it has not ended, and is not being deleted."""
+        return not self.is_terminating and not self.has_ended
 
     @property
     def restarts(self) -> int:
         """The restarts of all its containers."""
         return sum(each.restarts for each in self.containers)
+
+
+@frozen(kw_only=True)
+class ExistingPod:
+    """A pod with which a simulation begins."""
+
+    status: PodStatus
+    workload: str
+    """The full name of the workload that replaces it."""
+    is_broken: bool = False
+    """Whether it never becomes ready."""
 
 
 @frozen(kw_only=True)
@@ -94,6 +120,8 @@ class NodeStatus:
 
     problems: Mapping[str, int | None]
     """NotReady and the pressures that hold, such as DiskPressure, each with the time when it began."""
+    version: str = ""
+    """That of its kubelet."""
     source: Source
 
 

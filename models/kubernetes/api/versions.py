@@ -76,6 +76,14 @@ def known_version(text: str) -> str:
     return ".".join(filter(None, found.groups()))
 
 
+def nearest_version(text: str) -> str:
+    """The same for any release of Kubernetes 1: one that is not modelled gives the nearest that is."""
+    found = _VERSION.fullmatch(text)
+    if found is None or found[1] != "1" or OLDEST <= int(found[2]) <= NEWEST:
+        return known_version(text)
+    return f"1.{OLDEST if int(found[2]) < OLDEST else NEWEST}"
+
+
 def minor_version(version: str) -> int:
     """The minor version, such as 35 for Kubernetes 1.35.4."""
     return _numbers(version, 0)[0]

@@ -76,6 +76,8 @@ def update(c: Cluster, written: _Stored, *, read: int | None = None) -> None:
 
 def create_pod(c: Cluster, owner: OwnerId, pool: tuple[PodId, ...]) -> PodId:
     """POST a pod with a generated name, the owner reference of its controller, and a new uid."""
+    if c.scope.existing_pods:
+        pool = tuple(p for p in pool if p not in c.scope.existing_pods)
     admission.admit_pod(c, pool[0], owner)
     node = c.scope.named_node(pool[0], owner)
     p = c.pods.add(Pod(owner=owner, uid=fresh, resource_version=etcd.commit(c), node=node), among=pool)

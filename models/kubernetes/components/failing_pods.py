@@ -15,18 +15,24 @@ def never_starts(c: Cluster, p: PodId, pod: Pod) -> bool:
     if workload is None:
         return False
     failing = c.failing[workload]
-    return failing.new_pods and pod.phase is PodPhase.PENDING and (pod.owner is None or pod.owner != failing.spared)
+    is_new = failing.new_pods and (pod.owner is None or pod.owner != failing.spared)
+    return pod.phase is PodPhase.PENDING and (is_new or _is_broken(c, p))
 
 
 def stays_down(c: Cluster, p: PodId) -> bool:
-    """Whether the containers of a pod do not run, because too few other pods of its workload are down."""
+    """Whether the containers of a pod do not run: it is broken, or too few other pods of its workload are down."""
     workload = c.scope.failing_workload_of.get(p)
-    if workload is None:
-        return False
+    if workload is None or p in c.scope.existing_pods:
+        return _is_broken(c, p)
     others = (q for q in c.scope.pods_of_workload(workload) if q != p)
     return sum(_is_down(c, q) for q in others) < c.failing[workload].pods
 
 
 def _is_down(c: Cluster, p: PodId) -> bool:
     container, pod = c.containers.get(p), c.pods.get(p)
-    return container is not None and container.state is ContainerState.EXITED and pod is not None and not pod.deleting
+    has_exited = container is not None and container.state is ContainerState.EXITED
+    return pod is not None and not pod.deleting and (has_exited or _is_broken(c, p))
+
+
+def _is_broken(c: Cluster, p: PodId) -> bool:
+    return p in c.scope.existing_pods and c.scope.existing_pods[p].pod.is_broken

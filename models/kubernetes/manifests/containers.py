@@ -60,7 +60,7 @@ def read_container(fields: Fields, *, init: bool = False) -> Container:
         image=image,
         requests=requests,
         limits=limits,
-        ports=_read_ports(fields),
+        ports=read_ports(fields),
         environment=environment,
         config_map_key_refs=config_map_key_refs,
         config_map_env_from=_read_env_from(fields),
@@ -156,7 +156,8 @@ def read_resource_amounts(parent: Fields, name: str, amount: Amount = resource_a
     return amounts
 
 
-def _read_ports(container: Fields) -> tuple[ContainerPort, ...]:
+def read_ports(container: Fields) -> tuple[ContainerPort, ...]:
+    """The ports that a container declares."""
     items = container.items("ports")
     ports = tuple(map(_read_port, items))
     refuse_repeats(((fields, port.name) for fields, port in zip(items, ports, strict=True) if port.name), "name")

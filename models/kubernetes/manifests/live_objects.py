@@ -27,7 +27,7 @@ STATUS_PARTS: Parts = {
 """The status fields that are read, of all kinds but pods."""
 _IDENTITY: Mapping[str, Parts] = {"apiVersion": True, "kind": True, "metadata": {"name": True, "namespace": True}}
 _POD_METADATA: Parts = dict.fromkeys(
-    ("creationTimestamp", "deletionTimestamp", "labels", "name", "namespace", "ownerReferences"), True
+    ("creationTimestamp", "deletionTimestamp", "finalizers", "labels", "name", "namespace", "ownerReferences"), True
 )
 ROLLOUT = "Rollout"
 """The only custom kind whose whole spec a drill reads."""

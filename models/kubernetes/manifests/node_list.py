@@ -11,7 +11,7 @@ from pathlib import Path
 
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version, nearest_version
 from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -42,23 +42,24 @@ Source: https://kubernetes.io/docs/reference/labels-annotations-taints/
 """
 
 
-def load_nodes(path: str | Path, version: str = "") -> Topology:
+def load_nodes(path: str | Path, version: str = "", *, is_exact: bool = True) -> Topology:
     """The cluster with the nodes in a file. Raises ManifestError, like `load_manifests`.
 
     version: the Kubernetes version; empty for that of the newest kubelet.
+    is_exact: whether to refuse a version that is not modelled, instead of taking the nearest one.
     """
-    return read_nodes(read_text(Path(path)), str(path), version)
+    return read_nodes(read_text(Path(path)), str(path), version, is_exact=is_exact)
 
 
-def read_nodes(text: str, file: str, version: str = "") -> Topology:
+def read_nodes(text: str, file: str, version: str = "", *, is_exact: bool = True) -> Topology:
     """The cluster with the nodes in a text, which may be a dump with other objects; file: its name in errors."""
     found = [Resource(node, file) for document in parse_manifests(text, file) for node in flatten(document, file)]
     if not found:
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
-    return topology_of([each for each in found if each.kind == "Node"] or found, version)
+    return topology_of([each for each in found if each.kind == "Node"] or found, version, is_exact=is_exact)
 
 
-def topology_of(found: Sequence[ParsedDocument], version: str = "") -> Topology:
+def topology_of(found: Sequence[ParsedDocument], version: str = "", *, is_exact: bool = True) -> Topology:
     """The cluster with some Nodes. Raises ManifestError."""
     if len(found) > MAX_LISTED_NODES:
         message = f"lists {len(found)} nodes, and at most {MAX_LISTED_NODES} are read; keep some of each kind"
@@ -69,7 +70,7 @@ def topology_of(found: Sequence[ParsedDocument], version: str = "") -> Topology:
         document = Document(each.file, "Node")
         top = Fields.of(each.node, "", document)
         nodes.append(_read_node(top))
-        versions.append(version or _read_version(top))
+        versions.append(version or _read_version(top, is_exact=is_exact))
         notes.extend(document.notes())
         status.add(each.node, each.file)
     return Topology(
@@ -117,7 +118,7 @@ def _read_taints(spec: Fields) -> tuple[Taint, ...]:
     return tuple(dict.fromkeys(taints))
 
 
-def _read_version(top: Fields) -> str:
+def _read_version(top: Fields, *, is_exact: bool) -> str:
     """The version of the kubelet, which is never newer than the API server."""
     status = top.fields("status")
     info = None if status is None else status.fields("nodeInfo")
@@ -125,7 +126,7 @@ def _read_version(top: Fields) -> str:
     if info is None or not given:
         return DEFAULT_VERSION
     try:
-        return known_version(given)
+        return known_version(given) if is_exact else nearest_version(given)
     except ValueError as error:
         info.fail("kubeletVersion", f"{error}, for example --set kubernetes_version={DEFAULT_VERSION}")
 

@@ -14,20 +14,21 @@ from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.api.status import ContainerResources, ContainerStatus, PodStatus
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
-from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
+from clusterproof.models.kubernetes.manifests.containers import read_ports, read_resource_amounts
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.scheduling import read_tolerations
 from clusterproof.models.kubernetes.manifests.status_fields import StatusFields
 from clusterproof.models.kubernetes.manifests.stored import workload_of
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
 PHASES = ("Pending", "Running", "Succeeded", "Failed", "Unknown")
 
-_CONTAINER: Parts = dict.fromkeys(("name", "resources", "restartPolicy"), True)
+_CONTAINER: Parts = {**dict.fromkeys(("name", "ports", "resources", "restartPolicy"), True), "readinessProbe": {}}
 _STATE: Parts = {"waiting": {"reason": True}, "running": True, "terminated": {"reason": True, "finishedAt": True}}
 _CONTAINER_STATUS: Parts = {"name": True, "ready": True, "restartCount": True, "state": _STATE, "lastState": _STATE}
 POD_PARTS: Mapping[str, Parts] = {
     "spec": {
-        **dict.fromkeys(("nodeName", "overhead", "priority", "resources"), True),
+        **dict.fromkeys(("nodeName", "overhead", "priority", "resources", "restartPolicy", "tolerations"), True),
         **dict.fromkeys(("containers", "initContainers"), _CONTAINER),
     },
     "status": {
@@ -51,11 +52,14 @@ def read_pod_status(top: Fields, namespace: str, reader: StatusFields) -> PodSta
         revision=next((labels[key] for key in REVISION_LABELS.values() if key in labels), ""),
         labels=labels,
         node=spec.text("nodeName", ""),
+        finalizers=reader.attempt(partial(metadata.texts, "finalizers"), ()),
         is_terminating=metadata.has("deletionTimestamp"),
+        deletion_time=reader.date(metadata, "deletionTimestamp"),
         start_time=reader.time(metadata, "creationTimestamp"),
         source=top.source,
     )
     pod = reader.attempt(partial(_with_resources, pod, spec), pod)
+    pod = reader.attempt(partial(_with_own_spec, pod, spec), pod)
     return reader.attempt(partial(_with_status, pod, top, reader), pod)
 
 
@@ -72,6 +76,17 @@ def _with_resources(pod: PodStatus, spec: Fields) -> PodStatus:
         for each in (*containers, *(each for each in init if each.restart_policy == "Always"))
     }
     return evolve(pod, priority=spec.integer("priority", 0), requests=pod_requests(whole), resources=resources)
+
+
+def _with_own_spec(pod: PodStatus, spec: Fields) -> PodStatus:
+    containers = (*spec.items("containers"), *spec.items("initContainers"))
+    return evolve(
+        pod,
+        ports=tuple(port for each in containers for port in read_ports(each)),
+        tolerations=read_tolerations(spec),
+        has_readiness_probe=any(each.has("readinessProbe") for each in containers),
+        runs_permanently=spec.text("restartPolicy", "Always") == "Always",
+    )
 
 
 def _container(fields: Fields) -> Container:

@@ -102,6 +102,8 @@ class StatusReader:
         if identity[0] == "DaemonSet":
             names = "desiredNumberScheduled", "currentNumberScheduled", "numberReady"
             wanted, pods, ready = (status.integer(name, 0, minimum=0) for name in names)
+            if status.has(names[0]):
+                self.sizes[identity] = wanted
         else:
             wanted = self.sizes[identity] = _replicas(spec)
             pods, ready = (status.integer(name, 0, minimum=0) for name in ("replicas", "readyReplicas"))
@@ -141,7 +143,8 @@ class StatusReader:
         problems = {name: each.since for name, each in conditions.items() if name in PRESSURES and each.holds}
         if (ready := conditions.get("Ready")) is not None and not ready.holds:
             problems = {NOT_READY: ready.since}
-        self.nodes[identity[2]] = NodeStatus(problems=problems, source=top.source)
+        version = text_at(top.node, "status", "nodeInfo", "kubeletVersion") or ""
+        self.nodes[identity[2]] = NodeStatus(problems=problems, version=version, source=top.source)
 
     def _metrics(self, top: Fields, identity: Identity) -> None:
         self.fields.time(top, "timestamp")

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.errors import one_line
+from clusterproof.models.kubernetes.manifests.kinds import REMOVED
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.volumes import ROOT_CERTIFICATE
 
@@ -143,13 +144,26 @@ def _is_finished(node: Node) -> bool:
 
 def _as_written(node: MapNode) -> MapNode:
     """An object without its status, and without what the API server and the scheduler wrote into it."""
-    node = _without(node, "status")
+    node = _in_current_api(_without(node, "status"))
     made = MADE_IN_SPEC.get(text_at(node, "kind") or "", ())
     for field, names in (("metadata", (*SERVER_FIELDS, "creationTimestamp", "generateName")), ("spec", made)):
         entry = node.entries.get(field)
         if entry is not None and isinstance(entry.node, MapNode):
             node = evolve(node, entries={**node.entries, field: Entry(entry.line, _without(entry.node, *names))})
     return node
+
+
+def _in_current_api(node: MapNode) -> MapNode:
+    """An object that an old cluster serves in an API which was removed since, as a newer cluster would serve it."""
+    version, spec = text_at(node, "apiVersion") or "", node.entries.get("spec")
+    removed = REMOVED.get((version, text_at(node, "kind") or ""))
+    if removed is None or spec is None or not isinstance(spec.node, MapNode):
+        return node
+    # Metrics had another form, and an empty selector of a budget selected no pod.
+    selector = getattr(spec.node.entries.get("selector"), "node", None)
+    dropped = ("metrics", *(["selector"] if isinstance(selector, MapNode) and not selector.entries else []))
+    current = {"apiVersion": ScalarNode(removed[1], removed[1], node.line), "spec": _without(spec.node, *dropped)}
+    return evolve(node, entries={**node.entries, **{name: Entry(each.line, each) for name, each in current.items()}})
 
 
 def _without(node: MapNode, *names: str) -> MapNode:

@@ -62,6 +62,7 @@ from clusterproof.models.kubernetes.state.workload_scopes import (
     CustomObjectScope,
     DaemonSetScope,
     Document,
+    ExistingPodScope,
     JobScope,
     ReplicaSetScope,
     StatefulSetScope,
@@ -102,6 +103,8 @@ class ClusterScope:
     jobs: Mapping[JobId, JobScope] = Factory(dict)
     cron_jobs: Mapping[CronJobId, CronJobScope] = Factory(dict)
     bare_pods: Mapping[PodId, api.Pod] = Factory(dict)
+    existing_pods: Mapping[PodId, ExistingPodScope] = Factory(dict)
+    """The pods with which a simulation may begin. No controller creates a pod with one of these ids."""
     services: Mapping[ServiceId, api.Service] = Factory(dict)
     budgets: Mapping[BudgetId, api.PodDisruptionBudget] = Factory(dict)
     autoscalers: Mapping[AutoscalerId, AutoscalerScope] = Factory(dict)
@@ -360,6 +363,8 @@ class ClusterScope:
 
     def template(self, pod: PodId, owner: OwnerId | None) -> api.PodTemplate:
         """The template of a pod."""
+        if self.existing_pods and pod in self.existing_pods:
+            return self.existing_pods[pod].template
         if owner is not None:
             of = self.owner(owner)
             template = of.templates[pod] if isinstance(of, ControllerRevisionScope) else of.template

@@ -11,6 +11,7 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.status import ExistingPod
 from clusterproof.models.kubernetes.state.names import (
     ControllerId,
     ControllerRevisionId,
@@ -57,6 +58,14 @@ class Document:
         """The workload that it describes; None for other kinds."""
         is_workload = self.kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "Pod")
         return WorkloadId(f"{self.kind}/{self.name}") if is_workload else None
+
+
+@frozen(kw_only=True, eq=False)
+class ExistingPodScope:
+    """A pod of a running cluster. Its template does not depend on its owner."""
+
+    pod: ExistingPod
+    template: api.PodTemplate
 
 
 @frozen(kw_only=True, eq=False)

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import pytest
+
 from clusterproof.models.kubernetes.api.written import plain
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 DUMP = """
@@ -44,3 +47,25 @@ def test_a_repeated_key_with_another_value_gets_a_warning():
 
     assert [each.metadata.name for each in read.config_maps] == ["b"]
     assert read.warnings == ("f.yaml:6: ConfigMap/b metadata.name is given twice, so line 5 has no effect.",)
+
+
+LOG = "==== START logs for container a of pod shop/a ====\n{}==== END logs for container a of pod shop/a ====\n"
+PODS = '{"kind": "PodList", "apiVersion": "v1", "items": [%s]}\n'
+POD = (
+    '{"metadata": {"name": "a", "ownerReferences": [{"controller": true, "kind": "Job"}]}, "spec": {"nodeName": "one"}}'
+)
+
+
+def test_logs_between_typed_lists_are_skipped():
+    """After a log with JSON and without a last newline, a pod keeps its line and its node."""
+    text = PODS % "" + LOG.format('{"kind": "Secret"\n: private') + PODS % POD
+
+    (pod,) = load_document_texts([("dump.json", text)]).status.pods
+
+    assert (pod.node, pod.source.line) == ("one", 5)
+
+
+def test_a_dump_that_ends_inside_a_log_is_refused():
+    """Its later namespaces are missing, and the error quotes no log."""
+    with pytest.raises(ManifestError, match=r"^dump.json:2: document: ends inside the logs of a container; dump"):
+        parse_manifests(PODS % "" + LOG.partition("{}")[0] + "private", "dump.json")

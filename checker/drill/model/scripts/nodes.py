@@ -1,7 +1,8 @@
 """The scripts that drain workers, to reboot them or to replace them by new machines."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
+from itertools import pairwise
 
 import attrs
 
@@ -28,17 +29,27 @@ _EXCLUDE = EventStep(
 
 
 def upgrade(site: Site) -> Script:
-    """Each worker is drained, rebooted, and uncordoned when it is ready."""
-    return tuple(
-        step
-        for n in site.struck(workers_of(site.nodes))
-        for step in (
-            _DRAIN.on(n),
-            _once_drained(REBOOT.on(n), [n]),
-            START.on(n),
-            EventStep(action=kubectl.uncordon, arguments=(n,), when=partial(node_objects.is_ready, n=n)),
-        )
-    )
+    """Each worker is drained, rebooted, and uncordoned when it is ready. Named ones are all drained first."""
+    turns = [site.named_nodes] if site.named_nodes else [[n] for n in site.struck(workers_of(site.nodes))]
+    return tuple(step for nodes in turns for step in _upgraded(nodes))
+
+
+def _upgraded(nodes: Sequence[NodeId]) -> Iterator[EventStep]:
+    yield from drain(nodes, _once_drained)
+    # A worker that also runs the control plane is only drained: no fault stops such a machine.
+    yield from (_once_drained(attrs.evolve(REBOOT.on(n), is_optional=True), nodes) for n in nodes)
+    yield from _after(REBOOT_SECONDS, [attrs.evolve(START.on(n), after_seconds=0, is_optional=True) for n in nodes])
+    yield from (EventStep(action=kubectl.uncordon, when=partial(node_objects.is_ready, n=n)).on(n) for n in nodes)
+
+
+def drain(nodes: Sequence[NodeId], after: Callable[[EventStep, Collection[NodeId]], EventStep]) -> Iterator[EventStep]:
+    """`kubectl drain` cordons all nodes, and then drains them in turn. after: lets a step wait for some drains.
+
+    Source: staging/src/k8s.io/kubectl/pkg/cmd/drain/drain.go (RunDrain)
+    """
+    yield from (EventStep(action=kubectl.cordon, arguments=(n,), is_optional=True) for n in nodes[1:])
+    yield _DRAIN.on(nodes[0])
+    yield from (after(_DRAIN.on(n), [before]) for before, n in pairwise(nodes))
 
 
 def _once_drained(step: EventStep, nodes: Collection[NodeId]) -> EventStep:

@@ -37,6 +37,7 @@ from clusterproof.models.kubernetes.setup.constants.admission import (
 from clusterproof.models.kubernetes.setup.constants.autoscalers import Target, build_autoscalers, largest_sizes
 from clusterproof.models.kubernetes.setup.constants.config_maps import build_config_maps
 from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of, name_of
+from clusterproof.models.kubernetes.setup.constants.existing_pods import ByWorkload, with_ids, with_own_templates
 from clusterproof.models.kubernetes.setup.constants.jobs import (
     CRON_JOB_RUNS,
     build_cron_jobs,
@@ -65,6 +66,7 @@ from clusterproof.models.kubernetes.setup.constants.sets import (
 )
 from clusterproof.models.kubernetes.setup.constants.storage import build_storage
 from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.setup.workloads import full_name
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,
     CronJobId,
@@ -123,6 +125,7 @@ class _Workloads:
     sets: Sets = Factory(Sets)
     jobs: dict[JobId, JobScope] = Factory(dict)
     cron_jobs: dict[CronJobId, CronJobScope] = Factory(dict)
+    existing: ByWorkload = Factory(dict)
 
     def pods(self) -> tuple[PodId, ...]:
         """The pods of all workloads except Jobs."""
@@ -152,7 +155,7 @@ def build_scope(
     if for_check:
         _refuse_too_large(everything, _pools(everything, actions, len(nodes), scaled))
     workloads = _workloads(everything, actions, nodes, scaled, custom)
-    possible_pods = _possible_pods(workloads, custom)
+    possible_pods, existing = with_own_templates(_possible_pods(workloads, custom), workloads.existing)
     services, budgets = _services_and_budgets(everything)
     namespaces = labels_of_namespaces(everything)
     refuse_forbidden_pods(everything, namespaces, topology.kubernetes_version)
@@ -173,6 +176,7 @@ def build_scope(
         jobs=workloads.jobs,
         cron_jobs=workloads.cron_jobs,
         bare_pods=workloads.bare_pods,
+        existing_pods=existing,
         services=services,
         budgets=budgets,
         autoscalers=autoscalers,
@@ -313,7 +317,7 @@ def _workloads(
     custom: CustomParts,
 ) -> _Workloads:
     """The workloads. scaled: the largest size that an autoscaler may choose for each."""
-    found = _Workloads()
+    found = _Workloads(existing=with_ids(pod for each in applied for pod in each.existing_pods))
     found.sets = build_sets(
         applied,
         nodes,
@@ -321,6 +325,7 @@ def _workloads(
         scaled,
         actions.stateful_set_rollouts,
         actions.daemon_set_rollouts,
+        found.existing,
     )
     bare: dict[ReplicaSetId, list[api.ReplicaSet]] = {}
     for manifests in applied:
@@ -333,8 +338,10 @@ def _workloads(
             found.bare_pods.setdefault(PodId(name_of(pod)), attrs.evolve(pod, spec=spec))
     # Objects of different kinds may have the same name, but their pods must not.
     taken = {*found.pods(), *(p for each in custom.custom_objects.values() for p in each.pods)}
+    taken.update(p for pods in found.existing.values() for p in pods)
     for r, sizes in bare.items():
-        found.replica_sets[r] = _bare_replica_set(r, sizes, scaled, actions.pods_per_replica, taken)
+        made = _bare_replica_set(r, sizes, scaled, actions.pods_per_replica, taken)
+        found.replica_sets[r] = attrs.evolve(made, pods=(*made.pods, *found.existing.get(f"ReplicaSet/{r}", ())))
     taken.update(found.pods())
     for d, versions in found.deployments.items():
         _add_deployment(found, d, versions, actions, scaled, taken)
@@ -418,7 +425,8 @@ def _add_deployment(
 ) -> None:
     templates, numbers = revisions_of((version.template for version in versions), actions.rollouts.get(d, 0))
     max_replicas = max([*(v.replicas for v in versions), *actions.scales.get(d, ()), scaled.get(("Deployment", d), 0)])
-    pool = pool_of(d, max_replicas, actions.pods_per_replica, taken)
+    existing = found.existing.get(full_name(versions[0]), ())
+    pool = (*pool_of(d, max_replicas, actions.pods_per_replica, taken), *existing)
     found.pods_of_deployment[d] = pool
     found.templates[d] = [f"revision {number + 1}" for number in numbers]
     for number, template in enumerate(templates):

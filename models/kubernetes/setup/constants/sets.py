@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.decisions.daemonset import (
     replace_daemon_set_pod_node_name_node_affinity,
 )
 from clusterproof.models.kubernetes.decisions.daemonset_update import allows_surge
+from clusterproof.models.kubernetes.setup.constants.existing_pods import ByWorkload, ordinals_by_pod
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pod_names, revisions_of
 from clusterproof.models.kubernetes.state.names import (
     ControllerRevisionId,
@@ -63,6 +64,7 @@ def build_sets(
     scaled: Mapping[tuple[str, str], int],
     rollouts: Mapping[StatefulSetId, int],
     daemon_rollouts: Mapping[DaemonSetId, int],
+    existing: ByWorkload,
 ) -> Sets:
     """The StatefulSets and DaemonSets of manifests that are applied one after the other.
 
@@ -76,6 +78,9 @@ def build_sets(
     for name, versions in _versions(each for m in applied for each in m.stateful_sets).items():
         s = StatefulSetId(name)
         pods = _pods_of_ordinals(s, versions, (*sizes.get(s, ()), scaled.get(("StatefulSet", s), 0)))
+        for p, n in ordinals_by_pod(existing.get(f"StatefulSet/{s}", {}), versions[0].metadata.name, pods).items():
+            later = (PodId(f"{q}#{PODS_PER_ORDINAL + 1}") if q == p else q for q in pods.get(Ordinal(n), ()))
+            pods[Ordinal(n)] = (*sorted(later), p)
         templates, numbers = revisions_of((v.template for v in versions), rollouts.get(s, 0))
         ids = [ControllerRevisionId(f"StatefulSet/{s}@{number + 1}") for number in range(len(templates))]
         for r, template in zip(ids, templates, strict=True):
@@ -90,6 +95,8 @@ def build_sets(
     for name, daemon_versions in _versions(each for m in applied for each in m.daemon_sets).items():
         d = DaemonSetId(name)
         pods_of_node = _pods_of_nodes(d, daemon_versions, nodes)
+        for p, each in existing.get(f"DaemonSet/{d}", {}).items():
+            pods_of_node[NodeId(each.status.node)] = (*pods_of_node.get(NodeId(each.status.node), ()), p)
         templates, numbers = revisions_of((v.template for v in daemon_versions), daemon_rollouts.get(d, 0))
         ids = [ControllerRevisionId(f"DaemonSet/{d}@{number + 1}") for number in range(len(templates))]
         for r, template in zip(ids, templates, strict=True):
