@@ -118,8 +118,7 @@ def _expired(plan: DrillPlan, addresses: Sequence[str]) -> Iterator[Cut]:
     for address in addresses if expired else ():
         served = certificates.served_at(address, plan.facts)
         if served and expired.issuperset(served):
-            why, remedy = (Reason(kind, served[0][1:]) for kind in (Why.EXPIRED, Why.RENEW))
-            yield Cut(address, Purpose.REQUESTS, why, remedy)
+            yield Cut(address, Purpose.REQUESTS, Reason(Why.EXPIRED, served[0][1:]))
 
 
 def _cluster(

@@ -13,7 +13,6 @@ class Cut:
     """The full name of the workload, or the address."""
     purpose: Purpose
     why: Reason
-    remedy: Reason
     service: str = ""
     """For an address, the one Service that it cannot reach; empty for all."""
 
@@ -25,5 +24,3 @@ class Defect:
     is_down: bool
     """Whether it does not answer at all. Otherwise only some of its pods do not run."""
     why: Reason
-    remedy: Reason | None = None
-    """None if only a simulation shows the problem."""

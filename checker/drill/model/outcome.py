@@ -90,8 +90,6 @@ class Outcome:
     """None if the outage occurs in every placement."""
     needs_pods_together: bool = False
     """Whether the event took several pods of a Service, which could have been apart."""
-    was_forced: bool = False
-    """Whether a drain waited for its pods until its time limit, and then deleted them."""
     origin: Origin | None = None
     story: tuple[Line, ...] = ()
     scenes: tuple[Scene, ...] = ()

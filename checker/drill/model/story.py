@@ -152,13 +152,6 @@ class Why(Enum):
     RETURN_WORKER = auto()
     RETURN_WORKERS = auto()
     DELETE_PODS = auto()
-    # What removes a defect of the manifests
-    ALLOW_SLOW_START = auto()
-    CHANGE_LIMITS = auto()
-    CORRECT_SELECTOR = auto()
-    RESTORE_ACCESS = auto()
-    RENEW = auto()
-    REPAIR_SERVICE = auto()
 
 
 @frozen

@@ -19,7 +19,6 @@ from clusterproof.checker.drill.simulate.obstacles import (
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
-from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.endpoints import Availability
 
 UNNOTICED_SECONDS = 60
@@ -56,8 +55,8 @@ class RunOutcomes:
         if run.limit or not run.done:
             return
         lacking = workloads_lacking_pods(world.state, world.workload_of) if run.event.release == "good" else set()
-        for name, remedy in world.cluster.dead.items():
-            self.own[name], self._timelines[name] = permanent_outage(remedy), ALWAYS_DOWN
+        for name in world.cluster.dead:
+            self.own[name], self._timelines[name] = permanent_outage(ACT), ALWAYS_DOWN
         for name, subject in self.subjects.items():
             if name not in self.own:
                 self.own[name] = self._own(subject, lacking)
@@ -96,8 +95,7 @@ class RunOutcomes:
         if why := stuck or (self._why_waiting(waiting) if waiting else None):
             self.stuck[name] = why
         if outage.seconds > (0 if subject.takes_requests else UNNOTICED_SECONDS):
-            forced = not run.forced.isdisjoint(subject.workloads)
-            return Outcome(seconds=outage.seconds, partly_seconds=partly, fails_with=causes, was_forced=forced)
+            return Outcome(seconds=outage.seconds, partly_seconds=partly, fails_with=causes)
         if name not in run.timelines:
             return OK
         is_short = subject.pods is not None and name in run.fewer_pods and name not in self.stuck
@@ -108,7 +106,7 @@ class RunOutcomes:
     def _remedy(self, workloads: Sequence[str]) -> Reason:
         """Remedies are tried later, and only for the runs that the report shows."""
         missing = next(filter(None, map(self.world.cluster.unstartable.get, workloads)), None)
-        return missing.remedy if missing and not self.world.cluster.transition else ACT
+        return attrs.evolve(ACT, obstacle=missing.why) if missing else ACT
 
     def _why_waiting(self, workloads: Sequence[str]) -> Reason | None:
         """Why the rollout of workloads that lack pods does not end. A change is stuck only on what it applies."""
@@ -132,10 +130,7 @@ class RunOutcomes:
         seconds, partly = timeline.longest(DOWN).seconds, timeline.longest(FAILING).seconds
         found = attrs.evolve(own, seconds=seconds, partly_seconds=partly, is_possible=own.is_possible or partly > 0)
         if seconds == FOREVER:
-            other = self.culprits(name, Fact.CALLS, found)[0]
-            is_repair = other != name and other in self.world.cluster.dead
-            remedy = Reason(Why.REPAIR_SERVICE, (Ref.named(other),)) if is_repair else self.own[other].remedy
-            found = attrs.evolve(found, remedy=remedy)
+            found = attrs.evolve(found, remedy=self.own[self.culprits(name, Fact.CALLS, found)[0]].remedy)
         return attrs.evolve(found, fails_with=(*dict.fromkeys(certain),), may_fail_with=(*dict.fromkeys(guessed),))
 
     def culprits(self, name: str, fact: Fact, outcome: Outcome) -> list[str]:

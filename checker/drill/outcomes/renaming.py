@@ -24,7 +24,7 @@ class Renaming:
 
     def outcome(self, outcome: Outcome) -> Outcome:
         """The same outcome of the other Service."""
-        if not (outcome.seconds or outcome.stuck or outcome.remedy):
+        if not (outcome.seconds or outcome.stuck):
             return outcome
         return attrs.evolve(
             outcome,

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult, permanent_outage
-from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.story import ACT, Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.grouping import Application
@@ -71,7 +71,7 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
 
 def never_answering(manifests: api.Manifests, events: Iterable[str]) -> list[ServiceResult]:
     """The rows of Services with a wrong selector, which are down in every event."""
-    outcomes, found = dict.fromkeys(events, permanent_outage(Reason(Why.CORRECT_SELECTOR))), []
+    outcomes, found = dict.fromkeys(events, permanent_outage(ACT)), []
     for service, workload in wrong_selectors(manifests):
         name, behind = service_name(service), (full_name(workload),)
         labels = service.selector, selector_of(workload).match_labels

@@ -74,7 +74,7 @@ class Block:
         """What the block means for the simulation, if it is certain."""
         why = Reason(Why.BLOCKED, (Ref.to(self.policy), self.server))
         purpose = self.dependency.purpose if self.dependency else Purpose.REQUESTS
-        return Cut(str(self.client), purpose, why, Reason(Why.RESTORE_ACCESS, (self.server,)), str(self.server))
+        return Cut(str(self.client), purpose, why, str(self.server))
 
 
 def blocks_in(manifests: api.Manifests, backends: Sequence[Backend], needs: Sequence[Dependency]) -> list[Block]:

@@ -18,12 +18,12 @@ def failing_starts(application: Application, startup_seconds: int | None) -> Ite
     """A cut for each such workload. startup_seconds: None if unknown."""
     for workload in application.workloads:
         if why := _killed_while_starting(workload, startup_seconds):
-            yield Cut(full_name(workload), Purpose.START, why, Reason(Why.ALLOW_SLOW_START))
+            yield Cut(full_name(workload), Purpose.START, why)
     for by, workload in product(application.as_written.limit_ranges, workloads_of(application.as_written)):
         is_near = by.metadata.namespace == workload.metadata.namespace
         if is_near and (refusals := pod_validate_limits(template_of(workload).spec, by.items)):
             why = Reason(Why.OUTSIDE_LIMIT_RANGE, (Ref.to(by),), data=refusals[:1], source=by.source)
-            yield Cut(full_name(workload), Purpose.START, why, Reason(Why.CHANGE_LIMITS))
+            yield Cut(full_name(workload), Purpose.START, why)
 
 
 def _killed_while_starting(workload: Workload, startup_seconds: int | None) -> Reason | None:

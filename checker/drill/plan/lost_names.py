@@ -77,8 +77,7 @@ class LostName:
         """What it means for the simulation."""
         if self.purpose is None or not self.is_certain:
             return None
-        why, remedy = (Reason(kind, (self.lost,)) for kind in (Why.DELETED, Why.RESTORE_ACCESS))
-        return Cut(str(self.user), self.purpose, why, remedy)
+        return Cut(str(self.user), self.purpose, Reason(Why.DELETED, (self.lost,)))
 
 
 def pods_in(manifests: Manifests) -> Iterator[tuple[Ref, Source, PodSpec]]:

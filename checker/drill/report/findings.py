@@ -13,7 +13,7 @@ from clusterproof.checker.drill.fixes.search import is_harm
 from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import ProposedFix
-from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.story import ACT, Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import same_outage
 from clusterproof.checker.drill.report.answers import accepted_outages
 from clusterproof.checker.drill.report.words import short_names
@@ -229,7 +229,7 @@ class Ranking:
 
 def _needs_no_explanation(outcome: Outcome) -> bool:
     """Whether it is how single pods stay down: the pod or its volume is on a lost worker, or its release is bad."""
-    remedy = outcome.remedy or Reason(Why.ACT)
+    remedy = outcome.remedy or ACT
     if remedy.obstacle is not None:
         blamed = {*remedy.obstacle.data}
         return "volumes" in blamed or blamed == {"tolerations"}  # which the taints of lost workers call for

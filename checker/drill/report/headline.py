@@ -43,7 +43,8 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
         candidates = [*finding.down, finding.row] if finding and is_one else lines
         if down := [row for row in candidates if (each := row.outcomes[event.name]).is_outage and each.seconds]:
             down = [max(down, key=lambda row: row.pods != 1)] if is_one else down
-            return f"{stuck}When {_down(down, event, ranking.names, is_alone=len(lines) == 1)}."
+            anyway = f", although it has {pods_text(down[0])}" * (is_one and down[0].pods != 1)
+            return f"{stuck}When {_down(down, event, ranking.names, is_alone=len(lines) == 1)}{anyway}."
     return ""
 
 
@@ -62,7 +63,7 @@ def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str],
     text = f"{circumstances(event, outcomes)}, {who} {verb} down{seconds}{endless}{until}"
     if len(down) == 1 and outcomes[0].fails_with:
         text += f", together with {some_names(names[name] for name in outcomes[0].fails_with)}"
-    return text + f", although it has {pods_text(down[0])}" * (len(down) == 1 and down[0].pods != 1)
+    return text
 
 
 def _who(addresses: Sequence[ServiceResult], names: Mapping[str, str]) -> str:

@@ -125,12 +125,6 @@ REASONS: Mapping[Why, str] = {
     Why.RETURN_WORKER: "bring the worker back",
     Why.RETURN_WORKERS: "bring the workers back",
     Why.DELETE_PODS: "delete the pods that are not ready",
-    Why.ALLOW_SLOW_START: "give its containers more time",
-    Why.CHANGE_LIMITS: "change the LimitRange, or what its containers request",
-    Why.CORRECT_SELECTOR: "correct its selector",
-    Why.RESTORE_ACCESS: "let it reach {0}",
-    Why.RENEW: "renew the certificate in the Secret {0}",
-    Why.REPAIR_SERVICE: "repair {0}",
 }
 _WITH_QUOTE: Mapping[Why, str] = {
     Why.NOT_MOUNTED: "a new pod never starts: {}",
@@ -182,7 +176,7 @@ def _advice(reason: Reason) -> Iterator[str]:
         case Why.NOT_MOUNTED, _:
             yield _SHARE_VOLUME
         case Why.EXPIRED, _:
-            yield _filled(REASONS[Why.RENEW], reason)
+            yield _filled("renew the certificate in the Secret {0}", reason)
         case Why.OUTSIDE_LIMIT_RANGE, _:
             yield placed("change its amounts, or write requests and limits that it allows into the containers")
         case Why.KILLED_WHILE_STARTING, ("startupProbe", *_, threshold):

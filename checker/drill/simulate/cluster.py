@@ -182,7 +182,7 @@ class DrilledCluster:
     def defects(self) -> Mapping[str, Defect]:
         """The subjects of which the manifests show that some or all pods never work."""
         dead = (row for row in self.unsimulated if row.broken)
-        found = {row.name: Defect(True, Reason(Why.DIAGNOSED), Reason(Why.CORRECT_SELECTOR)) for row in dead}
+        found = {row.name: Defect(True, Reason(Why.DIAGNOSED)) for row in dead}
         cuts = [e for e in self.all_cuts if e.purpose is not Purpose.START or e.client not in self.unstartable]
         for subject in all_subjects(self.applications) if cuts else ():
             own = [each for each in cuts if subject.takes_requests or each.purpose is not Purpose.REQUESTS]
@@ -192,13 +192,13 @@ class DrilledCluster:
             is_down |= 0 < len(on_the_way) == len(subject.services)
             for cut in (*on_the_way.values(), *behind.values()):
                 if is_down or cut.purpose is Purpose.START:
-                    found[subject.name] = Defect(is_down, cut.why, cut.remedy)
+                    found[subject.name] = Defect(is_down, cut.why)
         return found
 
     @cached_property
-    def dead(self) -> Mapping[str, Reason]:
-        """The remedy for each subject of which the manifests show that it never answers."""
-        return {name: each.remedy for name, each in self.defects.items() if each.is_down and each.remedy}
+    def dead(self) -> Sequence[str]:
+        """The subjects of which the manifests show that they never answer."""
+        return [name for name, each in self.defects.items() if each.is_down]
 
     @cached_property
     def site(self) -> Site:

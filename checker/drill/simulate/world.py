@@ -71,8 +71,6 @@ class Run:
     """The number of steps of the script that were taken."""
     stuck: dict[str, Blockage] = Factory(dict)
     """By workload."""
-    forced: set[str] = Factory(set)
-    """The workloads whose pods a drain has deleted after its time limit."""
     limit: LimitError | None = None
     """The limit at which the run was given up; None if it ended."""
     timelines: Mapping[str, Timeline] = Factory(dict)
@@ -330,9 +328,7 @@ class World:
         """Record and delete the pods that block a step, as an administrator would. Return whether any was deleted."""
         pods = step.blocked_by(self.state) if step.blocked_by is not None else ()
         for name in dict.fromkeys(self.workload_of[p] for p in pods if p in self.workload_of):
-            if step.forces and step.limit_seconds is not None:
-                run.forced.add(name)
-            elif name not in run.stuck:
+            if name not in run.stuck and not (step.forces and step.limit_seconds is not None):
                 run.stuck[name] = Blockage(self.sim.now - run.began, why_drain_waits(self.part([name]), name))
         deleted = [self.sim.do(kubectl.delete_pod, p) for p in pods if not self.state.pods[p].deleting]
         return any(deleted)
