@@ -58,7 +58,7 @@ FIELDS[Trial] = {
 }
 FIELDS[Why]["trial"] = st.none() | st.builds(Trial, **FIELDS[Trial])
 FIELDS[TraceStep] = {
-    **dict.fromkeys(("lane", "component", "action", "choices", "doc", "process", "line"), text),
+    **dict.fromkeys(("lane", "component", "action", "choices", "doc", "process", "line", "place"), text),
     "arguments": texts,
     "fault": st.booleans(),
     "at_seconds": st.none() | st.integers(),
