@@ -213,8 +213,12 @@ class _Opinion:
                 if verdicts.deadlock() if is_deadlock else verdicts.violation(obligation):
                     self.replayed += 1
                 elif verdicts.error() is None:  # otherwise it does not know all steps
-                    why = f"{text_of(impossible.call)} cannot happen" if impossible else "the property holds"
-                    self.contradicted[id(result)] = f"{why} in the counterexample of the search"
+                    why = (
+                        f"it cannot take the step `{text_of(impossible.call)}` of"
+                        if impossible
+                        else "the claim holds in"
+                    )
+                    self.contradicted[id(result)] = f"{why} the counterexample"
 
     def _moves_of(self, trace: Trace) -> tuple[object, list[Move]]:
         """The first state of a counterexample, and its steps."""
