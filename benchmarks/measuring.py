@@ -67,6 +67,15 @@ def measured(command: Sequence[str], *, seconds: float, directory: Path | None =
         )
 
 
+def measured_within(command: Sequence[str], *, cpu_seconds: int, directory: Path | None = None) -> Measured:
+    """Like `measured`, with a limit on CPU seconds, which other programs on the machine do not use up."""
+    limited = ["sh", "-c", f'ulimit -t {cpu_seconds} && exec "$@"', "sh", *command]
+    done = measured(limited, seconds=20 * cpu_seconds, directory=directory)
+    if done.exit_code in (-signal.SIGKILL, -signal.SIGXCPU) and done.cpu_seconds > cpu_seconds - 1:
+        raise TooSlowError(f"over {cpu_seconds}")
+    return done
+
+
 def _ended(process: subprocess.Popen[bytes]) -> tuple[resource.struct_rusage, float]:
     """Wait for a process; return what it used, and its peak memory in MiB.
 

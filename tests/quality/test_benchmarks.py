@@ -16,6 +16,7 @@ from support.harness.checkout import Checkout
 from support.harness.effort import only_if_thorough
 
 from clusterproof.checker.check import check_system
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.choice import UNMERGED_STATES
 from clusterproof.checker.search.engines.learned import splitting
 
@@ -177,3 +178,14 @@ def test_declared_symmetry_repeats_no_search(checkout: Checkout, monkeypatch: py
     assert (declared.verdict, declared.states) == (off.verdict, off.states)
     assert limits
     assert UNMERGED_STATES not in limits
+
+
+@pytest.mark.slow
+def test_the_ladder_has_the_counts_of_tlc(load: Any, checkout: Checkout) -> None:
+    """The small instance of each rung is proved, with the number of states that TLC has found."""
+    for rung in load("ladder").RUNGS.values():
+        make = runpy.run_path(str(checkout.root / "benchmarks" / "rungs" / f"{rung.model}.py"))[rung.function]
+        size, states = rung.small
+        result = check_system(make(size=size), engine="learned")
+
+        assert (result.verdict, result.states) == (Verdict.PROVED, states), rung.model
