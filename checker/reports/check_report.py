@@ -66,7 +66,7 @@ def check_report(
         statistics=getattr(options, "stats", False),
         strict=options.strict,
     )
-    if outcome.exit_code == 0 and options.strict and outcome.warnings:
+    if outcome.exit_code == 0 and options.strict and outcome.strict_warnings:
         outcome = attrs.evolve(outcome, exit_code=Verdict.UNDETERMINED.exit_code)
     if outcome.exit_code == NOTHING_CHECKED and subject.elsewhere:
         outcome = attrs.evolve(outcome, exit_code=0)
@@ -94,9 +94,9 @@ def _gaps(outcome: ReportData, is_interrupted: bool) -> Iterator[Gap]:
         yield Gap(kind="interrupted", text="The search was interrupted.")
     if outcome.result.exit_code() == NOTHING_CHECKED and not outcome.subject.elsewhere:
         yield Gap(kind="no answer", text="Nothing was checked.")
-    if outcome.strict and outcome.warnings:
-        count = counted(len(outcome.warnings), "warning")
-        yield Gap(kind="no answer", text=f"--strict found {count}, such as: {outcome.warnings[0]}")
+    if outcome.strict and outcome.strict_warnings:
+        count = counted(len(outcome.strict_warnings), "warning")
+        yield Gap(kind="no answer", text=f"--strict found {count}, such as: {outcome.strict_warnings[0]}")
     yield from omission_gaps(outcome.subject.omitted, is_strict=outcome.strict)
 
 

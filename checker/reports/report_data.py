@@ -8,6 +8,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.assumption_kinds import BudgetAssumption, UnmodelledObject
+from clusterproof.checker.check.summary import SpeedWarning
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer, is_expected
@@ -78,8 +79,13 @@ class ReportData:
 
     @property
     def warnings(self) -> list[str]:
-        """The warnings that `--strict` counts: values outside their type, actions without effect, ignored fields."""
+        """The warnings, such as values outside their type, actions without effect, ignored fields."""
         return [*self.result.warnings, *self.subject.file_warnings, *self.subject.warnings, *self.never_happened]
+
+    @property
+    def strict_warnings(self) -> list[str]:
+        """The warnings that `--strict` counts. Which search is faster is no fault of the specification."""
+        return [each for each in self.warnings if not isinstance(each, SpeedWarning)]
 
     @property
     def cut(self) -> str:

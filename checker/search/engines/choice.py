@@ -51,6 +51,9 @@ UNMERGED_STATES = 300_000
 UNMERGED_CALLS = 20_000
 """The same for calls of functions and of their statements."""
 
+RENAMED_CALLS = 5_000
+"""After this many calls that only test symmetry, a search without merging is tried."""
+
 MIN_ADDRESS_BYTES = 400 * 10**6
 """The address space that `ulimit -v` must allow for numpy and compiled code."""
 
@@ -146,14 +149,19 @@ def _for_proofs(searches: Searches) -> Options:
 
 
 def _start_again(compiled: Compiled, properties: Sequence[PropertyInstance], searches: Searches) -> None:
-    """Search for all properties with the learned engine; first without merging states, where that may be faster."""
-    options = searches.options.after(searches.first.seconds)
-    if _is_slow_to_merge(compiled, options):
-        started = time.monotonic()
-        if (split := _run_split(compiled, properties, options)) is not None:  # it never merges, so it needs no limit
-            searches.add(split)
-            return
-        options = attrs.evolve(options.after(time.monotonic() - started), splits=False)
+    """Search for all properties with the learned engine; without merging states, where that may be faster."""
+    options, started = searches.options.after(searches.first.seconds), time.monotonic()
+    if _need_not_merge(compiled, options):
+        if _is_slow_to_merge(compiled):
+            first = _run_split(compiled, properties, options)  # it never merges, so it needs no limit
+            options = attrs.evolve(options, splits=False)
+        else:
+            first = run_learned(compiled, properties, attrs.evolve(options, max_renamed_calls=RENAMED_CALLS))
+        if first is not None:
+            searches.add(first, repeated=(is_given_up := stopped_by(first.cut) is StoppedBy.CALLS))
+            if not is_given_up:
+                return
+        options = options.after(time.monotonic() - started)
         bounds = attrs.evolve(options.bounds, states=min(UNMERGED_STATES, options.bounds.states or UNMERGED_STATES))
         unmerged = attrs.evolve(options, symmetry=False, bounds=bounds, max_calls=UNMERGED_CALLS)
         run = run_learned(compiled, properties, unmerged)
@@ -164,10 +172,14 @@ def _start_again(compiled: Compiled, properties: Sequence[PropertyInstance], sea
     searches.add(run_learned(compiled, properties, options))
 
 
-def _is_slow_to_merge(compiled: Compiled, options: Options) -> bool:
+def _need_not_merge(compiled: Compiled, options: Options) -> bool:
+    """Whether ids are declared symmetric, but the search may leave that unused."""
+    must = options.merge_at_once or options.checkpoints is not None or compiled.system.recomputes
+    return bool(compiled.system.symmetric) and options.symmetry and not must
+
+
+def _is_slow_to_merge(compiled: Compiled) -> bool:
     """Whether states are merged by trying every renaming, because ids are inside values such as messages."""
-    if options.merge_at_once or not options.symmetry or options.checkpoints is not None or compiled.system.recomputes:
-        return False
     held = frozenset().union(*compiled.schema.ids_in.values())
     return not held.isdisjoint(compiled.system.symmetric)
 

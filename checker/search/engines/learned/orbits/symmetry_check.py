@@ -61,6 +61,8 @@ class SymmetryCheck:
     """The number of evaluations of each function that are also tested with the permutations of each class."""
     unfolded: set[object] = field(init=False, factory=set)
     """The actions and properties whose folds are not plain or cannot be compared. They are learned without folds."""
+    renamed_calls: int = field(init=False, default=0)
+    """The number of comparisons so far."""
     _thorough_counts: Counter[object] = field(init=False, factory=Counter)
     _representatives: RepresentativeCache | None = field(init=False, default=None)
     _samples: SampleRenamings = field(init=False)
@@ -149,6 +151,7 @@ class SymmetryCheck:
             known, folds = evolve(known, folds=None), ()
 
         def passes(renamer: Renamer) -> Comparison | None:
+            self.renamed_calls += 1
             return self._record(function, compare(renamer, known), extra_reads)
 
         failing = self._failing(function, passes, extra_reads, renamers)

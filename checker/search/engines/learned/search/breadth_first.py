@@ -15,6 +15,7 @@ from clusterproof.checker.results.stop_reason import (
     FIRST_REFUTATION,
     INTERRUPTED,
     USER_ERROR,
+    calls_bound,
     depth_bound,
     seconds_bound,
     states_bound,
@@ -144,6 +145,9 @@ class LearnedSearch(SearchData):
             raise Cut(FIRST_REFUTATION)
         if bound is not None and self.depth >= bound:
             raise Cut(depth_bound(bound))
+        tests, limit = self.learner.symmetry_check, self.options.max_renamed_calls
+        if tests is not None and limit is not None and tests.renamed_calls > limit:
+            raise Cut(calls_bound(limit))
         if self.states > self.max_states():  # the estimate has grown, so the higher bound no longer applies
             raise self.cut_at(self.max_states())
 
