@@ -70,6 +70,7 @@ class Graph:
         self.starts: dict[Node, None] = {}
         self.visited: list[Node] = []
         self._nodes: dict[Hashable, Node] = {}
+        self._images: dict[Hashable, str] = {}
         limit = semantics.system.constraint
         self._constraint = [Obligation(limit, each) for each in semantics.arguments(limit)] if limit else []
 
@@ -160,7 +161,7 @@ class Graph:
         node.is_visited = True
         self.visited.append(node)
         try:
-            node.values = {each: value_of(each, node.state) for each in self.obligations if each.prop.kind != "step"}
+            node.values = {each: self._value(each, node.state) for each in self.obligations if each.prop.kind != "step"}
             if all(made.holds for each in self._constraint for made in value_of(each, node.state)):
                 steps, without_id = self.semantics.steps(node.state, leaps=leaps)
                 node.edges, node.is_open = [self._edge(node, step) for step in steps], bool(without_id)
@@ -168,11 +169,21 @@ class Graph:
         except Exception as error:  # noqa: BLE001  (the user's code may raise anything)
             node.error = f"a function raises {type(error).__name__}: {error}"
 
+    def _value(self, obligation: Obligation, state: State, step: Step | None = None) -> Any:
+        """Like `value_of`. The properties of a refinement share what its mapping returns for a copy."""
+        if (through := obligation.prop.through) is None:
+            return value_of(obligation, state, step)
+        copies = [state.copy] if step is None else [state.copy, step.after.copy]
+        for copy in copies:
+            if (through.mapping, copy) not in self._images:
+                self._images[through.mapping, copy] = copy.run(through.mapping.function).row
+        return [*through.claims(*(self._images[through.mapping, copy] for copy in copies))]
+
     def _edge(self, node: Node, step: Step) -> Edge:
         false: dict[Obligation, str] = {}
         for each in self.obligations:
             prop = each.prop if each.prop.kind == "step" else each.prop.kept_by
-            for made in () if prop is None else value_of(Obligation(prop, each.arguments), node.state, step):
+            for made in () if prop is None else self._value(Obligation(prop, each.arguments), node.state, step):
                 false |= {} if made.holds else {each: made.says}
         is_early = node.state.is_quiet and step.call.action is not None and not is_awaited(node.state, step.call)
         return Edge(step, node if step.is_idle else self._node(step.after), is_early, false)

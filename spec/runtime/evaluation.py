@@ -183,12 +183,10 @@ class Evaluator:
             self._after_view = make_node(self.schema.root, self.after, self.drafts).view
         return self._after_view
 
-    def needs_whole_function(self, reads: Iterable[int]) -> bool:
-        """Whether a single statement with these reads needs tests that only its whole function can pass."""
-        schema = self.schema
-        if schema.foreign.watched or not schema.serial_slots:
-            return bool(schema.foreign.watched)
-        return any(slot in schema.serial_slots or slot - len(schema.slots) in schema.serial_slots for slot in reads)
+    def reads_serials(self, reads: Iterable[int]) -> bool:
+        """Whether some of these slots, before or after a step, hold serial numbers."""
+        serials, width = self.schema.serial_slots, len(self.schema.slots)
+        return bool(serials) and any(slot in serials or slot - width in serials for slot in reads)
 
     # ---------------------------------------------------------------- actions
     def run_action(
@@ -202,8 +200,7 @@ class Evaluator:
 
     def _refuse_digits(self, found: T, evaluate: Callable[[], T], effect: Callable[[T], object]) -> None:
         """Raise SpecError if a user's function has another effect with other serial numbers in the same order."""
-        serials, width = self.schema.serial_slots if self.schema.is_own else NO_SLOTS, len(self.schema.slots)
-        if serials and any(slot % width in serials for slot in found.reads):
+        if self.schema.is_own and self.reads_serials(found.reads):
             with self.schema.other_serials():
                 other = evaluate()
             if effect(other) != effect(found):

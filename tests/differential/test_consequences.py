@@ -1,4 +1,4 @@
-"""The pieces for the clock and for deadlines give the steps of `Compiled.steps`, and those of the kernel."""
+"""The pieces for the clock, deadlines and serial numbers give the steps of whole functions and of the kernel."""
 
 from __future__ import annotations
 
@@ -14,7 +14,21 @@ from differential.test_statements import all_cut
 from support.harness.cuts import cutting_early
 from support.strategies.services import service
 
-from clusterproof import Claims, Component, System, Timer, always, claim, require, state
+from clusterproof import (
+    Claims,
+    Component,
+    HeldSerial,
+    Serial,
+    SpecError,
+    System,
+    Timer,
+    always,
+    claim,
+    cover,
+    fresh,
+    require,
+    state,
+)
 from clusterproof.checker.check import check_system
 from clusterproof.checker.kernel.steps import Semantics
 from clusterproof.checker.results.verdict import Verdict
@@ -66,6 +80,12 @@ def test_steps_are_those_of_whole_functions_and_of_the_kernel(monkeypatch: pytes
     assert min(seen.values()) > 10
 
 
+@always
+def anything(_s: object) -> Claims:
+    """This holds everywhere, so that the search visits all states."""
+    yield claim(True, "anything goes")
+
+
 @state
 class Oven:
     """An oven whose cake is taken out at once, or at some time."""
@@ -88,11 +108,59 @@ def test_an_exception_counts_only_if_the_clock_gets_there(urgent: bool, verdict:
         require(s.burns.due() and 1 / s.is_out > 0)
         s.burns = Timer()
 
-    @always
-    def anything(_s: Oven) -> Claims:
-        yield claim(True, "anything goes")
-
     with cutting_early(compared_every=1):
         result = check_system(System(Oven(), components=[cook], properties=[anything]), engine="learned")
 
     assert result.verdict is verdict
+
+
+@state
+class Page:
+    """A page, and the version that a reader has seen."""
+
+    version: Serial = 0
+    seen: HeldSerial = None
+    note: str = ""
+
+
+def touch(s: Page) -> None:
+    s.version = fresh
+    cover("touched")
+
+
+def look(s: Page) -> None:
+    require(s.seen != s.version)
+    s.seen = s.version
+
+
+def note_digits(s: Page) -> None:
+    text = "v" + str(s.version)
+    s.note = text[:3]
+
+
+def assign_number(s: Page) -> None:
+    s.seen = 0
+
+
+def checked_in_pieces(*functions: Any) -> Any:
+    editor = Component("editor")
+    for function in functions:
+        editor.action(function)
+    with cutting_early(-1):
+        return check_system(System(Page(), components=[editor], properties=[anything]), engine="learned")
+
+
+def test_statements_read_and_assign_serial_numbers() -> None:
+    """No whole function runs for them, and a step counts for `cover` even if renumbering undoes it."""
+    result = checked_in_pieces(touch, look)
+
+    assert result.states == 3
+    assert {one.name for one in result.statistics if not one.in_statements} <= {"anything"}
+    assert "touched" in checked_in_pieces(touch).marks
+
+
+@pytest.mark.parametrize(("function", "message"), [(note_digits, "uses the digits"), (assign_number, "assigns 0")])
+def test_statements_hide_no_misuse_of_a_serial_number(function: Any, message: str) -> None:
+    """The errors are those of the whole function."""
+    with pytest.raises(SpecError, match=message):
+        checked_in_pieces(function)

@@ -93,7 +93,8 @@ class Cuts:
     def __attrs_post_init__(self) -> None:
         compiled = self.learner.compiled
         self.cache = PieceCache(len(compiled.schema.slots))
-        self.statements = Statements(compiled, self.cache, is_completed=True)
+        renumbers = not self.learner.step_findings  # they see the numbers before that
+        self.statements = Statements(compiled, self.cache, is_completed=True, renumbers=renumbers)
         self._mappings = Mappings(self.statements, self.learner.images)
         state_slots = sum(slot.role not in ("budget", "deadline") for slot in compiled.schema.slots)
         self._follower, self._completer = Follower(self.cache, state_slots), Follower(self.cache, self.cache.slots)
@@ -182,8 +183,9 @@ class Cuts:
         instances, compiled = [self.learner.instances[root] for root in roots], self.learner.compiled
         found, flags = self._completed(self._follow(rows, starts, pause, sample), rows, instances, pause, sample)
         found = Followed(*(each.copy() for each in found)) if sample else found
+        has_deadlines = any(each.deadline_slot >= 0 for each in compiled.instances)
         for row, root in sample:
-            if compiled.derived_slots and (instances[root].last or instances[root] is compiled.clock):
+            if has_deadlines and (instances[root].last or instances[root] is compiled.clock):
                 continue  # it may have to wait here, and an action may raise an exception in the state after it
             whole = self._whole_result(rows, row, starts[root], pause)
             is_same_leaf = found.results[row, root] == whole

@@ -1,4 +1,4 @@
-"""The pieces for what no function of the user does: the clock, and the deadlines after a step.
+"""The pieces for what no function of the user does: the clock, and the serial numbers and deadlines after a step.
 
 Each timer and each deadline has a piece of its own, so no tree depends on all of them. They follow `Compiled.step` and
 `Compiled.advance_clock`, with which a sample of the steps is compared.
@@ -15,7 +15,7 @@ from numpy.typing import NDArray
 from clusterproof.checker.search.engines.learned.loops.kernel_pieces import ANSWER, FIRST_WRITE, ROOT, STEP
 from clusterproof.checker.search.engines.learned.pieces.cache import Learned, PieceCache
 from clusterproof.checker.search.engines.learned.pieces.following import Followed
-from clusterproof.checker.search.engines.learned.trees.effects import AWAITED
+from clusterproof.checker.search.engines.learned.trees.effects import AWAITED, RENUMBERS
 from clusterproof.checker.search.engines.learned.trees.transitions import footprint
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define, frozen
@@ -52,6 +52,8 @@ class Consequences:
         for instance in reversed(timed):
             self._after_action = cache.add(_Deadline(memo, instance, self._after_action))
         slots, passing = [*compiled.timer_slots, *(each.deadline_slot for each in timed)], self._after_action
+        if compiled.schema.serial_slots:
+            self._after_action = cache.add(_Renumber(compiled, self._after_action))
         for slot in slots:
             passing = cache.add(_Pass(compiled, cache, slot, passing))
         self.clock, self._after_clock = self._earliest(slots, STEP), self._earliest(slots, passing)
@@ -97,6 +99,7 @@ class Consequences:
                 after[done] = more.applied(after[done], np.arange(len(done)))
                 for index in failed.tolist():
                     follow(rows[[index]], int(blocked[index]), numbers[[index]], row_of[numbers[[index]]])
+            flags[numbers[has_moved & (after == rows).all(axis=1)]] |= RENUMBERS
             changed, slots = np.nonzero(after != rows)
             effects[numbers, FIRST_WRITE] = written + np.searchsorted(changed, numbers - start)
             all_writes.append(np.stack([slots, after[changed, slots]], axis=1).astype(np.int32))
@@ -150,6 +153,20 @@ class _Pass:
         left -= self.cache.variables.stored[registers[register]]
         code = compiled.schema.encode(slot, Timer(left) if slot in compiled.timer_slots else left)
         return (slot, register), None, (1, self.following, 1, slot, ord(code))
+
+
+@frozen(eq=False)
+class _Renumber:
+    """Replaces the serial numbers by their ranks."""
+
+    compiled: Compiled
+    following: int
+    name: str = "renumbering"
+
+    def learn(self, row: str, _after: str, _registers: Sequence[int]) -> Learned:
+        slots, after = sorted(self.compiled.schema.serial_slots), self.compiled.renumber(row)
+        writes = [each for slot in slots if after[slot] != row[slot] for each in (slot, ord(after[slot]))]
+        return slots, None, (1, self.following, len(writes) // 2, *writes)
 
 
 @frozen(eq=False)

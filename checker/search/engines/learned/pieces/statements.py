@@ -30,7 +30,7 @@ from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.recorder import Disabled, PoolExhausted
 from clusterproof.runtime.tracing import Tracer, UnknownCode
 from clusterproof.runtime.variations import is_varied
-from clusterproof.values import Timer
+from clusterproof.values import Timer, is_fresh
 
 ASK_WHOLE = (1, WHOLE, 0)
 """The leaf of a statement that has met something unusual."""
@@ -71,6 +71,8 @@ class Statements:
     """Whether a value outside its type is plain once it has a warning. Then leaves depend on earlier calls."""
     is_completed: bool = False
     """Whether the caller adds the `Consequences` of each step."""
+    renumbers: bool = False
+    """Whether these renumber serial numbers, so that statements may assign them."""
     marks: Notes = field(init=False, factory=Notes)
     claims: Notes = field(init=False, factory=Notes)
     actors: dict[int, Instance] = field(init=False)
@@ -253,6 +255,18 @@ class _Statement:
 
     def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
         """Run the statement once for each combination of its choices. Raises OutdatedError."""
+        evaluator = self._evaluator
+        reads, folds, leaf = self._run_once(row, after, registers)
+        has_serials = evaluator.reads_serials(reads)
+        if evaluator.schema.foreign.watched or (has_serials and not self.function.statements.is_completed):
+            leaf = ASK_WHOLE
+        elif has_serials:  # the whole function reports it if their digits matter
+            with evaluator.schema.other_serials():
+                other_reads, _, other_leaf = self._run_once(row, after, registers)
+            leaf = leaf if ([*reads], leaf) == ([*other_reads], other_leaf) else ASK_WHOLE
+        return reads, folds, leaf
+
+    def _run_once(self, row: str, after: str, registers: Sequence[int]) -> Learned:
         evaluator, outer, tracer = self._evaluator, self.function.outer, self.function.tracer
         if outer.have_changed():
             raise self.function.give_up()
@@ -276,8 +290,8 @@ class _Statement:
         if tracer.has_met_unknown or outer.have_changed():
             outer.restore()
             raise self.function.give_up()
-        self.function.statements.cache.has_new_line = len(tracer.unreached) < unreached
-        return reads, folds, ASK_WHOLE if evaluator.needs_whole_function(reads) else leaf
+        self.function.statements.cache.has_new_line |= len(tracer.unreached) < unreached
+        return reads, folds, leaf
 
     def _run_all(self, registers: Sequence[int], leaf: list[int]) -> None:
         """Run the statement, and add its outcomes to a leaf."""
@@ -396,7 +410,8 @@ class _ActionStatement(_Statement):
             recorder.reads[statements.cache.actor] = None
             arguments = statements.actors[registers[statements.cache.actor]].arguments
             evaluator.declared_writes.refuse_others(recorder.writes, action, arguments, self.name)
-        if not schema.serial_slots.isdisjoint(recorder.writes):  # the step renumbers them
+        numbers = [recorder.writes[slot] for slot in schema.serial_slots.intersection(recorder.writes)]
+        if numbers and (not statements.renumbers or int in map(type, numbers)):  # few plain numbers are allowed
             raise _UnusualError
 
     def _add_writes(self, writes: list[int], *, is_last: bool) -> None:
@@ -406,6 +421,7 @@ class _ActionStatement(_Statement):
             stored = stored_value(schema, recorder, slot)
             if not (is_last or (stored is value and (plain_identity(value) or type(value) is Timer))):
                 raise UnstorableError  # the next statement has to see what was assigned, not an equal value
+            stored = self.function.statements.compiled.next_serial if is_fresh(stored) else stored
             character = characters[slot] = schema.encode(slot, stored)
             writes += slot, ord(character)
         if not schema.have_declared_types(characters):  # the warning names the last assignment of the whole action

@@ -165,9 +165,10 @@ class Effects:
         self._seen.put_behind(np.zeros((count, 2), np.uint8))
 
     def note_seen(self, passing: PassingEffects) -> None:
-        """Record which passing effects have changed a row."""
-        changed = self._seen.array[self._seen.size : self._seen.size + len(passing.names), CHANGED]
-        self._seen.array[np.flatnonzero(np.bincount(passing.names[changed > 0]))] = 1
+        """Record which passing effects were a step, and which have changed a row."""
+        for column in (STEPPED, CHANGED):
+            seen = self._seen.array[self._seen.size : self._seen.size + len(passing.names), column]
+            self._seen.array[np.flatnonzero(np.bincount(passing.names[seen > 0])), column] = 1
 
     def arrays(self, passing: PassingEffects = NO_PASSING_EFFECTS) -> EffectArrays:
         """Return the arrays for compiled code. A new leaf invalidates them."""
