@@ -53,8 +53,9 @@ def differences(
 ) -> list[Difference]:
     """All differences. judged: the objects whose change is refused or is known to do harm without a simulation."""
     trials, drilled = _Trials(change, new, inputs), {*_workloads(old), *_workloads(new)}
+    named = {*drilled, *old.services, *new.services}
     places = [*trials.places()]
-    known = {(ref, path) for ref, path in places if ref in judged or (not path and str(ref) in drilled)}
+    known = {(ref, path) for ref, path in places if ref in judged or (not path and str(ref) in named)}
     known |= {*trials.simulated([each for each in places if each not in known and each[1][-1:] != (IMAGE,)])}
     found = [Difference(ref, _name(ref, path, change.added), (ref, path) in known) for ref, path in places]
     found += (Difference(ref, IMAGE) for ref in change.added if str(ref) in drilled)
@@ -116,9 +117,10 @@ class _Trials:
     def _as_it_is(self) -> object:
         return self._simulated_with([])
 
-    def _versions(self, ref: Ref) -> list[Any]:
+    def _versions(self, ref: Ref) -> tuple[Any, Any]:
         sides = (self.change.old.objects, self.change.new.objects)
-        return [_keyed(value_of(side[ref].written.node)) if ref in side else None for side in sides]
+        old, new = (_keyed(value_of(side[ref].written.node)) if ref in side else None for side in sides)
+        return old, new
 
     def _simulated_with(self, undone: Sequence[_Place]) -> object:
         """What the simulation gets without some differences; None if that is no valid version."""

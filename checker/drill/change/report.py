@@ -144,11 +144,14 @@ def _headline(found: ChangeResult, remarks: int) -> str:
 
 
 def _of_images(found: ChangeResult, restarts: Mapping[str, Sequence[Ref]]) -> str:
-    """The one line for the most common change, in which only the images of drilled workloads differ; else empty."""
+    """The one line for the most common change, in which only images differ; else empty."""
     played = [ref for words, refs in restarts.items() if words != _NOT_PLAYED for ref in refs]
-    if not played or {*found.differences} != {Difference(ref, IMAGE) for ref in played} or _unanswered(found.result):
+    if not played or any(e != Difference(e.about, IMAGE) for e in found.differences) or _unanswered(found.result):
         return ""
-    who, images = some_names([ref.name for ref in played]), "image was" if len(played) == 1 else "images were"
+    who, images = (
+        some_names([ref.name for ref in played]),
+        "image was" if len(found.differences) == 1 else "images were",
+    )
     return f"The rollout of {who} was simulated, and brings no new finding. The new {images} not checked."
 
 
@@ -232,6 +235,8 @@ def _limits(found: ChangeResult) -> Iterator[str]:
         yield missing_part(result.coverage)
     if namespace := change.old.assumed_namespace or change.new.assumed_namespace:
         yield f"Objects without a namespace are assumed to be in {namespace}."
+    if any(each.event for each in findings(result.answers)):
+        yield from (f"Assumed: {says(each).strip()}" for each in result.notes if each.rule == "defaults")
     yield from _unanswered(result)
     known = sum(each.state in ("known", "accepted") for each in result.answers)
     holding = {(each.name, each.about) for each in result.answers if each.state == "holds"}

@@ -242,9 +242,10 @@ def compare(old: Version, new: Version, kubernetes_version: str, again: Callable
 
 
 def _unread(old: Version, new: Version, changed: Collection[Ref]) -> dict[Ref, Collection[Path]]:
-    """Without the deployers whose difference shows in their objects. A cluster has nothing to compare them with."""
+    """Without what shows in the objects that were read. A cluster has nothing to compare them with."""
     deployers = (side.objects[ref].deployer for side in (old, new) for ref in changed if ref in side.objects)
     shown = {(each.kind, each.name) for each in deployers} - {key[:2] for key in new.gaps}
+    shown |= {(ref.kind, ref.name) for ref in (*old.objects, *new.objects)}
     refs = [] if old.is_cluster else [ref for ref in {**new.unread, **old.unread} if (ref.kind, ref.name) not in shown]
     found = {ref: [*_differences(old.unread.get(ref), new.unread.get(ref), (), is_stored=False)] for ref in refs}
     is_in_both = {ref: ref in old.unread and ref in new.unread for ref in refs}

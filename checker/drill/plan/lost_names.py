@@ -248,8 +248,10 @@ class _Names:
         """The ports that a setting names and its Service lacks, unless that was so before."""
         change = self.change
         before = {Ref.to(each): {port.port for port in each.ports} for each in change.before.services}
-        known = {(each.user, each.lost, each.key) for each in _missing_ports(change.before, before)}
-        found = [e for e in _missing_ports(change.after, before) if (e.user, e.lost, e.key) not in known]
+        known = {(each.lost, each.key) for each in _missing_ports(change.before, before)}
+        found = [each for each in _missing_ports(change.after, before) if (each.lost, each.key) not in known]
+        if change.old.is_cluster:  # its ConfigMaps may have been read without their values
+            found = [attrs.evolve(each, is_certain=each.existed) for each in found]
         services = {each.lost for each in found if each.existed}  # the old port shows that a bare name is a host
         edges = find_dependencies(with_objects(change.after, change.before, services), request).edges if found else ()
         calls = {(Ref.named(each.workload), Ref.named(each.service)) for each in edges}
@@ -292,7 +294,9 @@ def _missing_ports(manifests: Manifests, earlier: Mapping[Ref, Collection[int]])
     settings, written = Configurations(manifests.written), {Ref.to(each): each for each in manifests.written}
     services = [e for e in manifests.services if e.cluster_ip != "None" and e.selector]
     for user, _, _ in pods_in(manifests):
-        for one in (e for c in settings.of(written[user]) for e in (*c.variables, *c.files, c.command)):
+        for one in (
+            e for c in settings.of(written[user]) for e in (*c.variables, *c.files, c.command) if ":" in e.text
+        ):
             for service in (each for each in services if each.metadata.name in one.text):
                 ref = Ref.to(service)
                 for port, is_plain in _ports_named(one.text, service, user.namespace, earlier.get(ref, ())):

@@ -79,6 +79,7 @@ SORTED = {
     ),
     "a volume": ([WEB, claim("a")], [mounting("a"), claim("a")], ["volumes"], {}),
     "a new workload": ([workload("cart")], [workload("cart"), WEB], ["added"], {NAME: ["image"]}),
+    "an application goes": ([workload("cart"), WEB, SERVICE], [workload("cart")], ["removed"], {}),
     "a remote chart": (
         [WEB, VENDOR, release("1")],
         [WEB, VENDOR, release("2")],
@@ -121,6 +122,32 @@ def test_a_new_image_gets_one_line(change: Callable[..., Any]) -> None:
     _, text, _ = change([WEB, SERVICE], [workload(container={"image": "main:2"}), SERVICE])
 
     assert text == "The rollout of web was simulated, and brings no new finding. The new image was not checked."
+
+
+def test_the_image_of_a_job_shares_that_line(change: Callable[..., Any]) -> None:
+    """A release often sets one image everywhere."""
+    pods = ({"spec": {"restartPolicy": "Never", "containers": [{"name": "a", "image": each}]}} for each in "ab")
+    old, new = (
+        thing("CronJob", "a", "batch/v1", spec={"schedule": "@daily", "jobTemplate": {"spec": {"template": each}}})
+        for each in pods
+    )
+
+    _, text, _ = change([WEB, old], [workload(container={"image": "main:2"}), new])
+
+    assert text.endswith("brings no new finding. The new images were not checked.")
+
+
+def test_a_finding_names_the_assumed_nodes(change: Callable[..., Any]) -> None:
+    """On a single node, this rollout would not get stuck."""
+    disk, pod = (
+        claim("a", accessModes=["ReadWriteOnce"]),
+        {"volumes": mounting("a")["spec"]["template"]["spec"]["volumes"]},
+    )
+    old, new = (workload(replicas=1, pod=pod, container={"image": each}) for each in ("main:1", "main:2"))
+
+    code, text, _ = change([old, disk], [new, disk])
+
+    assert (code, "Assumed: 4 workers" in text) == (1, True)
 
 
 def custom(**spec: object) -> Any:
