@@ -52,6 +52,8 @@ class DrillResult:
     """The Services that each workload needs, certainly or by a guess."""
     only_nodes: frozenset[str] = frozenset()
     """The workers to which the user has limited the events; empty for all."""
+    is_running: bool = False
+    """Whether it is about a cluster whose pods are known."""
     drain: Drain | None = None
     """The answer to `--node` for a running cluster."""
     is_strict: bool = False

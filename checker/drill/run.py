@@ -24,6 +24,7 @@ from clusterproof.checker.drill.outcomes.real_pods import tried_on_real_pods
 from clusterproof.checker.drill.outcomes.remedies import with_remedies
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
+from clusterproof.checker.drill.report.running import by_urgency
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.present import down_now
 from clusterproof.checker.drill.rules.rule import Facts, Rule
@@ -124,7 +125,7 @@ class DrillPlan:
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
             notes = notes_of(attrs.evolve(facts, events=self.events, rows=complete, evictions=found.evictions))
             whole = attrs.evolve(self._result(results, shown, found, runner), complete_rows=complete, drain=drain)
-            return self.with_notes(whole, notes)
+            return self.with_notes(whole, by_urgency(notes) if whole.is_running else notes)
 
         unfixed = [*map(application_result, simulated, rows)]
         if not has_fixes:
@@ -177,6 +178,7 @@ class DrillPlan:
             is_interrupted=runner.interrupted,
             drawn=found.drawn,
             only_nodes=self.cluster.present.only_nodes,
+            is_running=self.cluster.present.has_placement,
             request=self.facts.request,
             written=self.facts.manifests.written,
             pauses=missing_pauses(self.cluster, drilled),

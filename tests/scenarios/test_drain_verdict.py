@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from pathlib import Path
 
@@ -152,3 +153,17 @@ def test_an_old_cluster_is_drilled_as_the_nearest_version(ask: Ask) -> None:
 
     assert report.startswith("Do not drain n1 yet: the drain of n1 hangs.")
     assert "Kubernetes 1.20 is drilled as 1.29" in report
+
+
+def test_a_running_cluster_is_ranked_by_urgency(ask: Ask) -> None:
+    """The platform's endless outage comes after the single pod of the user, and a release comes last."""
+    store = [*workload("store", kind="StatefulSet"), *(pod(f"store-{n}", "n2", owner="StatefulSet") for n in (0, 1))]
+    docs = [*workload("docs"), pod("docs-a", "n1"), pod("docs-b", "n3")]
+    del docs[0]["spec"]["template"]["spec"]["containers"][0]["readinessProbe"]
+    add_on = [changed(each, namespace="kube-system") for each in store]
+
+    _, report = ask(
+        [*docs, *add_on, *workload("web", 1), pod("web-a", "n1")], "--event=bad-release", "--event=worker-lost"
+    )
+
+    assert re.findall(r" [123]\. (\w+)", report) == ["web", "store", "docs"]

@@ -153,8 +153,3 @@ class Drain:
     """The pods that are not ready yet, and are taken to become so."""
     of_unknown_owners: frozenset[str]
     """The workloads that only stand for real pods, so that the time of their return is unknown."""
-
-
-def is_add_on(name: str) -> bool:
-    """Whether a row or a workload belongs to the platform. What the user runs comes first in a report."""
-    return Ref.named(name).namespace == "kube-system"

@@ -16,6 +16,7 @@ from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import ACT, Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import same_outage
 from clusterproof.checker.drill.report.answers import accepted_outages
+from clusterproof.checker.drill.report.running import urgency
 from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.data_classes import frozen
@@ -141,7 +142,12 @@ class Ranking:
                 for name in outcome.may_fail_with:
                     self._guessed.setdefault((event, name), []).append(row)
         found = (each for name, rows in by_workload.items() for each in self._findings(name, rows))
-        self.findings = sorted(found, key=Finding.order)
+        self.findings = sorted(found, key=lambda each: (self._urgency(each), each.order()))
+
+    def _urgency(self, finding: Finding) -> tuple[object, ...]:
+        event = None if finding.rank is Rank.BROKEN else finding.cells[0].event
+        rows = finding.row, *finding.down
+        return bool(finding.expected), finding.rank is Rank.NO_OUTAGE, urgency(self.result, rows, event)
 
     def _findings(self, workload: str, rows: Sequence[ServiceResult]) -> Iterator[Finding]:
         """The finding of a workload. Only if several of its rows are broken does each get one."""
@@ -178,7 +184,9 @@ class Ranking:
             return None
         outages = [each for each in cells if each.outcome.is_outage]
         failing = [each for each in outages if (each.row.name, each.event.name) not in self.accepted]
-        ranks = [(self._rank(each), each) for each in failing or outages or cells]
+        counting = [(urgency(self.result, [each.row], each.event), each) for each in failing or outages or cells]
+        first = min(key for key, _ in counting)
+        ranks = [(self._rank(each), each) for key, each in counting if key == first]
         rank = min(rank for rank, _ in ranks)
         chosen = [each for own, each in ranks if own is rank]
         unprobed = [each for each in chosen if rank is Rank.OBVIOUS and self._lacks_a_probe(each)]

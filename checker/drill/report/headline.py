@@ -7,6 +7,7 @@ from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.findings import Rank, Ranking
 from clusterproof.checker.drill.report.notes import warns
+from clusterproof.checker.drill.report.running import urgency
 from clusterproof.checker.drill.report.table import table_rows
 from clusterproof.checker.drill.report.words import circumstances, how_long, pods_text, some_names
 from clusterproof.wording import counted
@@ -17,7 +18,8 @@ def headline(ranking: Ranking) -> str:
     result, names, found = ranking.result, ranking.names, list[str]()
     if result.is_interrupted:
         found.append(f"Interrupted: {'answers are' if result.not_drilled else 'outages and fixes may be'} missing.")
-    if broken := [names[row.name] for row in result.all_rows if row.broken]:
+    ordered = sorted(result.all_rows, key=lambda row: urgency(result, [row], None))
+    if broken := [names[row.name] for row in ordered if row.broken]:
         is_now = any(note.rule == "down-now" for note in result.notes)
         words = ("do not answer", "does not answer") if is_now else ("never answer", "never answers")
         found.append(f"{some_names(broken)} {words[len(broken) == 1]}.")
@@ -35,7 +37,7 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
     """The sentences on the first findings: an event that never ends, and an outage. Empty if nothing goes down."""
     told = [(each, cell) for each in ranking.findings for cell in each.cells[:1] if cell.outcome.is_outage]
     stuck = "".join(f"{_never_ends(rows, c.event, ranking.names)}. " for _, c in told[:1] if c.outcome.stuck)
-    lines = table_rows(rows)
+    lines = sorted(table_rows(rows), key=lambda row: urgency(ranking.result, [row], None))
     # Cells without a finding of their own come last, so that no outage is ever denied.
     hits = [(each, cell.event) for each, cell in told if cell.outcome.seconds]
     for finding, event in (*hits, *((None, event) for event in ranking.result.events)):

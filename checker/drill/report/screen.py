@@ -4,7 +4,7 @@ import sys
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from functools import cache, cached_property
-from itertools import chain
+from itertools import chain, takewhile
 from textwrap import wrap
 
 from clusterproof.checker.drill.model.notes import Note, Severity
@@ -109,9 +109,9 @@ class Screen:
 
     def _report(self) -> str:
         findings = [(each[0], [*self._finding(number, each)]) for number, each in enumerate(self._shown, 1)]
-        above = [lines for each, lines in findings if _is_surprising(each)]
-        below = [lines for each, lines in findings if not _is_surprising(each)] or [[]]
-        below[0][:0] = self._heading_of_obvious()
+        count = len(_leading(self._shown))
+        above, below = [lines for _, lines in findings[:count]], [lines for _, lines in findings[count:]] or [[]]
+        below[0][:0] = [] if any(_is_surprising(each) for each, _ in findings[count:]) else self._heading_of_obvious()
         if not self._limits["fixes"]:
             above, below = [[*chain(*above)]], [[*chain(*below)]]
         sections = [self._opening(), *above, *self._answers(), *below, self._pauses(), self._ending()]
@@ -292,7 +292,12 @@ def _is_surprising(finding: Finding) -> bool:
     return finding.rank < Rank.OBVIOUS and not finding.expected
 
 
+def _leading(groups: Sequence[list[Finding]]) -> list[list[Finding]]:
+    """The surprising findings at the beginning. In a running cluster, others may come after a more urgent one."""
+    return [*takewhile(lambda each: _is_surprising(each[0]), groups)]
+
+
 def _first(groups: Sequence[list[Finding]]) -> list[list[Finding]]:
     """The findings that the default report has if there is space."""
-    surprising = [each for each in groups if _is_surprising(each[0])][:MAX_SURPRISING]
-    return [*surprising, *(each for each in groups if not _is_surprising(each[0]))][:MAX_FINDINGS]
+    surprising = _leading(groups)
+    return [*surprising[:MAX_SURPRISING], *groups[len(surprising) :]][:MAX_FINDINGS]

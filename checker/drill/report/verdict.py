@@ -6,10 +6,11 @@ from textwrap import wrap
 
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
-from clusterproof.checker.drill.model.present import Drain, Hang, is_add_on
+from clusterproof.checker.drill.model.present import Drain, Hang
 from clusterproof.checker.drill.report.answers import accepted_outages
 from clusterproof.checker.drill.report.coverage import coverage_lines
 from clusterproof.checker.drill.report.notes import joined, says, with_namespaces
+from clusterproof.checker.drill.report.running import is_add_on
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.words import duration, short_names, some_names
 from clusterproof.checker.drill.result import OUTAGE, DrillResult
