@@ -119,7 +119,7 @@ class DrillPlan:
         rows = [with_only((by_name[s.name] for s in subjects_of(each)), shown) for each in simulated]
 
         is_drained = any(each.name == "upgrade" for each in self.events)
-        failing, drain = ({}, None) if runner.interrupted else tried_on_real_pods(player, is_drained=is_drained)
+        failing, drain = tried_on_real_pods(player, runner, is_drained=is_drained)
         facts = attrs.evolve(self.facts, failing_replacements=failing)
 
         def result(results: Sequence[ApplicationResult]) -> DrillResult:

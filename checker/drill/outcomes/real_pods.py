@@ -15,6 +15,7 @@ from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.simulate.obstacles import why_drain_waits, why_not_ready, why_pending
+from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.search.simulator import LimitError, OutOfIdsError
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -23,17 +24,19 @@ from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 
 
-def tried_on_real_pods(player: Player, *, is_drained: bool) -> tuple[dict[str, Reason], Drain | None]:
+def tried_on_real_pods(player: Player, runner: Runner, *, is_drained: bool) -> tuple[dict[str, Reason], Drain | None]:
     """The workloads whose replacement would fail, and the drain. A trial that reaches a limit gives no answer."""
     present, failing = player.cluster.present, dict[str, Reason]()
-    for spare_names in SPARE_NAMES if present.has_placement else ():
+    for spare_names in SPARE_NAMES if present.has_placement and not runner.interrupted else ():
         try:
             world = player.deployed(Placement(Source.REAL), spare_names=spare_names)
             failing = dict(_failing_replacements(world))
             return failing, _drain_alone(world) if is_drained and present.named_nodes else None
-        except LimitError as error:
-            if not isinstance(error, OutOfIdsError):
-                break
+        except OutOfIdsError:
+            continue
+        except (LimitError, KeyboardInterrupt) as error:
+            runner.interrupted = isinstance(error, KeyboardInterrupt)
+            break
     return failing, None
 
 

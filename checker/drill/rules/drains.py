@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.drill.model.notes import Note, note_on
+from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.plan.real_workloads import is_overdue
 from clusterproof.checker.drill.plan.running_pods import ready_pods
 from clusterproof.checker.drill.plan.selecting import services_without_workload
@@ -128,5 +129,6 @@ def last_pods_drained(facts: Facts) -> Iterator[Note]:
     comes_first=True,
 )
 def replacement_fails(facts: Facts) -> Iterator[Note]:
-    """It is the outage that waits for the next restart."""
-    return (note_on(name, why=why) for name, why in facts.failing_replacements.items())
+    """It is the outage that waits for the next restart. Assumed nodes cannot show that a pod fits on none."""
+    failing = facts.failing_replacements.items()
+    return (note_on(name, why=why) for name, why in failing if facts.labels_known or why.kind is not Why.NO_NODE)

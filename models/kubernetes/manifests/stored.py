@@ -162,8 +162,9 @@ def _in_current_api(node: MapNode) -> MapNode:
     # Metrics had another form, and an empty selector of a budget selected no pod.
     selector = getattr(spec.node.entries.get("selector"), "node", None)
     dropped = ("metrics", *(["selector"] if isinstance(selector, MapNode) and not selector.entries else []))
-    current = {"apiVersion": ScalarNode(removed[1], removed[1], node.line), "spec": _without(spec.node, *dropped)}
-    return evolve(node, entries={**node.entries, **{name: Entry(each.line, each) for name, each in current.items()}})
+    current = Entry(node.line, ScalarNode(removed[1], removed[1], node.line))
+    kept = Entry(spec.line, _without(spec.node, *dropped))
+    return evolve(node, entries={**node.entries, "apiVersion": current, "spec": kept})
 
 
 def _without(node: MapNode, *names: str) -> MapNode:
