@@ -167,3 +167,14 @@ def test_a_running_cluster_is_ranked_by_urgency(ask: Ask) -> None:
     )
 
     assert re.findall(r" [123]\. (\w+)", report) == ["web", "store", "docs"]
+
+
+def test_a_dead_port_does_not_take_ready_pods_down(ask: Ask) -> None:
+    """It gets a warning, and the verdict is about the port that answers."""
+    web, service = workload("web")
+    web["spec"]["template"]["spec"]["containers"][0]["ports"] = [{"containerPort": 80}]
+    service["spec"]["ports"] = [{"name": "a", "port": 80}, {"name": "b", "port": 443, "targetPort": "https"}]
+
+    code, report = ask([web, service, *WEB[2:]], "--node=n1")
+
+    assert (code, "Port 443 of web does not answer" in report) == (0, True)

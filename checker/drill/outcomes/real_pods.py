@@ -61,8 +61,8 @@ def _remove(c: Cluster, p: PodId) -> None:
 
 
 def _why_not_started(world: World, workloads: Collection[str]) -> Reason | None:
-    part, cuts = world.part(workloads), filter(None, map(world.cluster.unstartable.get, workloads))
-    found = (*(each.why for each in cuts), why_pending(part), why_not_ready(part))
+    part, cuts = world.part(workloads), (*world.cluster.failing_starts, *world.cluster.unstartable.values())
+    found = (*(each.why for each in cuts if each.client in workloads), why_pending(part), why_not_ready(part))
     return next((each for each in found if each is not None and each.kind is not Why.FAILING_NOW), None)
 
 

@@ -174,7 +174,9 @@ def _application(
     kept["services"] = tuple(each for each in selecting if isinstance(each, api.Service))
     kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, api.Service))
     as_written, simulated = related.around(api.Manifests(**kept))
-    services = tuple(without_idle_side_ports(each, workloads) for each in kept["services"])
+    services = tuple(
+        without_idle_side_ports(each, workloads, common.manifests.status.pods) for each in kept["services"]
+    )
 
     def prepared(workload: Workload) -> Workload:
         listening = with_undeclared_ports(services, workload, workloads)

@@ -11,9 +11,11 @@ from enum import Enum, auto
 import attrs
 
 from clusterproof.checker.drill.plan.programs import program_of
+from clusterproof.checker.drill.plan.running_pods import ready_pods
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
 from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_pod_spec
@@ -102,20 +104,25 @@ def with_undeclared_ports(services: Sequence[api.Service], workload: Workload, o
     return with_pod_spec(workload, containers=(attrs.evolve(first, ports=(*first.ports, *ports)), *rest))
 
 
-def idle_side_ports(service: api.Service, workloads: Sequence[Workload]) -> list[api.ServicePort]:
+def idle_side_ports(
+    service: api.Service, workloads: Sequence[Workload], pods: Sequence[PodStatus]
+) -> list[api.ServicePort]:
     """Ports for metrics and the like whose name no container has, beside ports that work.
 
     Charts often leave them in the Service when the exporter is switched off. Kubernetes gives them no endpoints.
+    If some of the real pods are ready behind the Service, it answers, so every such port counts as a side port.
     """
     known = {name for each in workloads if selects(service, each) for name in _declared(each)}
     named = (port for port in service.ports if isinstance(port.target_port, str) and port.target_port not in known)
-    idle = [port for port in named if is_side_port(port)]
+    idle = [port for port in named if is_side_port(port) or ready_pods(service, pods)]
     return idle if known and len(idle) < len(service.ports) else []
 
 
-def without_idle_side_ports(service: api.Service, workloads: Sequence[Workload]) -> api.Service:
+def without_idle_side_ports(
+    service: api.Service, workloads: Sequence[Workload], pods: Sequence[PodStatus]
+) -> api.Service:
     """The Service with the ports that its clients use."""
-    idle = idle_side_ports(service, workloads)
+    idle = idle_side_ports(service, workloads, pods)
     return attrs.evolve(service, ports=tuple(port for port in service.ports if port not in idle)) if idle else service
 
 

@@ -9,6 +9,7 @@ from clusterproof.checker.drill.plan.undeclared_ports import (
     PortGuess,
     UndeclaredPort,
     idle_side_ports,
+    is_side_port,
     undeclared_ports,
 )
 from clusterproof.checker.drill.rules.rule import Facts, question, unchecked, warning
@@ -115,7 +116,22 @@ def undeclared_port(facts: Facts) -> Iterator[Note]:
 @unchecked("ports for metrics", "Port {port} of {0:kind}, because no container has a port named {name}.")
 def side_port(facts: Facts) -> Iterator[Note]:
     """Charts leave such a port in the Service when its exporter is switched off."""
+    return _idle_ports(facts, are_side_ports=True)
+
+
+@warning(
+    "A port of a running Service leads nowhere",
+    "Port {port} of {0} does not answer, because no container has a port named {name}.",
+    comes_first=True,
+)
+def dead_port(facts: Facts) -> Iterator[Note]:
+    """The row is about its other ports, at which real pods answer."""
+    return _idle_ports(facts, are_side_ports=False)
+
+
+def _idle_ports(facts: Facts, *, are_side_ports: bool) -> Iterator[Note]:
     index = WorkloadIndex(workloads_of(facts.manifests))
     for service in facts.manifests.services:
-        for idle in idle_side_ports(service, selected(service, index)):
-            yield note_on(service, port=idle.port, name=idle.target_port)
+        for idle in idle_side_ports(service, selected(service, index), facts.manifests.status.pods):
+            if is_side_port(idle) == are_side_ports:
+                yield note_on(service, port=idle.port, name=idle.target_port)

@@ -163,12 +163,16 @@ class DrilledCluster:
         return Calls([*self.unsimulated, *all_subjects(self.applications)], self.dependencies)
 
     @cached_property
-    def all_cuts(self) -> Sequence[Cut]:
-        """The cuts, with those of the workloads whose manifests show that their pods never start."""
+    def failing_starts(self) -> Sequence[Cut]:
+        """The cuts of the workloads whose manifests show that their pods never start."""
         seconds = self.startup_seconds if self.startup_given else None
-        found = (cut for each in self.applications for cut in failing_starts(each, seconds))
-        # Admission stops only new pods, which the simulation shows.
-        own = (cut for cut in found if cut.why.kind is not Why.OUTSIDE_LIMIT_RANGE or not self.present.runs(cut.client))
+        return [cut for each in self.applications for cut in failing_starts(each, seconds)]
+
+    @cached_property
+    def all_cuts(self) -> Sequence[Cut]:
+        """All cuts. A LimitRange makes none for running pods: it stops only new ones, which the simulation shows."""
+        runs = self.present.runs
+        own = (e for e in self.failing_starts if e.why.kind is not Why.OUTSIDE_LIMIT_RANGE or not runs(e.client))
         return [*self.cuts, *own]
 
     @cached_property
