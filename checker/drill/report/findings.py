@@ -82,13 +82,8 @@ class Finding:
         addresses = sum(row.is_address for row in rows) + blocks_drains
         services = sum(row.takes_requests for row in rows) or outcome.stuck is not None
         is_likely = outcome.likelihood is None or outcome.likelihood.now
-        harm = (
-            is_likely,
-            addresses,
-            services,
-            len(self.guessed),
-            *max((each.outcome.badness for each in self.cells), default=()),
-        )
+        worst = max((each.outcome.badness for each in self.cells), default=outcome.badness)
+        harm = is_likely, addresses, services, *worst, len(self.guessed)
         return bool(self.expected), self.rank, *(-each for each in harm)
 
     def topic(self, *, by_advice: bool) -> object:
@@ -97,7 +92,7 @@ class Finding:
         cells = [(name, o.seconds, o.likelihood, o.stuck and o.stuck.why.kind, o.remedy) for name, o in outcomes]
         steps = [(each.cause, each.what_to_do, each.question, each.doubt) for each in self.steps]
         facts = self.rank, self.expected, self.row.pods, self.row.needed, self.is_unprobed, self.defect, cells
-        reach = [row.name for row in (*self.down, *self.guessed) if self.workload not in row.workloads]
+        reach = [row.name for row in self.down if self.workload not in row.workloads]
         is_against = self.single and self.single.is_against
         return repr((facts, reach, is_against, by_advice and (steps, self.single)))
 

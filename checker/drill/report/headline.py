@@ -51,8 +51,10 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
 
 
 def _never_ends(rows: Sequence[ServiceResult], event: Event, names: Mapping[str, str]) -> str:
-    blocking = (names[row.name] for row in rows if not row.is_address and row.outcomes[event.name].stuck)
-    return f"The {' '.join(event.heading)} never ends for {some_names(blocking)}"
+    stuck = {names[r.name]: each for r in rows if not r.is_address and (each := r.outcomes[event.name].stuck)}
+    certain = [name for name, each in stuck.items() if each.likelihood is None or each.likelihood.now]
+    verb = "never ends" if certain else "may never end"
+    return f"The {' '.join(event.heading)} {verb} for {some_names(certain or stuck)}"
 
 
 def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str], *, is_alone: bool) -> str:

@@ -47,12 +47,13 @@ def _is_harm(outcome: Outcome) -> bool:
 def table_rows(rows: Sequence[ServiceResult], told: Sequence[Cell] = ()) -> list[ServiceResult]:
     """One row for each application: a Service has none if its address shows all its outages.
 
-    told: the cells that the report describes. They keep their row unless the address has the same cell.
+    told: the cells that the report describes. They keep their row unless the address has the same outage.
     """
     fronts = {row.services[0]: row for row in rows if len(row.services) == 1}
 
     def is_shown_by(front: ServiceResult, row: ServiceResult) -> bool:
-        same = (cell(front.outcomes[e.event.name]) == cell(e.outcome) for e in told if e.row.name == row.name)
+        own = ((front.outcomes[each.event.name], each.outcome) for each in told if each.row.name == row.name)
+        same = (shown.stuck if each.stuck else shown.seconds == each.seconds for shown, each in own)
         return all(same) and all(_level(front.outcomes[e]) >= _level(each) for e, each in row.outcomes.items())
 
     return [row for row in rows if row.name not in fronts or not is_shown_by(fronts[row.name], row)]
