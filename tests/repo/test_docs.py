@@ -46,6 +46,7 @@ PAGES = (
     "docs/check-files.md",
     "docs/kubectl.md",
     "docs/exploring.md",
+    "docs/reductions.md",
     "docs/pytest.md",
     "docs/testing-code.md",
     "docs/validating-logs.md",
