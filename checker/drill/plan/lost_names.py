@@ -294,9 +294,7 @@ def _missing_ports(manifests: Manifests, earlier: Mapping[Ref, Collection[int]])
     settings, written = Configurations(manifests.written), {Ref.to(each): each for each in manifests.written}
     services = [e for e in manifests.services if e.cluster_ip != "None" and e.selector]
     for user, _, _ in pods_in(manifests):
-        for one in (
-            e for c in settings.of(written[user]) for e in (*c.variables, *c.files, c.command) if ":" in e.text
-        ):
+        for one in (e for c in settings.of(written[user]) for e in (*c.variables, *c.files, c.command)):
             for service in (each for each in services if each.metadata.name in one.text):
                 ref = Ref.to(service)
                 for port, is_plain in _ports_named(one.text, service, user.namespace, earlier.get(ref, ())):
