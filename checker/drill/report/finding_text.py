@@ -156,15 +156,15 @@ class Wording:
         )
 
     def _without_fix(self, finding: Finding) -> Iterator[tuple[str, str]]:
-        """A heading and a text, if no step ends the outage."""
+        """A heading and a text, if no step ends the outage. With --node, fixes are searched only on request."""
         single, lacks = finding.single, finding.row.lacks
         if lacks is not None and lacks.kind is Why.FAILING_NOW:
             yield "Fix", "repair its pods that are not ready. --healthy shows what remains then."
         elif single and single.is_against and finding.rank is not Rank.ENDLESS:
             twice = f" If two may run, pass --twice {self.who(finding)}." * single.is_guess
-            yield "No simple fix", f"a second pod was not tried, because {single.reason}.{twice}"
-        elif not (finding.steps or self._result.only_nodes):  # --node searches for fixes only on request
-            yield "No fix", "none was tried." if self._result.is_interrupted else "no known patch helped."
+            yield "No second pod was tried", f"{single.reason}.{twice}"
+        elif not (finding.steps or self._result.only_nodes or finding.rank is Rank.NO_OUTAGE):
+            yield "No fix", "none was tried." if self._result.is_interrupted else "no known patch applies and helps."
 
     def place(self, finding: Finding, fix: ProposedFix | None = None, *, with_template: bool = True) -> str:
         """The place to edit for a step, or that of the workload; empty for input from a program."""

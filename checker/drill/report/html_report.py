@@ -10,7 +10,7 @@ from clusterproof.checker.drill.report.coverage import coverage_lines, coverage_
 from clusterproof.checker.drill.report.finding_text import Wording, pause_facts
 from clusterproof.checker.drill.report.findings import Rank, Ranking, joined_findings
 from clusterproof.checker.drill.report.headline import headline
-from clusterproof.checker.drill.report.legend import harmless_events, missing_pods
+from clusterproof.checker.drill.report.legend import harmless_events
 from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, sentences
 from clusterproof.checker.drill.report.service_map import service_map
@@ -116,7 +116,6 @@ def _table(ranking: Ranking, drawn: ServiceMap, stories: Stories) -> Table:
             " ".join(drawn.notes),
             *harmless_events(working, result.events, names),
             *dependency_lines(result, names),
-            *missing_pods(working, names),
         ),
     )
 
@@ -133,8 +132,7 @@ def _notes_that_come_first(result: DrillResult) -> Iterator[Card]:
 def _findings(ranking: Ranking, stories: Stories) -> Iterator[Card]:
     """Every finding with its fix and the story of a typical outage, in the order of the terminal."""
     wording = Wording(ranking)
-    shown = (each for each in ranking.findings if each.rank is not Rank.NO_OUTAGE or each.steps)
-    for number, group in enumerate(joined_findings(shown, by_advice=True), 1):
+    for number, group in enumerate(joined_findings(ranking.findings, by_advice=True), 1):
         finding, others = group[0], wording.others(group, with_places=True)
         facts: list[tuple[str, tuple[str, ...]]] = [("Why", (wording.summary(finding),))]
         for each in wording.advice(finding):

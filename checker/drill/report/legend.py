@@ -51,13 +51,3 @@ def harmless_events(rows: Sequence[ServiceResult], events: Sequence[Event], name
     if brief:
         seconds = duration(max(each.partly_seconds for event in brief for each in cells[event]))
         yield f"A few requests fail, for at most {seconds}, when {series((event.says for event in brief), 'or')}."
-
-
-def missing_pods(rows: Sequence[ServiceResult], names: Mapping[str, str]) -> Iterator[str]:
-    """Name the Services that answer after a worker is lost, but do not get all pods back."""
-    found: dict[str, list[str]] = {}
-    for row in rows:
-        if not row.is_address and (outcome := row.outcomes.get("worker-lost")) and outcome.lacks_pods:
-            found.setdefault(reason_text(outcome.remedy), []).append(names[row.name])
-    for action, who in found.items():
-        yield f"After a worker is lost, {some_names(who)} lack{'s' * (len(who) == 1)} a pod until you {action}."

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.report.coverage import coverage_notes, coverage_
 from clusterproof.checker.drill.report.finding_text import Wording, acceptance, pause_facts, pause_summary
 from clusterproof.checker.drill.report.findings import Finding, Rank, Ranking, joined_findings
 from clusterproof.checker.drill.report.headline import headline
-from clusterproof.checker.drill.report.legend import harmless_events, legend, missing_pods
+from clusterproof.checker.drill.report.legend import harmless_events, legend
 from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, says, sentences, with_namespaces
 from clusterproof.checker.drill.report.story import line_text
@@ -77,8 +77,7 @@ class Screen:
         self._limits = defaultdict(lambda: sys.maxsize) if self._is_full else defaultdict(int, LEAST)
         explained = (e for e in ranking.findings if any(row.name in about for row in self._rows_of(e)))
         found = explained if about else (each for each in ranking.findings if self._is_full or not each.expected)
-        self._groups = joined_findings(found, by_advice=self._is_full)
-        self._findings = [each for each in self._groups if each[0].rank is not Rank.NO_OUTAGE or each[0].steps]
+        self._findings = joined_findings(found, by_advice=self._is_full)
         told = [cell for each in _first(self._findings) for cell in each[0].cells]
         self._table = cache(lambda rows: table_of(self._rows, result.events, ranking.names, rows, told))
 
@@ -88,7 +87,7 @@ class Screen:
 
     def needs_fixes(self) -> set[str]:
         """The workloads whose fixes it may show."""
-        findings = chain(*self._groups) if self._is_full else (each[0] for each in _first(self._groups))
+        findings = chain(*self._findings) if self._is_full else (each[0] for each in _first(self._findings))
         return {name for each in findings if each.cells or self._is_full for name in each.row.workloads}
 
     def text(self) -> str:
@@ -162,7 +161,7 @@ class Screen:
             "read": [text for each in coverage.folders for text in choices(each)],
             "unread": [] if full else [self._note(each) for each in unchecked if each[0].rule == UNREAD],
             "refused": [f"Refused: {sentence(each)}" for each in coverage.refused],
-            "remarks": [*missing_pods(self._rows, names), *coverage_notes(coverage, verbose=full)],
+            "remarks": [*coverage_notes(coverage, verbose=full)],
             "accepted": [*accepted_lines(answers), *(f"{n.rule}, {n.accepted}" for n in result.notes if n.accepted)],
         }
         lists = {key: [] if self._about else texts for key, texts in of_all.items()} | {
