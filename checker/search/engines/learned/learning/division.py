@@ -32,12 +32,11 @@ class Division:
     def of(cls, compiled: Compiled, options: Options) -> Division:
         """Divide the instances that choose among many members, if the sets of the system are split."""
         divided = cls()
-        choosing = [instance for instance in compiled.instances if _chooses(instance)]
         sets = [*compiled.schema.split.values(), *(shape.members for shape in compiled.schema.root.walk())]
         has_sets = any(len(members) >= MIN_IDS for members in sets)
         timed = any(instance.deadline_slot >= 0 for instance in compiled.instances)
-        if choosing and has_sets and compiled.evaluator.pushdown and compiled.divisible and not timed:
-            for instance, ids in _widths(compiled, choosing, options.until).items():
+        if has_sets and compiled.evaluator.pushdown and compiled.divisible and not timed:
+            for instance, ids in _widths(compiled, options.until).items():
                 for number in range(ids if ids >= MIN_IDS else 0):
                     part = attrs.evolve(instance, part=ActionPart(number, ids))
                     divided.whole[part] = instance
@@ -49,18 +48,17 @@ class Division:
         return self._parts.get(instance, [instance])
 
 
-def _widths(compiled: Compiled, instances: list[Instance], until: float) -> dict[Instance, int]:
+def _widths(compiled: Compiled, until: float) -> dict[Instance, int]:
     """The largest number of ids among which each instance chooses in a sample of states."""
-    recorder, found = compiled.evaluator.recorder, dict.fromkeys(instances, 0)
+    recorder, found = compiled.evaluator.recorder, dict.fromkeys(compiled.instances, 0)
     evaluate = compiled.evaluate_with
 
     def measured(row: str, instance: Instance) -> Evaluation:
         recorder.max_universe = 0
         evaluation = evaluate(row, instance)
-        if instance in found:
-            found[instance] = max(found[instance], recorder.max_universe)
-            if recorder.indivisible:
-                raise IndivisibleError
+        found[instance] = max(found[instance], recorder.max_universe)
+        if recorder.indivisible:
+            raise IndivisibleError
         return evaluation
 
     compiled.evaluate_with = measured
@@ -72,9 +70,3 @@ def _widths(compiled: Compiled, instances: list[Instance], until: float) -> dict
     finally:
         compiled.evaluate_with = evaluate
     return found
-
-
-def _chooses(instance: Instance) -> bool:
-    """Whether the function of an action names `choose`."""
-    code = None if instance.action is None else getattr(instance.action.function, "__code__", None)
-    return code is not None and "choose" in code.co_names
