@@ -33,6 +33,7 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_siz
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.checker.inputs.targets.object_names import the_object
 from clusterproof.checker.inputs.targets.omissions import refusal, sentence, summary
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
@@ -160,7 +161,8 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     if _file_of_nodes(request, inputs.applied[0]):
         return attrs.evolve(inputs, topology=read_topology(request, inputs.applied[0].nodes))
     named = sorted({pod.node for pod in first.status.pods if pod.node and not pod.has_ended})
-    if set(named) - {node.name for node in inputs.topology.nodes} and not NODES.keys() & request.settings.keys():
+    describing = {"workers", "zones"} if is_live(request.manifests) else {*NODES}  # --live sets control_plane itself
+    if set(named) - {node.name for node in inputs.topology.nodes} and describing.isdisjoint(request.settings):
         nodes = with_node_size(managed_topology(names=named), request).nodes
         return attrs.evolve(inputs, topology=attrs.evolve(inputs.topology, nodes=nodes))
     wanted = dict(zip(("workers", "zones"), workers_and_zones(inputs.applied[0]), strict=True))

@@ -7,6 +7,7 @@ follows from them: a replacement either fits on the other worker, or on none.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -173,3 +174,16 @@ def test_no_private_key_is_read(cluster: ControlPlane, monkeypatch: pytest.Monke
     text = read_cluster(LIVE, NAMESPACE, with_nodes=False).texts[LIVE]
 
     assert ("CrashLoopBackOff" in text, "tls.crt" in text, KEY in text) == (True, may_read_secrets, False)
+
+
+def test_a_user_who_may_not_list_nodes_gets_a_verdict(
+    cluster: ControlPlane, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: Path
+) -> None:
+    """The pods name their nodes."""
+    cluster.kubectl("create", "role", "view", "-n", NAMESPACE, "--verb=list", "--resource=deployments.apps,pods,svc")
+    cluster.kubectl("create", "rolebinding", "view", "-n", NAMESPACE, "--role=view", f"--user={GUEST}")
+    monkeypatch.setenv("KUBECONFIG", str(cluster.guest_kubeconfig))
+
+    drill_with(tmp_path, "--live", "-n", NAMESPACE, "--node=slow-1", "--event=upgrade")
+
+    assert capsys.readouterr().out.startswith("Do not drain slow-1 yet:")

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.plan.running_pods import shared
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.live import LIVE
+from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, ExistingPod, PodStatus
@@ -50,7 +50,7 @@ def present_of(
 ) -> Present:
     """The state of the workloads that are drilled, and of the nodes. Raises UsageError."""
     choice, status = request.drill or DrillChoice(), _joined(manifests.status, topology.status)
-    date, is_now = _date(choice), bool(choice.now) or any(name.startswith(LIVE) for name in request.manifests)
+    date, is_now = _date(choice), bool(choice.now) or is_live(request.manifests)
     taken = date if is_now or status.latest_time is None else min(status.latest_time, date)
     workloads = [each for application in applications for each in application.workloads]
     names = {node.name for node in topology.nodes}

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, STARTING
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked, warning
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.targets.live import LIVE
+from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
 from clusterproof.models.kubernetes.api.versions import NEWEST, OLDEST
@@ -301,8 +301,7 @@ def present_placement(facts: Facts) -> Iterator[Note]:
 )
 def missing_budgets(facts: Facts) -> Iterator[Note]:
     """Only `--live` knows that there are none."""
-    is_live = any(name.startswith(LIVE) for name in facts.request.manifests)
-    if facts.present.has_placement and not (is_live or facts.manifests.pod_disruption_budgets):
+    if facts.present.has_placement and not (is_live(facts.request.manifests) or facts.manifests.pod_disruption_budgets):
         yield Note()
 
 

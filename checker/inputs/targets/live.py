@@ -107,6 +107,11 @@ class _Kind:
     """Whether an operator makes pods for its objects."""
 
 
+def is_live(manifests: Sequence[str]) -> bool:
+    """Whether the manifests of a request include those of a running cluster."""
+    return any(name.startswith(LIVE) for name in manifests)
+
+
 def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
     """The cluster that `--live` names. Raises UsageError if kubectl fails, or if the user may read no workload."""
     from concurrent.futures import ThreadPoolExecutor
