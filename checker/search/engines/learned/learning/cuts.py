@@ -252,11 +252,11 @@ class Cuts:
         outcomes, marks = int(effects[:, pieces.OUTCOME].max(initial=0)) + 1, len(self.statements.marks.of)
         keys = (effects[:, pieces.ROOT].astype(np.int64) * outcomes + effects[:, pieces.OUTCOME]) * marks
         keys = (keys + effects[:, pieces.NOTES]) << 2 | flags
-        names = np.bincount(keys).astype(np.int32)
+        names: NDArray[np.int32] = np.bincount(keys).astype(np.int32)
         for key in np.flatnonzero(names).tolist():
             rest = key >> 2
             names[key] = self.name(roots[rest // marks // outcomes], rest // marks % outcomes, rest % marks, key & 3)
-        return names[keys]
+        return names.take(keys)
 
     def name(self, root: int, outcome: int, marks: int, flags: int) -> int:
         """The effect that stands for the outcome of a root with this index, these marks and flags."""
