@@ -102,8 +102,8 @@ def sidecar_probe(facts: Facts) -> Iterator[Note]:
 
 @question(
     "A port is used but not declared",
-    "{0:Does|Do} {0} listen on port {port}? A probe or a Service asks it, and no container declares it. "
-    "The drill assumes so.",
+    "{0:Does|Do} {0} listen on port {port}? A probe or a Service asks it, and no container declares it with that "
+    "protocol. The drill assumes so.",
 )
 def undeclared_port(facts: Facts) -> Iterator[Note]:
     """Other ports of the same workload are declared and used."""
