@@ -97,9 +97,9 @@ def test_a_replacement_that_cannot_start_is_a_warning(ask: Ask) -> None:
 
 def test_the_pod_of_an_unknown_owner_counts(ask: Ask) -> None:
     """The time of its return is not claimed."""
-    code, report = ask([*WEB, workload("cache")[1], pod("cache-0", "n3", owner="CacheCluster")], "--node=n3")
+    code, report = ask([*WEB, workload("cache")[1], pod("cache-0", "n3", owner="CacheCluster")], "--node=n3", "-v")
 
-    assert code == 1
+    assert (code, "left out" in report) == (1, False)
     assert report.startswith("Do not drain n3 yet: cache goes down. cache is down until its owner")
 
 

@@ -315,6 +315,7 @@ class _Loader:
         objects, written = [each for each, _ in self.read.values()], [each for _, each in self.read.values()]
         services = [each for each in objects if isinstance(each, Service)]
         kept = [(each.kind, each.metadata.name) for each in written]
+        left_out = () if self.keep_going else self.stored.warnings(kept)  # a drill plays these pods, or names the owner
         dead_ends = [*missing_backends(written, services)]
         read = Manifests(
             deployments=tuple(each for each in objects if isinstance(each, Deployment)),
@@ -340,7 +341,7 @@ class _Loader:
             custom_resources=tuple(each for each in objects if isinstance(each, CustomResource)),
             others=tuple(each for each in objects if isinstance(each, OtherObject)),
             not_modelled=tuple(self.notes),
-            warnings=(*self.warnings, *self.stored.warnings(kept), *(one_line(str(each)) for each in dead_ends)),
+            warnings=(*self.warnings, *left_out, *(one_line(str(each)) for each in dead_ends)),
             remarks=(*self.remarks, *dead_ends),
             omitted=(*self.omitted, *self.stored.omissions(kept)),
             written=tuple(written),
