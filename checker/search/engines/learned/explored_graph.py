@@ -61,7 +61,8 @@ class ExploredGraph:
             given = self._given(finding) if finding.kind == "leads_to" else None
             found = quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given)
             return None if found is None else FairRun(found.stem_state, found.path, found.loop, found.starved)
-        if (kept_by := finding.instance.prop.kept_by) is not None and kept_by.through is not None:
+        if (kept_by := finding.instance.prop.kept_by) is not None:
+            assert kept_by.through is not None  # `implements` has made it
             promised, strong = self._edges_where(kept_by.through), finding.instance.prop.strong
             return compiled_liveness.find_broken_promise(graph, fairness, good, promised, strong=strong)
         if finding.kind in RESPONSES:
