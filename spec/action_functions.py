@@ -32,7 +32,7 @@ def require(condition: Any, /) -> Any:
         require(s.count < 3)
         job = require(s.jobs.get(j))
 
-    False and None disable the action, and so does an empty collection unless the argument is declared as optional.
+    False and None disable the action, and so does an empty collection if the source shows that it is never None.
     Earlier assignments of the action then have no effect.
 
     Raises:
@@ -110,7 +110,7 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
     if not recorder.may_write:
         raise SpecError("choose() only works inside an action.\n  a property cannot choose")
     if has_no_order(options):
-        options = _sorted(options)
+        options = sorted_options(options)
     if not isinstance(options, Iterable):
         raise SpecError(f"choose({options!r}): give the options, e.g. choose((1, 2)) or choose(range(3))")
     options = iter(options) if hasattr(options, "_place") else options
@@ -131,7 +131,7 @@ def choose(options: Iterable[T], /, *, label: str = "") -> T:
     return picked
 
 
-def _sorted(options: Iterable[T]) -> Iterable[T]:
+def sorted_options(options: Iterable[T]) -> Iterable[T]:
     """The members of a set in the same order in every process, because traces and caches count the options."""
     for part in everything_in(tuple(options)):
         if not (isinstance(part, _SORTABLE) or is_state_class(type(part))):

@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
 from functools import partial
 from types import FunctionType, MethodType
 from typing import Any, NoReturn
 
 from attrs import Factory
 
+from clusterproof.action_functions import sorted_options
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.interpreter import INTERPRETER
-from clusterproof.runtime.ordered_sets import OrderedSet, has_no_order
+from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import Disabled
 
 
@@ -21,19 +21,28 @@ def listed_states(initial: Any) -> Any:
     """The states of a generator or a function as a list. Anything else stays as it is."""
     if isinstance(initial, Iterator):
         return [*initial]
-    return [*_results(initial)] if isinstance(initial, (FunctionType, MethodType, partial)) else initial
+    if not isinstance(initial, (FunctionType, MethodType, partial)):
+        return initial
+    states = [*_results(initial)]
+    if len(states) != sum(1 for _ in _results(initial)):
+        message = "the function for the initial states gives other states the second time.\n"
+        raise SpecError(message + "  look for an iterator that it uses up, and make a list of it")
+    return states
 
 
 def _results(function: Callable[[], Any]) -> Iterator[Any]:
     """Call a function once for each combination of its choices."""
     pending: list[list[int]] = [[]]
     while pending:
-        run, states = _Run(pending.pop()), []
+        run, states = _Run(pending.pop()), list[Any]()
         token = INTERPRETER.set(run)
         try:
-            with suppress(Disabled):
-                result = function()
-                states = [*result] if isinstance(result, (list, Iterator)) else [result]
+            result = function()
+            states += result if isinstance(result, (list, Iterator)) else [result]
+        except Disabled:
+            if states:
+                message = "require() or an empty choice ends the generator of the initial states after a yield.\n"
+                raise SpecError(message + "  write `if condition: yield ...`, so that it goes on") from None
         finally:
             INTERPRETER.reset(token)
         yield from states
@@ -51,7 +60,7 @@ class _Run:
     state_class: Any = None
 
     def choose(self, options: Iterable[Any], label: str) -> Any:  # noqa: ARG002
-        listed = [*(OrderedSet(options) if has_no_order(options) else options)]
+        listed = [*(sorted_options(options) if has_no_order(options) else options)]
         if not listed:
             raise Disabled
         if self.made == len(self.picks):

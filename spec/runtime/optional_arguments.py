@@ -3,27 +3,37 @@
 from __future__ import annotations
 
 import ast
+import builtins
 import dis
 import inspect
 import linecache
 import typing
+from collections import abc
 from collections.abc import Iterator
 from functools import lru_cache
 from types import CodeType, FrameType
 from typing import Any
 
+from clusterproof import containers
 from clusterproof.containers import Map
 from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.records import hints_of_fields, is_named_tuple, types_in
 from clusterproof.state_class import is_state_class
 
 _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda)
+_NEVER_NONE = (ast.List, ast.Set, ast.Tuple, ast.Dict, ast.ListComp, ast.SetComp, ast.DictComp, ast.BinOp)
+_COLLECTIONS = {
+    name
+    for module in (builtins, abc, containers)
+    for name, each in vars(module).items()
+    if isinstance(each, type) and issubclass(each, abc.Collection)
+}
 
 
 def is_optional(caller: FrameType, state_class: Any) -> bool | None:
     """Whether the source declares that the argument of the running call may be None.
 
-    The answer is None if there is no source, or if only some of the declarations that may be meant allow None.
+    The answer is None if the source does not say, or if only some of the declarations that may be meant allow None.
     """
     return _is_optional(caller.f_code, caller.f_code.co_filename, caller.f_lasti, state_class)
 
@@ -40,9 +50,13 @@ def _is_optional(code: CodeType, file: str, offset: int, state_class: Any) -> bo
         for call in ast.walk(function):
             if isinstance(call, ast.Call) and (call.end_lineno, call.end_col_offset) == end and len(call.args) == 1:
                 hints = _Types(module, function, state_class).of(call.args[0])
-                answers = {type(None) in alternatives(hint) for hint in hints}
+                answers = {_allows_none([*alternatives(hint)]) for hint in hints}
                 return answers.pop() if len(answers) == 1 else None
     return None
+
+
+def _allows_none(types: list[Any]) -> bool | None:
+    return type(None) in types or (None if Any in types or object in types else False)
 
 
 class _Types:
@@ -56,6 +70,9 @@ class _Types:
     def of(self, node: ast.AST | None) -> Iterator[Any]:
         if isinstance(node, ast.Attribute):  # of every field with this name
             yield from [hint for name, hint in self._fields if name == node.attr] or [Any]
+            yield from (None for each in self._declarations(node.attr) if _written(each) is None)
+        elif isinstance(node, _NEVER_NONE) or isinstance(getattr(node, "slice", None), ast.Slice):
+            yield tuple
         elif isinstance(node, ast.Subscript):
             yield from (_entry(hint) for hint in self.of(node.value))
         elif isinstance(node, ast.Name):
@@ -64,6 +81,14 @@ class _Types:
             yield from self._of_call(node)
         else:
             yield Any
+
+    def _declarations(self, name: str) -> Iterator[ast.AST | None]:
+        """The annotations of an attribute in any class of the file, because its object may be no part of the state."""
+        for node in (each for cls in ast.walk(self._module) if isinstance(cls, ast.ClassDef) for each in cls.body):
+            if isinstance(node, ast.FunctionDef) and node.name == name and node.decorator_list:
+                yield node.returns
+            elif isinstance(node, ast.AnnAssign) and ast.unparse(node.target) == name:
+                yield node.annotation
 
     def _of_name(self, name: str) -> Iterator[Any]:
         if name in self._followed:  # as in x = require(x)
@@ -74,9 +99,9 @@ class _Types:
         declared = [node.annotation for node in nodes if isinstance(node, ast.arg) and node.arg == name]
         declared += [n.annotation for n in nodes if isinstance(n, ast.AnnAssign) and ast.unparse(n.target) == name]
         yield from map(_written, declared)
-        for node in () if declared else nodes:
-            if isinstance(node, ast.Name) and node.id == name and isinstance(node.ctx, ast.Store):
-                yield from self.of(values.get(id(node)))
+        stores = [n for n in nodes if isinstance(n, ast.Name) and n.id == name and isinstance(n.ctx, ast.Store)]
+        for value in () if declared else [values.get(id(each)) for each in stores] or [None]:
+            yield from self.of(value)
 
     def _of_call(self, call: ast.Call) -> Iterator[Any]:
         name = getattr(call.func, "id", getattr(call.func, "attr", ""))
@@ -87,9 +112,10 @@ class _Types:
         elif name == "require" and call.args:
             yield from self.of(call.args[0])
         elif name in ("get", "next", "min", "max"):
-            yield _written(defaults[-1]) if defaults else None if name == "get" else Any
+            may_miss = _written(defaults[-1]) is None if defaults else name == "get"
+            yield None if may_miss else tuple if defaults and isinstance(defaults[-1], _NEVER_NONE) else Any
         else:
-            yield Any
+            yield tuple if name in (*_COLLECTIONS, "sorted", "keys", "values", "items") else Any
 
 
 def _entry(hint: Any) -> Any:
@@ -99,8 +125,9 @@ def _entry(hint: Any) -> Any:
 
 
 def _written(node: ast.AST | None) -> Any:
-    """None for an annotation or a default that allows None, else Any."""
+    """None for an annotation or a default that allows None, `tuple` for a collection, else Any."""
     if isinstance(node, ast.BinOp):
         return None if None in (_written(node.left), _written(node.right)) else Any
     text = "" if node is None else ast.unparse(node)
-    return None if text == "None" or text.removeprefix("typing.").startswith("Optional[") else Any
+    name = text.removeprefix("typing.").partition("[")[0]
+    return None if name in ("None", "Optional") else tuple if name in _COLLECTIONS else Any

@@ -54,7 +54,7 @@ def test_empty_collections_of_the_state_disable_an_action(name: str):
             del c.lamps[i]
         for i in c.lit.universe:
             c.lit.discard(i)
-        require(getattr(c, name))
+        require(c.lamps) if name == "lamps" else require(c.lit)
 
     assert footprint(act).outcomes == []
 
