@@ -172,9 +172,10 @@ class Evaluator:
 
     def _reader(self, offset: int) -> Reader:
         schema = self.schema
+        visible = schema.visible_after if offset and not self.timed else schema.visible
         if self.pushdown:
-            return SplitReader(self.recorder, offset, None, schema.visible, schema.split, self.new)
-        return Reader(self.recorder, offset, None, schema.visible)
+            return SplitReader(self.recorder, offset, None, visible, schema.split, self.new)
+        return Reader(self.recorder, offset, None, visible)
 
     @property
     def after_view(self) -> Any:

@@ -72,6 +72,8 @@ class Schema:
         """For each slot: its values, by the code of their character."""
         self.visible: list[list[Any]] = []
         """The same values as functions see them. They differ only for serial numbers and a user's timers."""
+        self.visible_after: list[list[Any]] = []
+        """The same after an untimed step. A timer is another object there, because the step may have restarted it."""
         self._encode: list[dict[Any, str]] = []
         self.universes: dict[Any, tuple[Any, ...]] = {}
         """The ids of each id type."""
@@ -133,6 +135,8 @@ class Schema:
                 self.foreign.watch(slot, code, self.slots[slot].path, value)
             if self.visible[slot] is not self.decode[slot]:
                 self.visible[slot].append(self._as_seen(value))
+            if self.visible_after[slot] is not self.visible[slot]:
+                self.visible_after[slot].append(self._as_seen(value))
         return code
 
     def _as_seen(self, value: Any, shift: int = 0) -> Any:
@@ -238,7 +242,7 @@ class Schema:
     def with_split(self, members: Mapping[int, Iterable[Any]]) -> Schema:
         """A copy of the schema in which some frozensets have a slot for each of these members; see `split_sets`."""
         schema = copy.copy(self)
-        for name in ("slots", "presence_slots", "decode", "visible", "_encode"):
+        for name in ("slots", "presence_slots", "decode", "visible", "visible_after", "_encode"):
             setattr(schema, name, [*getattr(self, name)])  # the values of a slot stay common to both
         schema.split, schema.joined = {}, {}
         for slot, known in members.items():
@@ -275,6 +279,7 @@ class Schema:
         self.decode.append([])
         role = self.slots[number].role
         self.visible.append([] if role.endswith("serial") or (role == "timer" and self.is_own) else self.decode[-1])
+        self.visible_after.append([] if role == "timer" and self.is_own else self.visible[-1])
         self._encode.append({})
         return number
 

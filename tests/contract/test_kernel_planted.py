@@ -156,6 +156,22 @@ def has_a_key(s: Server) -> Claims:
     yield claim(s.has_key, "it has a key")
 
 
+def extend(s: Server) -> None:
+    require(s.has_key and not s.valid.due())
+    s.valid, s.has_key = Timer(20), False
+
+
+@pytest.mark.parametrize("seen", [lambda s: s.valid, lambda s: (s.valid,)])
+def test_a_restarted_timer_differs_from_the_old_one(seen: Callable[[Server], object]) -> None:
+    """Without a clock, both are stored with the same length until a function reads it."""
+
+    @step
+    def is_not_extended(before: Server, after: Server) -> Claims:
+        yield claim(before.has_key == after.has_key or seen(before) == seen(after), "the time stays")
+
+    assert verdicts(system_of(Server(), is_not_extended, extend, timing="untimed")) == [Verdict.REFUTED] * 2
+
+
 @always
 def does_not_end_soon(s: Server) -> Claims:
     yield claim(not POLICY.ends_soon(s.valid), "there is time")
