@@ -218,7 +218,7 @@ class System(Generic[S]):
         states: tuple[S, ...] = tuple(initial) if several else (initial,)
         if not states:
             raise SpecError("System(initial=[]): there is no initial state.\n  give at least one")
-        return with_processes(states, self.components)
+        return with_processes(states, self.components, self.properties)
 
     @property
     def has_processes(self) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable, Coroutine, Iterable
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, Generic, TypeVar, TypeVarTuple, cast, overload
 
@@ -18,8 +19,8 @@ from clusterproof.processes.variables import Variables
 from clusterproof.runtime.external_inputs import external_inputs_of
 from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import Disabled
-from clusterproof.runtime.rewriting import definition, outer_names
-from clusterproof.runtime.source_lines import at, line_of
+from clusterproof.runtime.rewriting import definition
+from clusterproof.runtime.source_lines import at, line_of, user_frames
 from clusterproof.runtime.user_code import user_functions
 
 S = TypeVar("S")
@@ -59,6 +60,9 @@ class Process(Component, Generic[S, *Me]):
     def restart(self, state: S, /, *me: *Me, at: str = "") -> None:
         """In a fault or an action: the process forgets its variables, and begins again or goes on at a label."""
         records = self._records(state, me)
+        if self._is_running():  # a step ends by storing its label and its variables, which would undo a restart
+            message = f"{self.name}: a process cannot restart itself or its other ids.\n"
+            raise SpecError(message + "  write a loop with `continue`, or the restart in a fault or another component")
         if at and at not in self._live:
             raise SpecError(f"{self.name} has no label {at!r}.\n  write one of {', '.join((*self.steps, DONE))}")
         if at and self._live[at]:
@@ -77,10 +81,23 @@ class Process(Component, Generic[S, *Me]):
 
     def state_field(self) -> tuple[Any, Any]:
         """The type and the first value of the field that `System` adds to the state, under the name of the process."""
-        self._refuse_own_restart()
         if self.ids is None:
             return self._record, self._first[()]
         return Map[self.each, self._record], Map({me: self._first[me,] for me in self.ids})  # type: ignore[name-defined]
+
+    def refuse_readers(self, functions: Iterable[Callable[..., Any]], state_class: type) -> None:
+        """Raise SpecError if other code reads a variable. It would get None after the variable's last use."""
+        own = [each.function for each in self.steps.values()]
+        variables = frozenset[str]().union(*self._live.values())
+        for function in (each for each in user_functions(functions) if each not in own):
+            hints = function.__annotations__.items()
+            states = (name for name, hint in hints if getattr(hint, "__name__", hint) == state_class.__name__)
+            fields = {f"{name}.{self.name}" for name in states}
+            nodes = [each for each in ast.walk(definition(function) or ast.Pass()) if isinstance(each, ast.Attribute)]
+            if (read := [each for each in nodes if each.attr in variables]) and fields & {*map(ast.unparse, nodes)}:
+                message = f"{function.__name__} reads {read[0].attr}, which {self.name} forgets after its last use.\n"
+                place = f"{Path(function.__code__.co_filename).name}:{read[0].lineno}"
+                raise SpecError(f"{message}  write it to a field of the state, and read that{at(place)}")
 
     def _records(self, state: Any, me: tuple[Any, ...]) -> Any:
         if len(me) != (self.ids is not None):
@@ -106,14 +123,11 @@ class Process(Component, Generic[S, *Me]):
             found[me] = self._record(**vars(record))
         return found
 
-    def _refuse_own_restart(self) -> None:
-        """A step ends by storing its label and its variables, which would undo a restart."""
-        for function in user_functions(each.function for each in self.steps.values()):
-            for node in ast.walk(definition(function) or ast.Pass()):
-                match node:
-                    case ast.Attribute(ast.Name(name), "restart") if outer_names(function).get(name) is self:
-                        instead = "a loop with `continue`, or the restart in a fault or in another component"
-                        self._source.refuse(node, "a process cannot restart itself or its other ids", instead)
+    def _is_running(self) -> bool:
+        """Whether a step of this process is among the callers. Engines may run a rewritten copy of its code."""
+        codes = (each.function.__code__ for each in self.steps.values())
+        steps = {(code.co_name, code.co_firstlineno) for code in codes}
+        return any((frame.f_code.co_name, frame.f_code.co_firstlineno) in steps for frame in user_frames())
 
 
 def _listed(ids: Iterable[Any] | None, source: Source) -> tuple[Any, ...] | None:

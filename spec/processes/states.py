@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from functools import lru_cache
 from typing import Any, TypeVar, cast
 
 import attrs
 
+from clusterproof.claims import Property
 from clusterproof.components import Component
 from clusterproof.errors import SpecError
 from clusterproof.processes.process import Process
@@ -23,10 +24,17 @@ def processes_in(components: Iterable[Component]) -> tuple[Process[Any], ...]:
     return tuple(each for each in components if isinstance(each, Process))
 
 
-def with_processes(states: tuple[S, ...], components: Iterable[Component]) -> tuple[S, ...]:
+def with_processes(
+    states: tuple[S, ...], components: Collection[Component], properties: Iterable[Property[Any]]
+) -> tuple[S, ...]:
     """The states with a field for each process, unless they have it already. Their class is then a subclass."""
     processes = processes_in(components)
-    return tuple(_extended(each, processes) for each in states) if processes else states
+    if not processes:
+        return states
+    functions = [each.function for each in properties] + [one.function for each in components for one in each.actions]
+    for each in processes:
+        each.refuse_readers(functions, type(states[0]))
+    return tuple(_extended(each, processes) for each in states)
 
 
 def _extended(value: S, processes: tuple[Process[Any], ...]) -> S:

@@ -13,7 +13,7 @@ from clusterproof.processes.labels import DONE
 from clusterproof.processes.live_variables import Names, assigned_in
 from clusterproof.processes.source import Source
 from clusterproof.processes.syntax import Block, blocks_of, generated, has, is_default, is_endless, jumps, label_of
-from clusterproof.processes.variables import Variables, fixed_items, kept_value
+from clusterproof.processes.variables import Variables, fixed_items, kept_value, refuse_alias
 from clusterproof.runtime.rewriting import function_like
 from clusterproof.values import Timer
 
@@ -29,7 +29,7 @@ class StepWriter:
         self._state, *me = source.parameters
         self._record = f"{self._state}.{source.name}" + "".join(f"[{each}]" for each in me)
         self._require, self._kept, self._timer = map(source.new_name, ("require", "kept_value", "Timer"))
-        self._turns, self._next_turn = map(source.new_name, ("turns", "next_turn"))
+        self._turns, self._next_turn, self._alias = map(source.new_name, ("turns", "next_turn", "refuse_alias"))
 
     def beginning(self) -> FunctionType:
         """The code before the first label. Raises SpecError if it uses the state."""
@@ -37,16 +37,15 @@ class StepWriter:
         for node in (node for each in body for node in ast.walk(each)):
             if isinstance(node, ast.Name) and node.id == self._state:
                 self._source.refuse(node, "the state is used before the first label", 'await label("start") above it')
-        return self._function("", self._source.tree, self._with_exits(body, Names(), assigned_in(body)))
+        return self._function("", self._source.tree, self._with_exits(body, Names(), assigned_in(body), Names()))
 
     def step(self, name: str) -> FunctionType:
         """The function of the action for a label."""
         place, live = self._source.labels[name], self._variables.live[name]
         body = self._to_next_labels(self._after(copy.deepcopy(self._variables.body), name))
-        body = self._with_exits(body, live, assigned_in(body))
-        used = {node.id for each in body for node in ast.walk(each) if isinstance(node, ast.Name)}
+        body = self._with_exits(body, live, assigned_in(body), _names_in(body))
         lines = [f"{self._require}({self._record}.at == {name!r})"]
-        lines += [f"{each} = {self._record}.{each}" for each in sorted(live & used)]
+        lines += [f"{each} = {self._record}.{each}" for each in sorted(live & _names_in(body))]
         return self._function(name, place, [*generated(place, "\n".join(lines)), *body])
 
     def _after(self, block: Block, name: str) -> Block:
@@ -71,13 +70,16 @@ class StepWriter:
     def _to_next_labels(self, block: Block) -> Block:
         return _reachable([*block, *generated(self._source.body[-1], "return")])
 
-    def _with_exits(self, block: Block, live: Names, assigned: Names) -> Block:
+    def _with_exits(self, block: Block, live: Names, assigned: Names, used: Names) -> Block:
         """Replace each label and `return`: store what is live there, reset what has died, and end the step."""
         made: Block = []
         for each in block:
             for inner in blocks_of(each):
-                inner[:] = self._with_exits(inner, live, assigned)
+                inner[:] = self._with_exits(inner, live, assigned, used)
             target = DONE if isinstance(each, ast.Return) else label_of(each)
+            kept = self._variables.live.get(target, Names())
+            for name in filter(self._variables.may_hold_record, sorted(kept & used)):
+                made += generated(each, f"{self._alias}({self._state}, {name}, {name!r})")
             made += generated(each, self._exit(target, live, assigned)) if target else [each]
         return made
 
@@ -96,7 +98,8 @@ class StepWriter:
             loop.body[:0] = generated(loop, f"{self._turns} = {self._next_turn}({self._turns})")
         tree.body[:0] = generated(place, f"{self._turns} = 0") if has(tree, ast.While) else []
         names = {self._require: require, self._kept: kept_value, self._timer: Timer, self._next_turn: _next_turn}
-        made = function_like(tree, self._source.function, {**names, self._variables.fixed_items: fixed_items})
+        further = {self._variables.fixed_items: fixed_items, self._alias: refuse_alias}
+        made = function_like(tree, self._source.function, {**names, **further})
         made.__name__, made.__annotations__ = name, dict(self._source.parameters)
         return made
 
@@ -106,6 +109,10 @@ def _next_turn(turns: int) -> int:
         message = f"this loop repeats {MAX_TURNS:,} times within one step, in which nobody else acts.\n"
         raise SpecError(message + "  write require(...) to wait, or a label on every way through the loop")
     return turns + 1
+
+
+def _names_in(block: Block) -> Names:
+    return Names(node.id for each in block for node in ast.walk(each) if isinstance(node, ast.Name))
 
 
 def _holds(statement: ast.stmt, name: str) -> bool:

@@ -19,7 +19,7 @@ from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS
 from clusterproof.runtime.records import SIMPLE, everything_in, types_in
-from clusterproof.state_class import View, state
+from clusterproof.state_class import View, is_state_class, node_of, state
 from clusterproof.values import HeldSerial, Serial, Timer
 
 T = TypeVar("T")
@@ -62,6 +62,10 @@ class Variables:
     def is_scalar(self, name: str) -> bool:
         """Whether the type of a variable rules out a part of the state, a function and an iterator."""
         return all(each in SIMPLE or isinstance(each, enum.EnumType) for each in alternatives(self.types[name]))
+
+    def may_hold_record(self, name: str) -> bool:
+        """Whether the type of a variable has a state class in it."""
+        return any(map(is_state_class, types_in(self.types[name])))
 
     def _without_for(self, block: Block) -> Block:
         """Turn each `for` with a label into a `while` over a tuple of the items that are left."""
@@ -137,12 +141,19 @@ def kept_value(value: T, name: str) -> T:
     return value
 
 
+def refuse_alias(whole: object, value: object, name: str) -> None:
+    """Raise SpecError if a variable keeps an object that this step has made a part of the state."""
+    if isinstance(whole, View) and any(map(node_of(whole).drafts.was_assigned, everything_in(value))):
+        message = f"{name} holds an object that was assigned to the state, but would not see its later changes.\n"
+        raise SpecError(message + "  assign copy.deepcopy(...), or use only the field after this label")
+
+
 def fixed_items(items: T) -> T:
     """Return what a `for` with a label iterates over. Raises SpecError if later steps could change its items."""
     if has_no_order(items):
         raise SpecError("this loop has a label, and the order of a set changes from run to run.\n  write sorted(...)")
     is_fixed = isinstance(items, (tuple, list, range, str, frozenset, dict, enum.EnumType, Map))
-    is_of_sequence = isinstance(items, Iterator) and hasattr(items, "__length_hint__")  # as `reversed` returns it
+    is_of_sequence = isinstance(items, Iterator) and operator.length_hint(items, -1) >= 0  # as `reversed` returns it
     if isinstance(items, Table) or not (is_fixed or is_of_sequence):
         message = "this loop has a label, and others may change its items there.\n"
         raise SpecError(message + "  write `in tuple(...)` for the items at its start, or a `while` that looks again")

@@ -129,6 +129,10 @@ class Drafts:
         """Whether this run has only read and assigned scalars, so that every view is at its place."""
         return not (self._moved or self._used or self._frozen or self._hashed)
 
+    def was_assigned(self, value: object) -> bool:
+        """Whether this run has made a record or a collection of the state from this object."""
+        return id(value) in self._stored
+
     # ---------------------------------------------------------------- changes
     def before_change(self, node: Node) -> None:
         """Raise SpecError if a node has an alias, which Python would change as well."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from enum import Enum
 from functools import partial
 from typing import Any
 
@@ -73,9 +74,8 @@ class Differences:
             then, now = schema.value_at(before, number), schema.value_at(after, number)
             names, ids = self._way_to.get(number, ((), ()))
             for change in self._of_slot(number, old.get(number, then), new.get(number, now), after, new):
-                yield ChangedField(
-                    change.object_name, change.path, change.before, change.after, names, ids, (then, now)
-                )
+                name, path = _with_id_texts(change.object_name, ids), _with_id_texts(change.path, ids)
+                yield ChangedField(name, path, change.before, change.after, names, ids, (then, now))
 
     def _of_slot(self, number: int, then: Any, now: Any, after: str, serials: Serials) -> Iterator[Change]:
         compiled = self.compiled
@@ -109,7 +109,7 @@ class Differences:
             if shape.object_name:  # a set inside an object: its members appear and disappear under its path
                 name, path, value = shape.object_name, shape.field_path, text_of(key)
         elif slot.field_path:  # a table inside an object
-            path, _, key = slot.field_path.rpartition("[")
+            path, _, key = _with_id_texts(slot.field_path, self._way_to[number][1]).rpartition("[")
             value = key.rstrip("]")
         return Change(object_name=name, path=path, before=None if came else value, after=value if came else None)
 
@@ -122,6 +122,13 @@ class Differences:
             yield self._named(number, "due" if timed or self.compiled.schema.is_own else "armed", "off")
         elif not timed and then.seconds and now.seconds == 0:
             yield self._named(number, "armed", "due")
+
+
+def _with_id_texts(place: str, ids: tuple[Any, ...]) -> str:
+    """A place with its Enum ids as states show them. The schema keeps its own names, as stored traces have them."""
+    for key in (each for each in ids if isinstance(each, Enum)):
+        place = place.replace(f"/{key}", f"/{text_of(key)}").replace(f"[{key}]", f"[{text_of(key)}]")
+    return place
 
 
 def _shown_changes(before: Shown, after: Shown) -> Iterator[ChangedField]:

@@ -68,6 +68,10 @@ REFUSED = [
     (A + "boxes: tuple[Box] = (s.box,)\n" + B + "s.x = boxes[0].n", "part of the state", 2),
     (A + "y: frozenset[str] = s.members\n" + B + "s.x = len(y)", "part of the state", 2),
     (A + "p.restart(s)", "cannot restart itself", 1),
+    (A + "for each in [p]: each.restart(s)", "cannot restart itself", 1),
+    (A + "y: int\nfor y in __import__('itertools').repeat(1):\n    " + B, "may change its items", 2),
+    (A + "y: Box = Box()\ns.box = y\n" + B + "s.box.n = 1\ns.x = y.n", "its later changes", 3),
+    ("y: tuple[Box] = (Box(),)\n" + A + "s.box = y[0]\n" + B + "s.x = y[0].n", "its later changes", 3),
 ]
 
 

@@ -1,10 +1,14 @@
 """Processes are components: they wait, end, restart and keep variables, in every engine."""
 
+from contextlib import nullcontext
+from enum import Enum
+from pathlib import Path
 from typing import Any, NewType
 
 import attrs
 import pytest
 from support.systems import tellers
+from support.systems.processes import module_with
 
 from clusterproof import (
     Claims,
@@ -263,3 +267,69 @@ def test_the_state_is_not_compared_with_one_without_processes() -> None:
 
     with pytest.raises((SpecError, PropertyFailed), match="also holds its processes"):
         check(System(Store(), components=[client], properties=[never_one]))
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+def test_a_function_cannot_restart_the_process_that_calls_it(engine: str) -> None:
+    """The end of the step would undo the restart, but another process may call the same function."""
+
+    def reset(s: Store, which: Any) -> None:
+        which.restart(s)
+
+    @process
+    async def worker(s: Store) -> None:
+        await label("go")
+        reset(s, worker)
+
+    @process
+    async def watchdog(s: Store) -> None:
+        await label("go")
+        reset(s, waiter)
+
+    watched = System(Store(count=2), components=[watchdog, waiter], deadlock="forbidden")
+    assert check(watched, engine=engine).states == 4
+    with pytest.raises(SpecError, match="cannot restart itself"):
+        check(System(Store(), components=[worker], deadlock="forbidden"), engine=engine)
+
+
+def test_a_property_cannot_read_a_variable() -> None:
+    """The variable is None after its last use, so the claim would be proved."""
+
+    @always
+    def saw_nothing(s: Store) -> Claims:
+        mine = s.client[ANN]
+        yield claim(client.at(s, ANN) != "done" or mine.seen != 1, "ann has not seen bob's write")
+
+    with pytest.raises(SpecError, match=r"(?s)reads seen, which client forgets.*test_processes.py:\d+"):
+        check(System(Store(), components=[client], properties=[saw_nothing]))
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+@pytest.mark.parametrize("copies", [False, True])
+def test_a_variable_shares_no_object_with_the_state(tmp_path: Path, engine: str, copies: bool) -> None:
+    """In Python the variable would see the later change, unless the state got a copy."""
+    stored = "copy.deepcopy(y)" if copies else "y"
+    steps = f"await label('a')\ns.box = {stored}\nawait label('b')\ns.box.n = 2\ns.x = 1 - y.n"
+    module = module_with(tmp_path, f"y: Box = Box(n=1)\n{steps}")
+    system = System(module.World(), components=[process(module.p)], properties=[module.anything])
+
+    with nullcontext() if copies else pytest.raises(SpecError, match="its later changes"):
+        assert check(system, engine=engine).states == 3
+
+
+def test_changes_show_enum_ids_as_states_do() -> None:
+    """An id has one text in all steps of a trace."""
+    side = Enum("side", {"LEFT": "l", "RIGHT": "r"})
+
+    @process(ids=list(side))
+    async def hand(s: Store, me: side) -> None:
+        await label("lift")
+        s.count = int(me is side.LEFT)
+
+    @always
+    def rests(s: Store) -> Claims:
+        yield claim(s.count == 0, "nothing is lifted")
+
+    with pytest.raises(PropertyFailed, match=r"hand/l +\.at") as raised:
+        check(System(Store(), components=[hand], properties=[rests]))
+    assert "LEFT" not in str(raised.value)
