@@ -104,13 +104,14 @@ class Service:
         if (fields, asked, salt) not in self._answers:
             instance = self._instance(ast.literal_eval(fields))
             sandbox = Sandbox(seed=zlib.crc32(f"{fields}{asked}{salt}".encode()), now=BEGINNING)
+            reply = None
             with suppress(Unwind), sandbox.entered():
                 reply = (
                     self._answer_http(instance, asked)
                     if isinstance(asked, Request)
                     else self._answer_call(instance, asked)
                 )
-            if sandbox.refused:
+            if sandbox.refused or reply is None:
                 raise SpecError(f"the stand-in for {self.name} {sandbox.refused}.\n  keep its state in its fields")
             self._answers[fields, asked, salt] = self._fields(instance), reply
         return self._answers[fields, asked, salt]

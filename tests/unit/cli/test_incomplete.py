@@ -57,11 +57,11 @@ def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
     assert "drain-is-not-blocked" in {one["name"] for one in data["not_checked"]}
 
 
-def test_a_check_that_a_refutation_ended_proposes_more_time(command: Any) -> None:
+def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None:
     """If only a refutation has ended the check of a cluster, the first screen says how to get the other answers."""
     ran = command("check", "--fault", "crash-node=1", "--stop-at-first")
 
-    assert "search ten minutes for the other answers" in ran.out
+    assert "check the rest, without --stop-at-first" in ran.out
     assert "clusterproof drill" not in ran.out
 
 
