@@ -166,6 +166,8 @@ class Property(Generic[S_contra]):
     """If `function` is composed of these halves, a search can share the first among properties."""
     obstacle: str = ""
     """Why a search that finds no counterexample proves nothing. The verdict is then UNDETERMINED."""
+    late_obstacle: Callable[[], str] = str
+    """The same, for a reason that only the search reveals."""
     untested: str = ""
     """Why no step of the system puts the property to the test. It is then reported as not tested instead of PROVED."""
     _hints: dict[str, Any] | None = field(init=False, default=None, repr=False)

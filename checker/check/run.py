@@ -331,8 +331,9 @@ class Run:
 def _unless_hindered(instance: PropertyInstance, result: PropertyResult) -> PropertyResult:
     """A property with an obstacle, or one that no step tests, can be refuted but not proved."""
     prop = instance.prop
-    if prop.obstacle and result.verdict in (Verdict.PROVED, Verdict.UNDETERMINED):
-        return result_for(instance, Verdict.UNDETERMINED, prop.obstacle)
+    obstacle = prop.obstacle or prop.late_obstacle()
+    if obstacle and result.verdict in (Verdict.PROVED, Verdict.UNDETERMINED):
+        return result_for(instance, Verdict.UNDETERMINED, obstacle)
     if prop.untested and result.verdict is Verdict.PROVED:
         return attrs.evolve(result_for(instance, None, prop.untested), untested=True)
     return result

@@ -16,7 +16,7 @@ from clusterproof.models.operators.oracle.comparable_state import fields_of
 from clusterproof.models.operators.oracle.counting import what_repeats
 from clusterproof.models.operators.oracle.fault_free import MAX_TASKS
 from clusterproof.models.operators.oracle.oracle import Oracle
-from clusterproof.models.operators.oracle.waiting import hidden_work
+from clusterproof.models.operators.oracle.waiting import hidden_work, work_hidden_so_far
 from clusterproof.models.operators.steps.data_loss import DATA_RESOURCES
 from clusterproof.models.operators.steps.environment import is_at_rest
 from clusterproof.models.operators.world import World
@@ -60,8 +60,11 @@ class Properties:
         oracle, hidden = self.oracle, hidden_work(self.oracle.model, self.oracle.reference_run)
         calls = "each call of an undescribed service arrives at least once, if the user waits for the operator"
         arrives = [self._property(always, "outside-calls-arrive", calls, oracle.missing_calls)]
-        untested = dict(self._untested())
-        by_state = [evolve(e, obstacle=hidden, untested=untested.get(e.name, "")) for e in self._state_properties()]
+        untested, late = dict(self._untested()), lambda: work_hidden_so_far(oracle.model)
+        by_state = [
+            evolve(each, obstacle=hidden, late_obstacle=late, untested=untested.get(each.name, ""))
+            for each in self._state_properties()
+        ]
         return by_state + arrives * bool(oracle.model.expected_calls)
 
     def _untested(self) -> Iterator[tuple[str, str]]:

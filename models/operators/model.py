@@ -88,6 +88,8 @@ class Model:
     """The StorageClasses that the operator provisions. Their claims are bound only when a volume names them."""
     expected_calls: Mapping[int, Sequence[ExpectedCall]] = field(factory=dict)
     """By the number of the user's steps, the calls of undescribed services that follow."""
+    has_called_anything: bool = False
+    """Whether such a call has arrived in any run so far, perhaps only after a fault."""
     notices_haste: bool = False
     """Whether the end differs if the operator sees several steps as one. Only then states keep `has_waited`."""
     namesakes: frozenset[str] = frozenset()

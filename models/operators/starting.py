@@ -277,6 +277,7 @@ class Loader:
         inventions = self.runner.inventions
         if (inventions.latest or inventions.guesses.asked) and not lack and inventions.may_have_caused(repr(error)):
             return InventedStartError(*inventions.failure(f"{who} raises {error_text(error, self.program)}").args)
+        lack = lack or self.runner.guess_at(repr(error))
         if who in (_STARTUP, _MAIN):
             return SpecError(stop(f"{who} raises {error_text(error, self.program)}", lack))
         raised = UserCodeError(place_of_error(error, self.program) or who, error, is_in_a_spec=False)

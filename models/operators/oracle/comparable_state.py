@@ -49,6 +49,10 @@ def removed_fields(m: Model, w: World) -> Iterator[tuple[tuple[str, ...], str]]:
     for stored in (each for each in w.objects if not is_ignored(m.title(each.key), m.ignored)):
         for name in _ALLOCATED.findall(stored.text):
             yield (m.title(stored.key),), f"its {name}"
+        if VERSION.search(str(body_of(m, stored))):
+            yield (m.title(stored.key),), "a resourceVersion that it records"
+        for name in (name for key, name in w.results if key == stored.key):
+            yield (m.title(stored.key), "status", name), "the result of a handler"
         for name, value in stored.body()["metadata"].get("annotations", {}).items():
             if _looks_like_progress(m, value) and not _KOPF_ANNOTATION.search(name):
                 yield (m.title(stored.key), "metadata", "annotations", name), "taken for kopf's progress"

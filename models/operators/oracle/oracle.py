@@ -103,7 +103,10 @@ class Oracle:
 
     def end_differences(self, w: World) -> list[str]:
         """The differences from the fault-free runs, if a world at rest matches none of them."""
-        if not is_at_rest(self.model, w) or any(e.error and self._misses_an_input(w, e.task.key) for e in w.delayed):
+        if not is_at_rest(self.model, w):
+            return []
+        for key in (each.task.key for each in w.delayed if each.error and self._misses_an_input(w, each.task.key)):
+            self.blind_spots.note((self.model.title(key),), "the end, while it waits for a deleted input")
             return []
         return _describe(self._ends.differences(w), "a fault-free run")
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
@@ -30,7 +30,8 @@ def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Ke
     for move in moves:
         exits = bool(move.ended and move.ended.exits)
         for error in (move.ended.error, *move.ended.mishaps) if move.ended else ():
-            if move.task and (advice := m.runner.container.advice_for(error, is_fatal=exits)):
+            advice = m.runner.container.advice_for(error, is_fatal=exits)
+            if move.task and (advice := advice or (m.runner.guess_at(error) if exits else "")):
                 yield move.task.key, stop(error, advice)
 
 
@@ -60,7 +61,8 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
             if reason := _awaited_object(m, run.moves[: at + 1], move.task):
                 yield framed(f"{move.ended.mishaps[0]}, and it makes nothing: ", reason)
             elif "gives up" in move.ended.error:
-                advice = m.runner.container.advice_for(move.ended.error, is_fatal=True) or "a scenario that it accepts"
+                advice = m.runner.container.advice_for(move.ended.error, is_fatal=True)
+                advice = advice or m.runner.guess_at(move.ended.error) or "a scenario that it accepts"
                 yield stop(f"only an error branch would be checked: {move.ended.error}", advice)
 
 
@@ -83,7 +85,15 @@ def hidden_work(m: Model, run: FaultFreeRun) -> str:
         cause = f": {errors[0]}" if errors else "\n  write steps and objects that give it work"
         return f"the operator changes nothing in the fault-free run, so a proof would say nothing{cause}"
     only_reads = not (is_idle or is_written)
-    names = [each for each in m.runner.inventions.undescribed if not (only_reads and "://" in each)]
+    return _unseen([each for each in m.runner.inventions.undescribed if not (only_reads and "://" in each)])
+
+
+def work_hidden_so_far(m: Model) -> str:
+    """The same for calls of "anything" that only a failing task makes, or a run with a fault."""
+    return _unseen(m.runner.inventions.undescribed) * m.has_called_anything
+
+
+def _unseen(names: Collection[str]) -> str:
     reason = f'the check cannot see what the operator leaves behind "anything": {", ".join(names)}'
     return f"{reason}\n  write a class that keeps its state, or a function if its effect does not matter" * bool(names)
 
@@ -178,8 +188,9 @@ def what_is_lacking(m: Model, moves: Sequence[Move], stuck: DelayedTask) -> str:
         return reason
     if advice := m.runner.container.advice_for(error, is_fatal=True):
         return stop(error, advice)
-    is_doubtful = inventions.may_have_caused(error) and _may_have_an_answer(m, moves, error)
-    return as_stop(inventions.failure(error)) if is_doubtful else ""
+    if inventions.may_have_caused(error) and _may_have_an_answer(m, moves, error):
+        return as_stop(inventions.failure(error))
+    return stop(error, advice) if (advice := m.runner.guess_at(error)) else ""
 
 
 def _may_have_an_answer(m: Model, moves: Sequence[Move], error: str) -> bool:

@@ -132,10 +132,14 @@ class Container:
             return either(
                 proposal("existing", [example]) if all(example.values()) else "", "the CRD of that kind into crds="
             )
-        for path in (each for each in reversed(self.missed) if error and is_fatal and self.missed[each]):
-            why = f', because it has looked for that file in vain; "{SCRATCH}" says that there is none'
-            return self._mount_for(PurePosixPath(path), why)
         return ""
+
+    def advice_for_missing_files(self) -> str:
+        """What to write for the files that the operator has looked for in vain; empty without any."""
+        paths = [path for path, is_asked_for in self.missed.items() if is_asked_for]
+        absent = proposal("files", dict.fromkeys(paths, SCRATCH))
+        why = f", because it has looked for that file in vain; {absent} says that nothing is missing"
+        return self._mount_for(PurePosixPath(paths[-1]), why) if paths else ""
 
     def _path_for(self, module: str) -> str:
         found = (each for pattern in (f"{module}.py", f"{module}/*.py") for each in self.here.rglob(pattern))

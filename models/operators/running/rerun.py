@@ -204,6 +204,10 @@ class Runner:
         place, general = self._caller(by_a_client=by_a_client)
         return stop(f"{place or 'the operator'} {what}", advice or general or _OWN_FUNCTION)
 
+    def guess_at(self, error: str) -> str:
+        """The last resort for a fatal error: advice on missing files, unless the error is clearly a bug."""
+        return self.container.advice_for_missing_files() if self.inventions.may_have_caused(error) else ""
+
     def _caller(self, *, by_a_client: bool = False) -> tuple[str, str]:
         """The line of the running code, and the ways to keep that code from running."""
         place, names = self.program.caller(by_a_client=by_a_client)

@@ -48,8 +48,10 @@ def owed_after(m: Model, done: int) -> tuple[int, ...]:
 
 def delivered(m: Model, w: World, request: Request | ServiceCall | Sleep) -> World:
     """The world after a call has arrived."""
-    description = description_of(m, request) if w.owed else ""
-    arrived = first_match((each.pattern for each in m.expected_calls[w.done]), description) if description else None
+    description = description_of(m, request) if w.owed or not m.has_called_anything else ""
+    m.has_called_anything |= bool(description)
+    expected = m.expected_calls[w.done] if description and w.owed else ()
+    arrived = first_match((each.pattern for each in expected), description)
     if arrived is None or arrived not in w.owed:
         return w
     at = w.owed.index(arrived)

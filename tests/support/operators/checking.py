@@ -25,7 +25,10 @@ def answers(system):
 
 def visible_answers(system):
     """The same, as if nothing could be left behind "anything"."""
-    seeing = (attrs.evolve(each, obstacle="") if '"anything"' in each.obstacle else each for each in system.properties)
+    seeing = (
+        attrs.evolve(each, obstacle=each.obstacle * ('"anything"' not in each.obstacle), late_obstacle=str)
+        for each in system.properties
+    )
     return answers(attrs.evolve(system, properties=[*seeing]))
 
 

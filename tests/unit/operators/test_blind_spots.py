@@ -6,6 +6,7 @@ from support.operators.checking import answers, happened, new
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.check import check_system
 from clusterproof.checker.testing import check
+from clusterproof.errors import SpecError
 from clusterproof.operators import delete, edit
 
 pytestmark = pytest.mark.slow
@@ -46,6 +47,14 @@ def once(kind, fields):
             "ConfigMap/x .metadata.annotations.a (taken for kopf's progress)",
         ),
         (f"{HANDLER}ensure(name)\n    patch.status[f's{{spec[\"size\"]}}'] = 1", "Thing/x .status.s1 (after an edit)"),
+        (
+            once("ConfigMap", '"data": {"seen": _["meta"]["resourceVersion"]}'),
+            "ConfigMap/x (a resourceVersion that it records)",
+        ),
+        (
+            f"{HANDLER.replace('create', 'resume')}ensure(name)\n    return 1",
+            "Thing/x .status.handle (the result of a handler)",
+        ),
     ],
 )
 def test_excused_difference_is_named(kopf_system, source, place):
@@ -92,6 +101,22 @@ def test_write_to_anything_allows_no_proof_about_the_state(kopf_system):
     assert answers(kopf_system(source, user, outside={"make_bucket": lambda: None}, faults={})) == {}
 
 
+@pytest.mark.parametrize(
+    "code",
+    [
+        "if not _['retry']: make_bucket(); ensure(name); raise kopf.TemporaryError('later')",
+        "try: ensure(name)\n    except Exception: make_bucket(); raise",
+    ],
+    ids=["in a task that fails", "after a fault"],
+)
+def test_any_write_to_anything_allows_no_proof(kopf_system, code):
+    """No task that succeeds makes the call."""
+    source, user = f"def make_bucket(): ...\n{HANDLER}{code}\n    ensure(name)", [new(), delete("Thing/x")]
+    found = answers(kopf_system(source, user, outside={"make_bucket": "anything"}, faults={"lose-request": 1}))
+
+    assert 'leaves behind "anything"' in found["deletion-completes"].reason
+
+
 def test_property_that_no_step_tests_is_not_proved(kopf_system):
     """It fails no run, even if it is asked for by name."""
     system = kopf_system(f"{HANDLER}ensure(name)", [new()])
@@ -127,3 +152,27 @@ def test_file_that_is_meant_to_be_missing_hides_no_bug(kopf_system):
     assert "KeyError" in happened(
         kopf_system(source, [new()], faults={}, files={"a.ini": "<scratch>"}), "comes-to-rest"
     )
+
+
+def test_missing_file_does_not_excuse_a_misspelt_name(kopf_system):
+    """No file could mend it."""
+    source = f"{HANDLER}import os; os.path.exists('a.ini'); ensure(name); misspelt"
+
+    assert "NameError" in happened(kopf_system(source, [new()], faults={}), "comes-to-rest")
+
+
+def test_all_missing_files_are_named_at_once(kopf_system):
+    """A search for settings tries many places."""
+    source = f"{HANDLER}import os; os.path.exists('a.ini'); os.path.exists('b.ini'); spec['misspelt']"
+    found = answers(kopf_system(source, [new()], faults={}))["comes-to-rest"]
+
+    assert 'files={"a.ini": "<scratch>", "b.ini": "<scratch>"}' in found.reason
+
+
+def test_missing_file_does_not_hide_an_invented_answer(kopf_system):
+    """That answer is the likelier cause, and the check may try another."""
+    source = "import os, subprocess; os.path.exists('.env')\n"
+    source += "if 'v3' not in subprocess.check_output(['helm', 'version'], text=True): raise RuntimeError('too old')\n"
+
+    with pytest.raises(SpecError, match="after the empty answer of program:helm"):
+        kopf_system(f"{source}{HANDLER}ensure(name)", [new()], outside={"program:helm": "anything"})
