@@ -100,7 +100,8 @@ def test_a_resumed_search_is_the_same(name: str, direct: bool, tmp_path: Path, r
     for depth in depths:
         directory = tmp_path / str(depth)
         checked(SYSTEMS[name](), depth, checkpoints=Checkpoints(directory=directory, every_seconds=0))
-        assert len(read_archive(directory / FILE).header["first"]) == depth + 1
+        latest = max(directory.glob("exploration-?.npz"))  # a read of the time left begins a second search
+        assert len(read_archive(latest).header["first"]) == depth + 1
         resumed = checked(SYSTEMS[name](), last, checkpoints=Checkpoints(directory=directory, resume=True))
 
         assert facts(resumed) == expected, depth
