@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Callable, Sequence
-from typing import NoReturn
+from typing import Any, NoReturn
 
-from clusterproof.checker.cli.cores_option import add_cores_option
 from clusterproof.checker.cli.drill_options import add_drill_options, drill_help
 from clusterproof.checker.cli.help_texts import (
     CHECK_HELP,
@@ -21,12 +20,11 @@ from clusterproof.checker.cli.help_texts import (
     VALIDATE_HELP,
 )
 from clusterproof.checker.cli.input_options import add_input_options, input_fields
-from clusterproof.checker.cli.part_option import add_part_option
 from clusterproof.checker.cli.ray_option import add_ray_option
+from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
 from clusterproof.checker.inputs.targets import request as requests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import DRAIN, ActionChoice, Request
-from clusterproof.checker.reports.finding_options import add_finding_options
 
 TARGET_HELP = "a built-in system, a check file, a folder of manifests, or FILE.py:system"
 
@@ -58,6 +56,9 @@ class Parser(argparse.ArgumentParser):
     make_epilog: Callable[[], str] | None = None
     """Makes a slow epilog on demand, so that only --help waits for it."""
 
+    def __init__(self, *names: Any, **options: Any) -> None:
+        super().__init__(*names, formatter_class=argparse.RawDescriptionHelpFormatter, **options)
+
     def format_help(self) -> str:
         """The text of --help."""
         self.epilog = self.make_epilog() if self.make_epilog else self.epilog
@@ -84,8 +85,7 @@ def parse(argv: Sequence[str]) -> argparse.Namespace:
 
 def command_parser() -> argparse.ArgumentParser:
     """The parser of the whole command line."""
-    raw = argparse.RawDescriptionHelpFormatter
-    parser = Parser("clusterproof", description=DESCRIPTION, epilog=EXIT_CODES, formatter_class=raw)
+    parser = Parser("clusterproof", description=DESCRIPTION, epilog=EXIT_CODES)
     parser.add_argument("--version", action=_Version, nargs=0, help="print the version")
     parser.set_defaults(debug=False)
     commands = parser.add_subparsers(dest="command", metavar="COMMAND", parser_class=Parser)
@@ -94,47 +94,34 @@ def command_parser() -> argparse.ArgumentParser:
     _add_trace_commands(commands)
     _add_editor_commands(commands)
     for name, each in commands.choices.items():
-        if name not in ("drill", "schema", "completion"):
+        if name not in ("schema", "completion"):
             each.add_argument("--debug", action="store_true", help=argparse.SUPPRESS)
     return parser
 
 
 def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     """The commands that look for outages and counterexamples."""
-    raw = argparse.RawDescriptionHelpFormatter
-    drill = commands.add_parser(
-        "drill", help="which Services go down, when, for how long, and what to change", formatter_class=raw
-    )
+    drill = commands.add_parser("drill", help="which Services go down, when, for how long, and what to change")
     drill.make_epilog = drill_help
     add_drill_options(drill)
     _add_init(commands)
-    needs = commands.add_parser(
-        "needs", help="print the guessed dependencies, for you to confirm", epilog=NEEDS_HELP,
-        formatter_class=raw,
-    )  # fmt: skip
+    needs = commands.add_parser("needs", help="print the guessed dependencies, for you to confirm", epilog=NEEDS_HELP)
     needs.add_argument("target", metavar="TARGET", nargs="?", default="", help="a check file or a folder of manifests")
     add_input_options(needs)
     needs.add_argument("--traces", metavar="FILE", default="", help="read the dependencies from a service graph")
-    check = commands.add_parser(
-        "check", help="prove or refute properties, for any order of events", epilog=CHECK_HELP, formatter_class=raw
-    )
+    check = commands.add_parser("check", help="prove or refute properties, for any order of events", epilog=CHECK_HELP)
     _add_target(check)
     _add_drain(check)
     _add_search_options(check)
     _add_result_options(check)
     explore = commands.add_parser(
-        "explore",
-        help="search for counterexamples at random, where a check takes too long",
-        epilog=EXPLORE_HELP,
-        formatter_class=raw,
+        "explore", help="search for counterexamples at random, where a check takes too long", epilog=EXPLORE_HELP
     )
     _add_target(explore, seconds=45)
     _add_drain(explore)
     _add_explore_options(explore)
     _add_result_options(explore)
-    validate = commands.add_parser(
-        "validate", help="find out whether a log fits a specification", epilog=VALIDATE_HELP, formatter_class=raw
-    )
+    validate = commands.add_parser("validate", help="find out whether a log fits a specification", epilog=VALIDATE_HELP)
     _add_validate_options(validate)
 
 
@@ -149,16 +136,14 @@ def _add_init(commands: argparse._SubParsersAction[Parser]) -> None:
 
 def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
     """The commands that show a system."""
-    raw = argparse.RawDescriptionHelpFormatter
     explorer = commands.add_parser(
         "explorer",
         help="choose the steps and faults of a system in the browser, and see what follows",
         epilog=EXPLORER_HELP,
-        formatter_class=raw,
     )
     _add_target(explorer)
     _add_drain(explorer)
-    explorer.add_argument("--port", metavar="N", default="0", help="the port on 127.0.0.1; default: any free one")
+    _add_port(explorer)
     explorer.add_argument("--out", metavar="DIR", default="traces", help="the folder for saved traces; default: traces")
     story = commands.add_parser("story", help="show how a cluster starts, from kubectl apply to running pods")
     _add_target(story)
@@ -167,22 +152,18 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
     graph.add_argument("what", metavar="TRACE|TARGET", nargs="?", default="", help=f"a trace file, or {TARGET_HELP}")
     _add_scope(graph)
     graph.add_argument("--map", action="store_true", help="drill a cluster, and draw its addresses and Services")
-    graph.add_argument("--event", metavar="NAME", action="append", default=[], help="with --map: only this event")
+    add_list(graph, "--event", "NAME", "with --map: only this event")
     graph.add_argument("--out", metavar="DIR", default=".", help="the folder for the picture; default: the current one")
-    kubectl = commands.add_parser(
-        "kubectl", help="show what kubectl prints in a state of a trace", epilog=KUBECTL_HELP, formatter_class=raw
-    )
+    kubectl = commands.add_parser("kubectl", help="show what kubectl prints in a state of a trace", epilog=KUBECTL_HELP)
     _add_scope(kubectl)
     kubectl.add_argument(
         "words", metavar="TRACE[@STEP]|TARGET get ...", nargs=argparse.REMAINDER, help=f"a trace file, or {TARGET_HELP}"
     )
-    serve = commands.add_parser(
-        "serve", help="let the real kubectl look at every step of a trace", epilog=SERVE_HELP, formatter_class=raw
-    )
+    serve = commands.add_parser("serve", help="let the real kubectl look at every step of a trace", epilog=SERVE_HELP)
     serve.add_argument(
         "trace", metavar="TRACE[@STEP]", help="a file that check --out has written; STEP becomes the current context"
     )
-    serve.add_argument("--port", metavar="N", default="0", help="the port on 127.0.0.1; default: any free one")
+    _add_port(serve)
     serve.add_argument(
         "--kubeconfig", metavar="FILE", default="", help="the file to write for kubectl; default: a temporary one"
     )
@@ -208,12 +189,10 @@ def _add_trace_commands(commands: argparse._SubParsersAction[Parser]) -> None:
 
 def _add_editor_commands(commands: argparse._SubParsersAction[Parser]) -> None:
     """The commands for editors and shells."""
-    raw = argparse.RawDescriptionHelpFormatter
     commands.add_parser("schema", help="print the JSON Schema of check files, for your editor")
     completion = commands.add_parser(
-        "completion", help="print the script that completes commands in your shell", epilog=COMPLETION_HELP,
-        formatter_class=raw,
-    )  # fmt: skip
+        "completion", help="print the script that completes commands in your shell", epilog=COMPLETION_HELP
+    )
     completion.add_argument("shell", choices=("bash", "zsh", "fish"), help="your shell")
 
 
@@ -237,23 +216,9 @@ def _add_scope(parser: argparse.ArgumentParser, seconds: int = 600) -> None:
     add_input_options(parser)
     scope = parser.add_argument_group("what to check")
     _add_python(scope)
-    scope.add_argument(
-        "--fault",
-        metavar="NAME=N",
-        action="append",
-        default=[],
-        help="how often a fault may happen: a number, or unbounded",
-    )
-    scope.add_argument(
-        "--property", metavar="NAME", action="append", default=[], help="check only this property; may be repeated"
-    )
-    scope.add_argument(
-        "--set",
-        metavar="KEY=VALUE",
-        action="append",
-        default=[],
-        help="set a parameter, such as deployment/web.replicas=4",
-    )
+    add_list(scope, "--fault", "NAME=N", "how often a fault may happen: a number, or unbounded")
+    add_list(scope, "--property", "NAME", "check only this property; may be repeated")
+    add_list(scope, "--set", "KEY=VALUE", "set a parameter, such as deployment/web.replicas=4")
     scope.add_argument(
         "--timing", choices=("timed", "untimed"), help="untimed: timers fire at any moment; default: timed"
     )
@@ -262,17 +227,15 @@ def _add_scope(parser: argparse.ArgumentParser, seconds: int = 600) -> None:
         choices=("deployed", "apply", "sampled"),
         help="begin with running pods (default), before kubectl apply, or with some placements of the pods",
     )
-    scope.add_argument(
-        "--bound",
-        metavar="NAME=N",
-        action="append",
-        default=[],
-        help=f"stop at states=N, seconds=N (default: {seconds}), depth=N or memory=8GiB",
-    )
+    add_list(scope, "--bound", "NAME=N", f"stop at states=N, seconds=N (default: {seconds}), depth=N or memory=8GiB")
 
 
 def _add_drain(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument(DRAIN, metavar="NODE", action="append", default=[], help="the user may drain this node")
+    add_list(parser, DRAIN, "NODE", "the user may drain this node")
+
+
+def _add_port(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("--port", metavar="N", default="0", help="the port on 127.0.0.1; default: any free one")
 
 
 def _add_python(parser: argparse._ActionsContainer) -> None:
@@ -312,7 +275,9 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
         help="fingerprint size in bits; 96 makes a missed state practically impossible, and 128 means the same",
     )
     add_cores_option(how)
-    add_part_option(how)
+    how.add_argument(
+        "--part", metavar="N/COUNT", help="check only this part, such as 2/4; other machines check the others"
+    )
     add_ray_option(how)
     how.add_argument("--stats", action="store_true", help="show slow functions, and what prevented reductions")
     how.add_argument("--checkpoint", metavar="DIR", help="save the progress in this folder, for --resume")
@@ -400,12 +365,10 @@ def _add_validate_options(parser: argparse.ArgumentParser) -> None:
     )
     reading.add_argument("--split-by", metavar="KEY", default="", help="validate each value of a key or argument alone")
     search = parser.add_argument_group("how to search")
-    for option, name, text in (
-        ("--hidden", "ACTION", "this action may happen without a line; may be repeated"),
-        ("--set", "KEY=VALUE", "set a parameter of the specification"),
-        ("--bound", "NAME=N", "states=N (default: 100000), or steps=N hidden ones between two lines (default: 1000)"),
-    ):
-        search.add_argument(option, metavar=name, action="append", default=[], help=text)
+    add_list(search, "--hidden", "ACTION", "this action may happen without a line; may be repeated")
+    add_list(search, "--set", "KEY=VALUE", "set a parameter of the specification")
+    bounds = "states=N (default: 100000), or steps=N hidden ones between two lines (default: 1000)"
+    add_list(search, "--bound", "NAME=N", bounds)
     results = parser.add_argument_group("results")
     results.add_argument("--json", metavar="FILE", help="write the result as JSON; - is standard output")
     results.add_argument("--out", metavar="DIR", help="save the longest explained prefix as a trace and a page")

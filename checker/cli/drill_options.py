@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import argparse
 
-from clusterproof.checker.cli.cores_option import add_cores_option
 from clusterproof.checker.cli.from_option import add_from_option
 from clusterproof.checker.cli.input_options import add_input_options
 from clusterproof.checker.cli.ray_option import add_ray_option
+from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
 from clusterproof.checker.inputs.targets.check_file_keys import FAIL_ON
-from clusterproof.checker.reports.finding_options import add_finding_options
 
 DRILL_HELP = """\
 examples:
@@ -46,56 +45,44 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
         "target", nargs="?", default="", metavar="TARGET", help="a built-in cluster, a check file or a directory"
     )
     add_input_options(parser)
-    drill = parser.add_argument_group("what to drill")
+    _add_what_to_drill(parser.add_argument_group("what to drill"))
+    _add_results(parser.add_argument_group("results"))
+
+
+def _add_what_to_drill(drill: argparse._ArgumentGroup) -> None:
     add_from_option(drill)
     drill.add_argument(
         "--startup", metavar="DURATION", default=None, help="how long after its start a container listens (10s)"
     )
-    drill.add_argument(
-        "--set",
-        metavar="KEY=VALUE",
-        action="append",
-        default=[],
-        help="such as deployment/web.startup=30s, .replicas=3 or .memory=2Gi",
-    )
-    drill.add_argument("--event", metavar="NAME", action="append", default=[], help="only this event")
+    add_list(drill, "--set", "KEY=VALUE", "such as deployment/web.startup=30s, .replicas=3 or .memory=2Gi")
+    add_list(drill, "--event", "NAME", "only this event")
     place = drill.add_mutually_exclusive_group()
-    place.add_argument(
-        "--node", metavar="NAME", action="append", default=[], help="may this worker be drained now? Repeat for several"
-    )
+    add_list(place, "--node", "NAME", "may this worker be drained now? Repeat for several")
     place.add_argument("--zone", metavar="NAME", default="", help="the same for the workers of this zone")
     drill.add_argument("--healthy", action="store_true", help="drill a dump or --live as if all in it were healthy")
     drill.add_argument("--now", metavar="DATE", default="", help="the date for certificates and ages; default: now")
-    drill.add_argument(
+    add_list(
+        drill,
         "--once",
-        metavar="WORKLOAD",
-        action="append",
-        default=[],
-        help="a workload that may run only once, such as Deployment/queue: no second pod is proposed",
+        "WORKLOAD",
+        "a workload that may run only once, such as Deployment/queue: no second pod is proposed",
     )
-    drill.add_argument(
-        "--twice",
-        metavar="WORKLOAD",
-        action="append",
-        default=[],
-        help="a workload that may get a second pod; or the word all",
-    )
+    add_list(drill, "--twice", "WORKLOAD", "a workload that may get a second pod; or the word all")
     drill.add_argument("--placements", metavar="N", help="how many placements to draw at random; default: up to 20")
     drill.add_argument("--seed", metavar="N", help="draw other placements (0)")
-    drill.add_argument(
-        "--kinds", metavar="FILE", action="append", default=[], help="describes the pods that your own operators make"
-    )
+    add_list(drill, "--kinds", "FILE", "describes the pods that your own operators make")
     drill.add_argument("--list-units", action="store_true", help="only list what was found in the folders")
     add_cores_option(drill)
     add_ray_option(drill)
-    results = parser.add_argument_group("results")
+
+
+def _add_results(results: argparse._ArgumentGroup) -> None:
     results.add_argument("-v", "--verbose", action="store_true", help="show every Service and every detail")
-    results.add_argument(
+    add_list(
+        results,
         "--explain",
-        metavar="NAME",
-        action="append",
-        default=[],
-        help="show everything about one Service, workload or address: its stories, its fixes and their YAML",
+        "NAME",
+        "show everything about one Service, workload or address: its stories, its fixes and their YAML",
     )
     results.add_argument(
         "--fail-on",
@@ -108,4 +95,3 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
         "--write-fixes", metavar="DIR", default="", help="write the fixes as Helm values or kustomize components"
     )
     results.add_argument("--strict", action="store_true", help="exit code 3 if something was not drilled")
-    results.add_argument("--debug", action="store_true", help=argparse.SUPPRESS)

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from clusterproof.checker.cli.shared_options import add_list
 from clusterproof.checker.inputs.targets.errors import UsageError, dashed
 from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts
@@ -20,23 +21,14 @@ if TYPE_CHECKING:
 def add_input_options(parser: argparse._ActionsContainer) -> None:
     """Add the options; `input_fields` reads them."""
     what = parser.add_argument_group("manifests and cluster")
-    what.add_argument(
-        "-f",
-        "--filename",
-        metavar="FILE|DIR|-",
-        action="append",
-        default=[],
-        help="a repository, a chart, manifests, or the output of kubectl get -o yaml; - reads standard input",
+    add_list(
+        what,
+        "-f --filename",
+        "FILE|DIR|-",
+        "a repository, a chart, manifests, or the output of kubectl get -o yaml; - reads standard input",
     )
-    what.add_argument(
-        "-k",
-        "--kustomize",
-        metavar="DIR",
-        action="append",
-        default=[],
-        help="render this folder with kustomize",
-    )
-    what.add_argument("--values", metavar="FILE", action="append", default=[], help="values for a Helm chart")
+    add_list(what, "-k --kustomize", "DIR", "render this folder with kustomize")
+    add_list(what, "--values", "FILE", "values for a Helm chart")
     what.add_argument(
         "--environment",
         metavar="NAME",

@@ -77,24 +77,10 @@ class LocalHandler(BaseHTTPRequestHandler):
         raise NotImplementedError
 
     def do_GET(self) -> None:
-        """Answer a GET."""
+        """Pass a request on to `answer`."""
         self.answer()
 
-    def do_POST(self) -> None:
-        """Answer a POST."""
-        self.answer()
-
-    def do_PUT(self) -> None:
-        """Answer a PUT."""
-        self.answer()
-
-    def do_PATCH(self) -> None:
-        """Answer a PATCH."""
-        self.answer()
-
-    def do_DELETE(self) -> None:
-        """Answer a DELETE."""
-        self.answer()
+    do_POST = do_PUT = do_PATCH = do_DELETE = do_GET  # noqa: N815  (the names that http.server calls)
 
     def is_ours(self) -> bool:
         """Whether the Host header names this server."""
@@ -134,6 +120,10 @@ class LocalHandler(BaseHTTPRequestHandler):
         self.send_header("X-Content-Type-Options", "nosniff")
         self.end_headers()
         self.wfile.write(body)
+
+    def send_json(self, status: HTTPStatus | int, data: Any) -> None:
+        """Send data as an answer."""
+        self.send(status, "application/json", json.dumps(data))
 
     def log_message(self, *_: object) -> None:
         """Log nothing, because the user watches the client."""

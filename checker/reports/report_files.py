@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import importlib
 import json
 from collections.abc import Callable, Mapping, Sequence
@@ -85,12 +84,6 @@ REPORT_FILES: Mapping[str, ReportFile] = {
     "json": ReportFile("write the result as JSON; - prints it instead of the report", "report_files:json_text"),
 }
 """By the name of the option. JSON is last, because its exit code depends on whether the others were written."""
-
-
-def add_report_options(parser: argparse._ActionsContainer) -> None:
-    """Add an option for each kind of file."""
-    for name, kind in REPORT_FILES.items():
-        parser.add_argument(f"--{name}", metavar="FILE|-", help=kind.help)
 
 
 def comment_text(report: Report) -> str:

@@ -129,7 +129,8 @@ LAYERS = {
         engine
     """,
     "checker/cli": """
-        cores_option from_option help_texts input_options part_option ray_option reports
+        from_option help_texts ray_option reports shared_options
+        input_options
         drill_options local_server
         arguments
         command_line

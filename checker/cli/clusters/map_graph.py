@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from contextlib import closing
 
 import attrs
 import graphviz  # type: ignore[import-untyped]
@@ -30,13 +31,10 @@ def drilled_map(options: argparse.Namespace) -> tuple[graphviz.Digraph, str]:
             raise UsageError(f"--{name} does not change the map; leave it out, or choose an event with --event")
     options.target = options.what
     request = expanded(attrs.evolve(request_of(options), drill=DrillChoice(events=tuple(options.event))))
-    progress = ProgressLine()
-    try:
+    with closing(ProgressLine()) as progress:
         with progress.stages():
             plan = planned_drill(request)
         result = plan.run(Runner(cores=cores(), progress=progress.tasks), has_fixes=False)
-    finally:
-        progress.close()
     gaps = [gap.text for gap in gaps_of(result)]
     note = f"incomplete: {gaps[0]}{f' (and {len(gaps) - 1} more)' * (len(gaps) > 1)}" if gaps else ""
     title = command_of(result.request or Request(target=""), "drill")

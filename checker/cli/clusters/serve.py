@@ -103,11 +103,11 @@ class _Handler(LocalHandler):
             if self.command == "GET":
                 self._read(step, path)
             else:
-                self._send_json(HTTPStatus.CREATED, self._review(path, body))
+                self.send_json(HTTPStatus.CREATED, self._review(path, body))
         except Refused as error:
-            self._send_json(HTTPStatus.BAD_REQUEST, bad_request(str(error)).status)
+            self.send_json(HTTPStatus.BAD_REQUEST, bad_request(str(error)).status)
         except StatusError as error:
-            self._send_json(error.code, error.status)
+            self.send_json(error.code, error.status)
 
     def _cluster(self) -> tuple[int, str]:
         """The step that the address names, and the path in its cluster. Raises StatusError."""
@@ -128,7 +128,7 @@ class _Handler(LocalHandler):
         if asked.is_watch:
             self._stream(self.server.api.watch(step, asked), options.get("timeoutSeconds", ""))
         else:
-            self._send_json(HTTPStatus.OK, self.server.api.get(step, asked))
+            self.send_json(HTTPStatus.OK, self.server.api.get(step, asked))
 
     def _review(self, path: str, body: bytes) -> Any:
         """Answer an access review, which is the only POST that is served. Raises StatusError."""
@@ -138,9 +138,6 @@ class _Handler(LocalHandler):
         if (self.command, path) != ("POST", REVIEWS):
             raise method_not_allowed()
         return review(body, self.server.api.resources)
-
-    def _send_json(self, status: HTTPStatus | int, answer: Any) -> None:
-        self.send(status, "application/json", json.dumps(answer))
 
     def _stream(self, batches: Iterable[Any], timeout_seconds: str) -> None:
         """Send the events of a watch, one in a line, until its time is over or the client goes away."""

@@ -35,6 +35,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import text_of
@@ -252,10 +253,7 @@ def _comparison(before: Any, now: Any) -> str:
 
 
 def _step_text(step: StoryStep) -> str:
-    instance = step.instance
-    if instance.fault:
-        return f"FAULT {dashed(instance.name)}({', '.join(map(text_of, instance.arguments))})"
-    return f"{instance} -> {step.label}" if step.label else str(instance)
+    return str(trace_step((step.instance, "" if step.instance.fault else step.label)))
 
 
 def _write(story: StoryRun, deployed: int, lines: Sequence[str], diagram: str, directory: Path) -> Iterator[str]:

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import argparse
+from contextlib import closing
 from pathlib import Path
 
 from clusterproof.checker.cli.arguments import request_of
-from clusterproof.checker.cli.cores_option import cores_of
-from clusterproof.checker.cli.part_option import part_of
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
+from clusterproof.checker.cli.shared_options import cores_of, number_of
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.targets.division import divided
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request, is_number
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster
+from clusterproof.checker.inputs.targets.subject import Part
 from clusterproof.checker.reports.check_report import check_report
 from clusterproof.checker.reports.delivery import deliver
 from clusterproof.checker.reports.destinations import check_destinations
@@ -28,13 +29,13 @@ from clusterproof.checker.search.shared.checkpoints import Checkpoints
 def run(options: argparse.Namespace) -> int:
     """Check, report, and return the exit code."""
     asked = request_of(options)
-    verify, workers, part = _states_to_verify(options.verify), cores_of(options), part_of(options)
+    verify = 0 if options.verify is None else number_of("states", "--verify", options.verify, 1000)
+    workers, part = cores_of(options), None if options.part is None else _part(options.part)
     checkpoints = _checkpoints(options, asked)
     request = expanded(asked)
     check_destinations(options, request)
     address = ray_address_of(options, is_cluster=is_cluster(request))
-    progress = ProgressLine(started=options.began)
-    try:
+    with closing(ProgressLine(started=options.began)) as progress:
         subject = prepare_subject(asked, request, progress)
         expected = expected_findings(subject, options, drill_names)
         subject = subject if part is None else divided(subject, part)
@@ -55,8 +56,6 @@ def run(options: argparse.Namespace) -> int:
             is_short = options.try_fixes == "auto"
             trials = Trials(first=result, subject=subject, check=check, progress=progress, is_short=is_short)
             result = with_trials(trials, expected)
-    finally:
-        progress.close()
     fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"
     more = [] if part is None else ["--part", str(part)]
     return deliver(check_report(result, subject, options, fail_on, expected, more=more), options)
@@ -64,11 +63,8 @@ def run(options: argparse.Namespace) -> int:
 
 def _checkpoints(options: argparse.Namespace, asked: Request) -> Checkpoints | None:
     """Where to save checkpoints, and whether to continue one."""
-    directory, seconds = options.resume or options.checkpoint, options.checkpoint_seconds
-    if not is_number(seconds):
-        raise UsageError(
-            f"--checkpoint-seconds {seconds}: {seconds!r} is not a number of seconds; write 60, for example"
-        )
+    directory = options.resume or options.checkpoint
+    seconds = number_of("seconds", "--checkpoint-seconds", options.checkpoint_seconds, 60, least=0)
     if directory is None:
         return None
     if options.resume and options.checkpoint not in (None, options.resume):
@@ -78,9 +74,11 @@ def _checkpoints(options: argparse.Namespace, asked: Request) -> Checkpoints | N
     return Checkpoints(directory=Path(directory), every_seconds=float(seconds), resume=options.resume is not None)
 
 
-def _states_to_verify(text: str | None) -> int:
-    if text is None:
-        return 0
-    if not is_number(text) or not int(text):
-        raise UsageError(f"--verify {text}: {text!r} is not a number of states; write 1000, for example")
-    return int(text)
+def _part(text: str) -> Part:
+    """The value of --part. Raises UsageError."""
+    number, _, count = text.partition("/")
+    if not (is_number(number) and is_number(count) and int(count)):
+        raise UsageError(f"--part {text}: {text!r} is not a part; write 2/4 for the second of four, for example")
+    if not 0 < int(number) <= int(count):
+        raise UsageError(f"--part {text}: there is no such part; write 1/{int(count)} to {int(count)}/{int(count)}")
+    return Part(number=int(number), count=int(count))

@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING
 
 import attrs
 
-from clusterproof.checker.cli.cores_option import cores_of
 from clusterproof.checker.cli.from_option import earlier_version, for_new_version, in_environment_of
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
+from clusterproof.checker.cli.shared_options import cores_of
 from clusterproof.checker.drill.change.judging import since_baseline
 from clusterproof.checker.drill.change.reading import in_namespace_of, new_side, old_side
 from clusterproof.checker.drill.change.report import baseline_summary, change_json, change_summary

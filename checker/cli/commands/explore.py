@@ -13,7 +13,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.cli.arguments import request_of
-from clusterproof.checker.cli.cores_option import cores_of
+from clusterproof.checker.cli.shared_options import cores_of
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.explore import PROFILES, ScopeChoice, explore_scopes
 from clusterproof.checker.inputs.targets.errors import UsageError

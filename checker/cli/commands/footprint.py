@@ -68,7 +68,7 @@ class Record:
         return self.states >= states or (self.until is not None and time.monotonic() > self.until)
 
 
-def walked(compiled: Compiled, states: int, seed: int = SEED, *, seconds: float | None = None) -> Record:
+def walked(compiled: Compiled, states: int, *, seconds: float | None = None) -> Record:
     """Record what every action reads and writes in this many states.
 
     Half of them come from a breadth-first search, which covers small systems completely; the others from random walks,
@@ -88,7 +88,7 @@ def walked(compiled: Compiled, states: int, seed: int = SEED, *, seconds: float 
     compiled.evaluate_with = evaluate
     _search(compiled, record, states // 2)
     if not record.complete:
-        _walk(compiled, record, states, random.Random(seed))  # noqa: S311  (a sample, not a secret)
+        _walk(compiled, record, states, random.Random(SEED))  # noqa: S311  (a sample, not a secret)
     compiled.evaluate_with = compiled.evaluate
     return record
 

@@ -17,14 +17,14 @@ from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.render.picture import write_graph
 from clusterproof.checker.running.reexecution import reexecute
+from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.whole_states import serial_names, state_parts
-from clusterproof.checker.search.shared.answers import plain
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import Step, text_of
+from clusterproof.runtime.instances import Step
 from clusterproof.wording import counted
 
 
@@ -85,12 +85,8 @@ def _siblings(path: Path, target: str) -> dict[int, list[str]]:
 
 def _step_text(step: Step) -> str:
     """A step as in traces."""
-    instance = step.instance
-    text = str(instance)
-    if instance.fault:
-        text = f"FAULT {plain(instance.name)}({', '.join(map(text_of, instance.arguments))})"
-    text = f"{text} -> {step.label}" if step.label else text
-    return f"{text} at {instance.action.place}" if instance.action and instance.action.place else text
+    shown = trace_step((step.instance, step.label))
+    return f"{shown} at {shown.place}" if shown.place else str(shown)
 
 
 @define

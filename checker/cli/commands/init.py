@@ -7,6 +7,7 @@ import os
 import shlex
 import sys
 from collections.abc import Iterator, Sequence
+from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -66,17 +67,14 @@ def _proposals(folder: Path, options: argparse.Namespace) -> list[Proposal]:
     from clusterproof.checker.inputs.repository.guessing.proposal import proposal_for
     from clusterproof.checker.inputs.repository.workspace import Settings
 
-    wanted, progress = options.environment, ProgressLine()
+    wanted = options.environment
     settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
-    try:
-        with progress.stages():
-            first = proposal_for(folder, evolve(settings, environment=wanted))
-            if wanted and not named(wanted, [*first.environments]):
-                raise unknown("environment", wanted, first.environments, "--environment")
-            others = [each for each in first.environments if each != first.environment and not wanted]
-            rest = [proposal_for(folder, evolve(settings, environment=each)) for each in others[: MAX_ENVIRONMENTS - 1]]
-    finally:
-        progress.close()
+    with closing(ProgressLine()) as progress, progress.stages():
+        first = proposal_for(folder, evolve(settings, environment=wanted))
+        if wanted and not named(wanted, [*first.environments]):
+            raise unknown("environment", wanted, first.environments, "--environment")
+        others = [each for each in first.environments if each != first.environment and not wanted]
+        rest = [proposal_for(folder, evolve(settings, environment=each)) for each in others[: MAX_ENVIRONMENTS - 1]]
     return [first, *(each for each in rest if any(not entry.doubt for entry in each.entries))]
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import sys
-from collections.abc import Iterable
 
 from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.reports.terminal import Terminal
@@ -13,9 +12,8 @@ MAX_NAME_WIDTH = 30
 """Up to this width, a description stands beside its name, else below it."""
 
 
-def run(options: argparse.Namespace) -> int:
+def run(_options: argparse.Namespace) -> int:
     """Print the lists."""
-    del options
     terminal = Terminal.of(sys.stdout)
     sections = (
         ("Built-in systems: clusterproof check NAME", [(name, builtins.doc(name)) for name in builtins.names()]),
@@ -42,16 +40,12 @@ def _properties() -> list[tuple[str, str]]:
 
     rows = []
     for name, parts in CATALOGUE.items():
-        needs = _joined(need for part in parts for need in part.needs)
+        needs = ", ".join(dict.fromkeys(need for part in parts for need in part.needs))
         notes = [f"needs the action {needs}"] if needs else []
         notes += ["checked only when named"] if name in OPT_IN else []
         notes += ["not with --timing untimed"] if any(part.timed_only for part in parts) else []
         rows.append((name, parts[0].doc + (f" ({'; '.join(notes)})" if notes else "")))
     return rows
-
-
-def _joined(words: Iterable[str]) -> str:
-    return ", ".join(dict.fromkeys(words))
 
 
 def _faults() -> list[tuple[str, str]]:

@@ -9,8 +9,7 @@ from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.targets.check_file_keys import check_file_schema
 
 
-def run(options: argparse.Namespace) -> int:
+def run(_options: argparse.Namespace) -> int:
     """Print the schema."""
-    del options
     print(json.dumps(check_file_schema(drill_names().events), indent=1))
     return 0

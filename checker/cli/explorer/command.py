@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 from collections.abc import Callable, Mapping
 from http import HTTPStatus
 from pathlib import Path
@@ -111,13 +110,10 @@ class _Handler(LocalHandler):
     def _answer_question(self) -> None:
         if not self.is_ours() or not self.knows(self.headers.get(TOKEN, "")):
             self.close_connection = True  # the body is not read
-            self._send_json(HTTPStatus.FORBIDDEN, {"error": "the server was started again: reload the page"})
+            self.send_json(HTTPStatus.FORBIDDEN, {"error": "the server was started again: reload the page"})
             return
         try:
             answer, status = self.server.answer(self.path, self.json_body()), HTTPStatus.OK
         except (Refused, NoSuchStep, SpecError, UserCodeError) as error:
             answer, status = {"error": str(error)}, HTTPStatus.BAD_REQUEST
-        self._send_json(status, answer)
-
-    def _send_json(self, status: HTTPStatus, data: Mapping[str, Any]) -> None:
-        self.send(status, "application/json", json.dumps(harmless(data)))
+        self.send_json(status, harmless(answer))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from contextlib import closing
 from pathlib import Path
 
 import attrs
@@ -63,11 +64,8 @@ def start_of(options: argparse.Namespace) -> Start:
     asked = request_of(options)
     request = with_choices(expanded(asked))
     refuse_ranges(request)
-    progress = ProgressLine(started=options.began)
-    try:
+    with closing(ProgressLine(started=options.began)) as progress:
         subject = prepare_for_random_search(request, progress, asked, first_only=True)
-    finally:
-        progress.close()
     if subject.unstarted:
         raise UsageError(f"{subject.title}: no initial state was found: {subject.incomplete}; add --start apply")
     return Start(subject=subject, command=command_of(asked, "explorer"))
