@@ -141,6 +141,8 @@ def _listed(ids: Iterable[Any] | None, source: Source) -> tuple[Any, ...] | None
         source.refuse(source.tree, "ids are several values in a fixed order", "a list or a range")
     if len(set(listed := tuple(ids))) < len(listed):
         source.refuse(source.tree, "an id occurs twice", "each id once")
+    if not listed:
+        source.refuse(source.tree, "there are no ids, so it never takes a step", "at least one id")
     return listed
 
 

@@ -109,6 +109,7 @@ def test_a_label_in_another_function_is_refused(tmp_path: Path) -> None:
         ("s: World, me: int", 2, "a list or a range"),
         ("s: World, me: str", {"a", "b"}, "a list or a range"),
         ("s: World, me: int", [1, 1], "twice"),
+        ("s: World, me: int", [], "at least one id"),
     ],
 )
 def test_parameters_fit_the_ids(tmp_path: Path, parameters: str, ids: object, says: str) -> None:
