@@ -118,8 +118,7 @@ def _refuse_unwatched_objects(m: Model, kopf: Any) -> None:
 def _refuse_failing_start(m: Model, run: FaultFreeRun) -> None:
     for move in reversed(run.moves) if run.is_endless and run.world.done == 0 else ():
         if move.task and move.task.key == NO_OBJECT and move.ended and move.ended.exits:
-            advice = m.runner.container.advice_for(move.ended.error, is_fatal=True)
-            advice = advice or m.runner.guess_at(move.ended.error) or "a scenario in which it starts"
+            advice = m.runner.advice_for(move.ended.error) or "a scenario in which it starts"
             raise SpecError(stop(f"the operator never gets past its start: {move.ended.error}", advice))
 
 

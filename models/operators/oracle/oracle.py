@@ -161,9 +161,15 @@ class Oracle:
         m = self.model
         first = 0 if any(target_of(m.start, each) for each in m.script[: w.done]) else 1
         batched = frozenset(range(first, w.done))
-        if not batched or not is_at_rest(m, w) or self._ends.differences(w) or self._leftovers.of(w):
+        if not batched or not is_at_rest(m, w):
             return []
-        if any(map(is_being_deleted, w.objects)):
+        if failing := self._ends.differences(w) or self._leftovers.of(w):
+            if m.has_edits:
+                self.blind_spots.note(failing[0].path[:1], "the effects of edits, where another property fails")
+            return []
+        if stuck := next(filter(is_being_deleted, w.objects), None):
+            if m.has_edits:
+                self.blind_spots.note((m.title(stuck.key),), "the effects of edits, while it is being deleted")
             return []
         for each in self._deleted_by_the_user(w):
             if self._is_an_input(each.key):

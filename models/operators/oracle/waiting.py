@@ -30,8 +30,8 @@ def lacks_of_the_container(m: Model, moves: Sequence[Move]) -> Iterator[tuple[Ke
     for move in moves:
         exits = bool(move.ended and move.ended.exits)
         for error in (move.ended.error, *move.ended.mishaps) if move.ended else ():
-            advice = m.runner.container.advice_for(error, is_fatal=exits)
-            if move.task and (advice := advice or (m.runner.guess_at(error) if exits else "")):
+            advice = m.runner.advice_for(error) if exits else m.runner.container.advice_for(error, is_fatal=False)
+            if move.task and advice:
                 yield move.task.key, stop(error, advice)
 
 
@@ -61,8 +61,7 @@ def ends_in_errors(m: Model, run: FaultFreeRun) -> Iterator[str]:
             if reason := _awaited_object(m, run.moves[: at + 1], move.task):
                 yield framed(f"{move.ended.mishaps[0]}, and it makes nothing: ", reason)
             elif "gives up" in move.ended.error:
-                advice = m.runner.container.advice_for(move.ended.error, is_fatal=True)
-                advice = advice or m.runner.guess_at(move.ended.error) or "a scenario that it accepts"
+                advice = m.runner.advice_for(move.ended.error) or "a scenario that it accepts"
                 yield stop(f"only an error branch would be checked: {move.ended.error}", advice)
 
 

@@ -204,6 +204,10 @@ class Runner:
         place, general = self._caller(by_a_client=by_a_client)
         return stop(f"{place or 'the operator'} {what}", advice or general or _OWN_FUNCTION)
 
+    def advice_for(self, error: str) -> str:
+        """What to write for an error that the operator never gets past; empty if nothing seems to be missing."""
+        return self.container.advice_for(error, is_fatal=True) or self.guess_at(error)
+
     def guess_at(self, error: str) -> str:
         """The last resort for a fatal error: advice on missing files, unless the error is clearly a bug."""
         return self.container.advice_for_missing_files() if self.inventions.may_have_caused(error) else ""

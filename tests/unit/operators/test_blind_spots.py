@@ -176,3 +176,18 @@ def test_missing_file_does_not_hide_an_invented_answer(kopf_system):
 
     with pytest.raises(SpecError, match="after the empty answer of program:helm"):
         kopf_system(f"{source}{HANDLER}ensure(name)", [new()], outside={"program:helm": "anything"})
+
+
+def test_history_alone_names_the_ends_that_it_leaves_to_another_property(kopf_system):
+    """Whoever asks only for this property does not see the other one fail."""
+    source = HANDLER.replace('@kopf.on.update("things")\n', "") + APPENDS.replace("ENTRY", "' ' + name")
+    system = kopf_system(source, [*RESIZE, delete("Thing/x")], existing=SHARED, faults={})
+    lines = check(system, properties=["history-does-not-matter"]).assumptions
+
+    assert any("ConfigMap/shared (the effects of edits, where another property fails)" in each for each in lines)
+
+
+def test_syntax_error_says_what_to_write(kopf_system):
+    """The operator may be written for a newer Python."""
+    with pytest.raises(Exception, match="if it needs a newer Python"):
+        kopf_system("def broken(:", [new()])
