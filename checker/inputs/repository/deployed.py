@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -38,6 +38,8 @@ class Deployed:
     """What the user has declared, if that is where the units come from."""
     guessed_in: Path | None = None
     """The folder as the user typed it, if the units or their values are a guess."""
+    assumed_urls: Mapping[str, str] = Factory(dict)
+    """The URLs that are taken for this repository, each with the path that suggests it."""
     essential: Sequence[Rendered] = ()
     """The units whose omissions make the run fail: declared sources, or the main part of a folder."""
     doubtful: Collection[Rendered] = ()
@@ -96,6 +98,7 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
         warnings=[*map(one_line, (*(line for each in units for line in each.warnings), *warnings))],
         ran_programs=workspace.ran_programs,
         secrets=workspace.secrets,
+        assumed_urls={workspace.secrets.masked(url): path for url, path in workspace.assumed_urls.items()},
         path=workspace.folder,
         root=workspace.root,
         **fields,

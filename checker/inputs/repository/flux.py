@@ -182,11 +182,13 @@ class Flux:
 
     def _root(self, deployer: Resource, reference: Resource, path: str) -> Path:
         """The root of a source. flux-system is the one that `flux bootstrap` makes of the user's repository."""
-        source = None if reference.text("name") == "flux-system" else self._referred(deployer, reference)
+        workspace, source = self.kustomizations.workspace, self._referred(deployer, reference)
+        if source is not None and source.name == "flux-system":
+            workspace.own_url, source = source.text("spec", "url"), None
         url, ref = (source.text("spec", "url"), source.part("spec", "ref")) if source else ("", reference.part("ref"))
         revision = next(filter(None, map(ref.text, ("commit", "name", "tag", "branch"))), "")
         try:
-            return checkout(self.kustomizations.workspace, url, revision, path, needs_path=True)
+            return checkout(workspace, url, revision, path, needs_path=True)
         except NotRenderedError:
             if source is None and reference.text("name") not in ("", "flux-system") and "${" not in path:
                 raise self._no_source(reference) from None

@@ -27,7 +27,8 @@ def checkout(workspace: Workspace, url: str, revision: str, path: str, *, needs_
     if not url:
         raise NotRenderedError(Reason.FAILED, f"there is no folder {path}")
     if not workspace.settings.fetch or url.startswith("oci://"):
-        raise NotRenderedError(Reason.REMOTE, url)
+        hint = f" (if that is this repository: git remote add upstream {url})"
+        raise NotRenderedError(Reason.REMOTE, url + hint * bool(not local and _root_with(workspace, path)))
     if (url, revision) not in workspace.downloads:
         git, folder = workspace.command(("git",)), workspace.new_folder()
         wanted = ["--", url, revision or "HEAD"]
@@ -50,21 +51,26 @@ def folder_in(workspace: Workspace, root: Path, path: str) -> Path:
     raise NotRenderedError(Reason.VARIABLE if "${" in path else Reason.FAILED, f"there is no folder {path}")
 
 
-def _own_names(workspace: Workspace) -> set[str]:
-    """The names of the user's repository in lower case, from its remotes or else from its folder."""
-    return {*map(_name, remotes_of(workspace.root))} or {workspace.root.name.lower()}
-
-
 def _local_root(workspace: Workspace, url: str, path: str) -> Path | None:
-    """The local root, if a remote has the URL's name, or if there are no remotes and the path exists."""
-    is_own = _name(url) in _own_names(workspace)
-    if url and not is_own and (remotes_of(workspace.root) or not path.strip("./")):
-        return None
+    """The local root, if the URL is known or assumed to be that of the user's repository."""
+    remotes, found = remotes_of(workspace.root), _root_with(workspace, path)
+    if _name(url) in ({*map(_name, remotes)} or {workspace.root.name.lower()}):
+        workspace.own_url = workspace.own_url or url
+    elif url and _name(url) != _name(workspace.own_url):
+        # A mirror or a renamed fork has another name. A single folder such as `deploy` is in many repositories.
+        if found is None or (remotes and (workspace.own_url or len(Path(path.lstrip("/")).parts) < 2)):
+            return None
+        workspace.own_url = workspace.own_url or url
+        workspace.assumed_urls.setdefault(url, path)
+    return found or (workspace.root if url or not path.strip("./") else None)
+
+
+def _root_with(workspace: Workspace, path: str) -> Path | None:
+    """The folder of the user's repository in which a path exists, unless the path is only the top."""
     folder = workspace.folder if workspace.folder.is_dir() else workspace.folder.parent
-    roots = (workspace.root, folder, *folder.parents) if path.strip("./") else (workspace.root,)
-    near = (each for each in roots if each.is_relative_to(workspace.root))
+    near = (each for each in (workspace.root, folder, *folder.parents) if each.is_relative_to(workspace.root))
     with suppress(OSError, ValueError):
-        return next((each for each in near if (each / path.lstrip("/")).exists()), workspace.root if is_own else None)
+        return next((each for each in near if path.strip("./") and (each / path.lstrip("/")).exists()), None)
     return None
 
 

@@ -26,7 +26,7 @@ from clusterproof.checker.inputs.repository.units import (
     Skipped,
     Unit,
 )
-from clusterproof.checker.inputs.repository.variants import WORKLOADS, repeated_by
+from clusterproof.checker.inputs.repository.variants import WORKLOADS, repeated_by, rewritten_by
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
@@ -81,7 +81,9 @@ class UnitTree:
         while is_product and (loose := self._variant_of(new)) and _has_only_services(loose):
             self._remove(loose)
             self.skipped[loose.unit] = Skipped.VARIANT
-        other = self._variant_of(new) or (None if parent else repeated_by(new, self.parents))
+        other = self._variant_of(new)
+        if parent is None:
+            other = other or rewritten_by(new, self.parents) or repeated_by(new, self.parents)
         if other is not None:
             self._skip_variant(new, other)
         else:
@@ -202,6 +204,11 @@ class UnitTree:
             self._remove(child)
 
     def _variant_of(self, new: Rendered) -> Rendered | None:
+        """The earlier unit that describes an object differently, or that has every workload of a single file."""
+        workloads = [_key(each) for each in new.resources if each.kind in WORKLOADS]
+        is_file = new.unit.path is not None and new.unit.path.is_file()
+        if is_file and workloads and all(each in self._objects for each in workloads):
+            return self._objects[workloads[0]][1]
         for resource in new.resources:
             known, other = self._objects.get(_key(resource), (None, None))
             if known is not None and resource.kind in _IDENTIFYING and _content(known) != _content(resource):

@@ -52,8 +52,8 @@ class Skipped(Enum):
 
     FIXTURE = "a test or an example"
     ENVIRONMENT = "another environment"
-    VARIANT = "another variant of the same workloads"
-    UNUSED = "nothing deploys it"
+    VARIANT = "an alternative to what was read"
+    UNUSED = "nothing that was read deploys it"
     EXCLUDED = "the check file excludes it"
 
 

@@ -82,6 +82,10 @@ class Workspace:
     admits_bases: bool = field(init=False, default=False)
     """Whether the folder of each base counts as inside, as it does for kustomize. For -k outside a git repository."""
     ran_programs: bool = field(init=False, default=False)
+    own_url: str = field(init=False, default="")
+    """The URL by which the objects of Flux and Argo CD name this repository, once one has."""
+    assumed_urls: dict[str, str] = field(init=False, factory=dict)
+    """The URLs that no remote has and that are taken for this repository, each with the path that suggests it."""
     downloads: dict[tuple[str, ...], Path] = field(init=False, factory=dict)
     _resources: dict[Path, list[Resource]] = field(init=False, factory=dict)
     _scratch: Path | None = field(init=False, default=None)

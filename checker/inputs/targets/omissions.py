@@ -24,7 +24,7 @@ MAX_LISTED = 8
 
 
 def summary(omitted: Iterable[Omission]) -> str:
-    """How many of each kind are missing, and why: `5 HelmReleases from other repositories (--fetch), 1 Keycloak`."""
+    """How many of each kind are missing, and why: `5 HelmReleases not downloaded (--fetch); 1 Keycloak`."""
     reasons: dict[str, Counter[str]] = {}
     for each in omitted:
         reasons.setdefault(_why(each), Counter())[each.kind] += bool(each.name)
@@ -56,8 +56,10 @@ def headline(deployed: Iterable[Deployed]) -> str:
     if found is None:
         return ""
     what = "A declared source" if found.declaration else "What seems to be the main part of this folder"
-    more = f" ({len(found.missing) - 1} more: --list-units)" if len(found.missing) > 1 else ""
-    return f"{what} could not be read: {sentence(found.missing[0])}{more}."
+    first, *more = found.missing
+    if more and not found.declaration:  # the first alone is not the main part
+        return f"{what} could not be read: {len(found.missing)} parts (--list-units), such as {sentence(first)}."
+    return f"{what} could not be read: {sentence(first)}{f' ({len(more)} more: --list-units)' * bool(more)}."
 
 
 def unit_rows(deployed: Deployed) -> list[dict[str, str]]:
@@ -94,27 +96,32 @@ def choices(deployed: Deployed) -> Iterator[str]:
     """Name the units, environment, variant and values that were read, and the options for the others."""
     from clusterproof.checker.inputs.repository.units import CHART, Skipped
 
-    if deployed.guessed_in is not None:
-        units = listed([*dict.fromkeys(each.unit.name for each in deployed.units)], MAX_UNITS)
-        yield f"Guessed what is deployed (`{_init(deployed.guessed_in)}` lets you declare it): {units} (--list-units)."
     charts = [each for each in deployed.units if each.unit.kind == CHART and each.resources]
     values = [file for each in charts for file in each.values]
     others = [each for each in deployed.environments if each != deployed.environment]
+    read: list[str] = []  # one text, because a full screen shows only the first
+    if deployed.guessed_in is not None:
+        units = listed([*dict.fromkeys(each.unit.name for each in deployed.units)], MAX_UNITS)
+        how = f"`{_init(deployed.guessed_in)}` lets you declare it"
+        read.append(f"Guessed what is deployed ({how}): {units} (--list-units).")
     if deployed.environment:
         rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
-        yield f"Environment: {deployed.environment}{rest}."
+        read.append(f"Environment: {deployed.environment}{rest}.")
     elif others and not values:
-        yield f"Not read: the environment{'s' * (len(others) > 1)} {listed(others)} (--environment NAME)."
+        read.append(f"Not read: the environment{'s' * (len(others) > 1)} {listed(others)} (--environment NAME).")
+    yield from [" ".join(read)] if read else []
+    for url, path in deployed.assumed_urls.items():
+        yield f"Assumed that {url} is this repository, because {path} is here; if not, `exclude` what names it."
     defaults = ["the chart's defaults"] if any(not each.values for each in charts) else []
     if charts and deployed.declaration is None:
         yield f"Values: {listed([*defaults, *values])} (--values FILE)."
     skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
     if variants := skipped[Skipped.VARIANT]:
-        yield f"Not read, as variants of the same workloads: {listed(variants, 2)} (--environment FOLDER)."
+        yield f"Not read, as they seem to be alternatives: {listed(variants, 2)} (--environment PATH)."
     if excluded := skipped[Skipped.EXCLUDED]:
         yield f"Excluded: {listed(excluded)}."
     if unused := skipped[Skipped.UNUSED]:
-        yield f"Not read, because nothing here deploys them: {listed(unused, 2)} (--list-units)."
+        yield f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (--list-units)."
 
 
 def fixtures(deployed: Sequence[Deployed]) -> Iterator[str]:
@@ -123,14 +130,14 @@ def fixtures(deployed: Sequence[Deployed]) -> Iterator[str]:
 
     names = [unit.name for each in deployed for unit, why in each.skipped.items() if why is Skipped.FIXTURE]
     if names:
-        yield f"Not read, as tests or examples: {listed(names, 3)}; name a folder with -f to read it."
+        yield f"Not read, as their names suggest tests or side files: {listed(names, 3)} (-f FOLDER)."
 
 
 def _why(omission: Omission) -> str:
     from clusterproof.models.kubernetes.api.omissions import Reason
 
     return {
-        Reason.REMOTE: "from other repositories (--fetch)",
+        Reason.REMOTE: "not downloaded (--fetch)",
         Reason.NO_PROGRAM: f"because {omission.detail}",
         Reason.NOT_ALLOWED: "because `manifests` starts no program (`sources`, or -f FOLDER)",
         Reason.NO_CONSENT: "without consent (--run-commands)",

@@ -28,7 +28,7 @@ def test_what_is_not_drilled_is_counted(drill):
 
     assert text.startswith(
         "No outage in what was drilled: 1 Service keeps answering. "
-        "Drilled 1 of 3 workloads. Not drilled: 1 HelmRelease from other repositories (--fetch); 1 Keycloak. "
+        "Drilled 1 of 3 workloads. Not drilled: 1 HelmRelease not downloaded (--fetch); 1 Keycloak. "
         "Objects of unknown kinds may make pods, too: Widget."
     )
     assert "No outage in what was drilled" in text

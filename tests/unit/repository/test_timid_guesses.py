@@ -3,7 +3,20 @@
 from __future__ import annotations
 
 import pytest
-from unit.repository.repositories import chart, needs_helm, omitted, read, replicas, workload, write
+from unit.repository.repositories import (
+    URL,
+    argo,
+    chart,
+    deployed,
+    flux,
+    needs_helm,
+    needs_kustomize,
+    omitted,
+    read,
+    replicas,
+    workload,
+    write,
+)
 
 HELMFILE = "releases:\n- name: a\n  chart: ./charts/shop\n  values: [settings/a.yaml]\n"
 
@@ -75,3 +88,67 @@ def test_a_refusal_lists_the_units_and_the_next_command(drill):
 def test_a_manifest_with_the_suffix_of_a_template():
     """It is named, because something else renders it."""
     assert omitted(read({"k8s/production.tmpl": workload("web")})) == [("template folder", "k8s", "other tool")]
+
+
+@needs_kustomize
+def test_overlays_that_make_other_kinds_of_one_workload(drill):
+    """They are alternatives, although no object of one has the kind and name of an object of the other."""
+    patch = "- {op: replace, path: /kind, value: DaemonSet}\n- {op: remove, path: /spec/replicas}"
+    write({"base/kustomization.yaml": "resources: [web.yaml]", "base/web.yaml": workload("web")})
+    for name, patches in (("daemons", "{target: {kind: Deployment}, path: patch.yaml}"), ("plain", "")):
+        write({f"{name}/kustomization.yaml": f"resources: [../base]\npatches: [{patches}]"})
+    write({"daemons/patch.yaml": patch})
+    text = drill("-f", ".")[1]
+
+    assert "Drilled 1 of 1 workload" in text
+    assert "Not read, as they seem to be alternatives: plain (--environment PATH)." in text
+
+
+def test_files_that_each_have_the_whole_application():
+    """One is read with the files beside it, and a single workload that is given twice skips no file."""
+    files = {f"k8s/{name}.yaml": f"{workload('web', n)}---\n{workload('db')}" for n, name in enumerate("ab", 2)}
+    files |= {"k8s/c.yaml": workload("cache"), "k8s/d.yaml": workload("cache", 4)}
+
+    assert replicas(read(files)) == {"web": 2, "db": 1, "cache": 4}
+    assert [each.name for each in deployed().skipped] == ["k8s/b.yaml"]
+    assert replicas(read({}, environment="k8s/b.yaml")) == {"web": 3, "db": 1, "cache": 4}
+
+
+@needs_helm
+def test_a_chart_beside_manifests_with_the_name_of_its_release():
+    """The name of the release does not hide that both have the same workload."""
+    assert replicas(read({**chart("chart"), "k8s/web.yaml": workload("shop-shop", 2)})) == {"shop-shop": 2}
+
+
+@pytest.mark.parametrize("is_bootstrapped", [True, False])
+def test_clusters_are_not_mixed(is_bootstrapped):
+    """The folders of another cluster are not read, nor loose ones if Flux has bootstrapped several clusters."""
+    files = {"loose/c.yaml": workload("loose")}
+    for name, folder in (("east", "data"), ("west", "apps")):
+        files[f"clusters/{name}/apps.yaml"] = flux(folder, f"./{folder}/{name}")
+        files[f"{folder}/{name}/a.yaml"] = workload(name)
+        if is_bootstrapped:
+            files[f"clusters/{name}/flux-system/kustomization.yaml"] = "resources: [sync.yaml]"
+            files[f"clusters/{name}/flux-system/sync.yaml"] = flux("flux-system", f"./clusters/{name}")
+
+    assert {*replicas(read(files))} == ({"east"} if is_bootstrapped else {"east", "loose"})
+
+
+def test_a_mirror_with_another_name(drill):
+    """A URL is taken for this repository if a deep path exists here, and the report says so."""
+    write({".git/config": "url = /mirrors/17.git", "apps/web/a.yaml": workload("web"), "db/a.yaml": workload("db")})
+    write({"argo/apps.yaml": argo("db", "db")})
+    assert f"(if that is this repository: git remote add upstream {URL})" in drill("-f", ".", "-v")[1]
+
+    write({"argo/apps.yaml": argo("db", "db") + argo("web", "apps/web")})
+    text = drill("-f", ".")[1]
+    assert "Drilled 2 of 2 workloads" in text
+    assert f"Assumed that {URL} is this repository, because apps/web is here" in text
+
+
+def test_a_known_repository_is_no_mirror():
+    """If an object names the remote, another URL is another repository, even with a path that exists here."""
+    apps = argo("web", "apps/web") + argo("db", "apps/db", repoURL="https://git.invalid/team/db.git")
+    files = {".git/config": f"url = {URL}", "a.yaml": apps, "apps/web/a.yaml": workload("web"), "apps/db/a.yaml": ""}
+
+    assert omitted(read(files)) == [("Application", "db", "remote")]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import suppress
@@ -27,6 +28,7 @@ from clusterproof.checker.inputs.repository.units import (
     Skipped,
     Unit,
 )
+from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
@@ -88,7 +90,7 @@ class Candidates:
         self._add_charts(charts)
         named = {file for each in written for one in each.tree() for file in one.files.values()}
         self._add_files([each for each in free if each.resolve() not in named], {each.folder for each in written})
-        self.found.sort(key=lambda each: each.path)
+        self.found.sort(key=lambda each: (each.path.parent if each.path.is_file() else each.path, each.path))
 
     def is_fixture(self, path: Path) -> bool:
         """Whether a path is in a folder whose name marks tests, examples or other files that are not deployed."""
@@ -179,7 +181,23 @@ class Candidates:
                 folders.setdefault(file if is_apart else file.parent, []).append(file)
             elif not self.is_fixture(file) and _has_whole_workload(self._text(file)):
                 self.skipped[self._unit(FILES, file)] = Skipped.UNUSED
-        self.found += (Candidate(self._unit(FILES, path), path, inside) for path, inside in folders.items())
+        for path, inside in folders.items():
+            apart = [] if self.is_fixture(path) else self._alternatives(inside)
+            units = {path: [each for each in inside if each not in apart]} | {each: [each] for each in apart}
+            self.found += (Candidate(self._unit(FILES, at), at, own) for at, own in units.items() if own)
+
+    def _alternatives(self, files: Sequence[Path]) -> list[Path]:
+        """The files that each have a whole application: several workloads, most of which other files have, too.
+
+        A single workload that is given twice may be a slip. It gets a warning, and counts as it does for kubectl.
+        """
+        own: dict[Path, set[tuple[str, str]]] = {}
+        for file in (each for each in files if len(files) > 1 and WORKLOAD.search(self._text(each))):
+            with suppress(*UNREADABLE):
+                objects = self.kustomizations.workspace.resources(file)
+                own[file] = {(each.namespace, each.name) for each in objects if each.kind in WORKLOADS}
+        counts = Counter(name for names in own.values() for name in names)
+        return [file for file, names in own.items() if sum(counts[e] > 1 for e in names) > max(len(names) / 2, 1)]
 
 
 def values_of(chart: Path) -> dict[Alternative, Path]:

@@ -78,7 +78,7 @@ class Search:
     tools: dict[Path, Tool] = Factory(dict)
     """The files of other tools that count as deployed, the most likely first."""
     claimed: set[Path] = Factory(set)
-    """The top-level folders in which Flux or Argo CD decide what is deployed."""
+    """The folders in which Flux or Argo CD decide what is deployed."""
     seen: set[Candidate] = Factory(set)
     warnings: list[str] = Factory(list)
 
@@ -161,7 +161,11 @@ class Search:
         real = real if any(map(candidates.runs_pods, real)) else candidates.found
         values = (alternative for each in real if each.unit.kind == CHART for alternative in values_of(each.path))
         environments.choose((each.path for each in real if candidates.runs_pods(each)), values, wanted)
-        chosen = [each for each in real if self._is_wanted(each) or not environments.excludes(each.path)]
+        others = [each for each in real if environments.excludes(each.path)]
+        clusters = {environments.name_of(each.path) for each in others if candidates.deploys(each)}
+        clusters -= {environments.chosen}
+        others += [each for each in real if not clusters.isdisjoint(self._parts(each))]  # apps/eu, for clusters/eu
+        chosen = [each for each in real if self._is_wanted(each) or each not in others]
         for each in candidates.found:
             if each not in chosen and candidates.runs_pods(each):
                 self.tree.skipped[each.unit] = Skipped.ENVIRONMENT if each in real else Skipped.FIXTURE
@@ -182,9 +186,12 @@ class Search:
         place = self.tree.environments.place_of(candidate.path)
         return self.candidates.is_fixture(place or candidate.path)
 
-    def _preference(self, candidate: Candidate) -> tuple[bool, int, bool, int]:
+    def _parts(self, candidate: Candidate) -> tuple[str, ...]:
         inside = candidate.path.is_relative_to(self.workspace.folder)
-        parts = candidate.path.relative_to(self.workspace.folder).parts if inside else ()
+        return candidate.path.relative_to(self.workspace.folder).parts if inside else ()
+
+    def _preference(self, candidate: Candidate) -> tuple[bool, int, bool, int]:
+        parts = self._parts(candidate)
         return (
             not (self._is_wanted(candidate) or self._wanted in parts),
             rank(" ".join(parts)),
@@ -232,6 +239,8 @@ class Search:
         top = self.workspace.folder
         inside = (path for path in self._deployed_folders() if top in path.parents)
         self.claimed |= {top / path.relative_to(top).parts[0] for path in inside}
+        if self.claimed and len(self.tree.environments.clusters) > 1:  # a loose unit may belong to any of them
+            self.claimed.add(top)
 
     def _source(self, candidate: Candidate) -> Source | None:
         if candidate.kustomization is not None:
@@ -256,7 +265,9 @@ class Search:
         if not (own or workspace.settings.values) and (supplier := self.values.supplier(chart)):
             files = listed([*map(workspace.shown, supplier.files)])
             where = str(supplier.place) + f" ({files})" * bool(files) if supplier.recipe else files
-            raise NotRenderedError(Reason.VALUES, f"its defaults are not drilled, because {where} gives it values")
+            raise NotRenderedError(
+                Reason.VALUES, f"its defaults are not drilled, because {where} seems to give it values"
+            )
         source = DeclaredSource(
             kind=CHART,
             text=str(chart),
