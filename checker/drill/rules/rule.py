@@ -80,7 +80,8 @@ class Facts:
     @property
     def absence(self) -> Basis:
         """The origin of the fact that an object does not exist. What was not read or simulated may create it."""
-        return Basis.ASSUMED if self.coverage.omitted or self.coverage.unknown_kinds else Basis.READ
+        is_choice = any(each.has_alternatives for each in self.coverage.folders)
+        return Basis.ASSUMED if self.coverage.omitted or self.coverage.unknown_kinds or is_choice else Basis.READ
 
 
 @frozen(kw_only=True)

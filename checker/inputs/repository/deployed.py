@@ -61,6 +61,11 @@ class Deployed:
         return found if is_ordered else sorted(found, key=lambda each: Path(each.file))  # as kubectl applies
 
     @property
+    def has_alternatives(self) -> bool:
+        """Whether a guess chose among alternatives, so that the units may not belong together."""
+        return Skipped.VARIANT in self.skipped.values()
+
+    @property
     def missing(self) -> list[Omission]:
         """The omissions without which no answer is about what is deployed."""
         return [each for unit in self.essential for each in unit.omitted]
