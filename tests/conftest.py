@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import gc
 import os
+import re
 import signal
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -34,6 +36,8 @@ gc.set_threshold(50_000)
 SLOW = {"differential", "quality"}
 """Directories with slow tests, which compare engines or search for planted bugs."""
 
+SLOW_FILE = re.compile(rb"^pytestmark = (\[\s*)?pytest\.mark\.slow\b", re.MULTILINE)
+
 ABOUT_AUDITS = {"snapshots", "test_audit.py", "test_proof_basis.py"}
 """Tests that look at the audit of a proof, or at what is printed about it."""
 
@@ -46,13 +50,24 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--rewrite-snapshots", action="store_true", help="write the golden files instead of comparing")
 
 
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Do not import files without a quick test for a quick run, because each process pays for all imports."""
+    if config.getoption("markexpr") != "not slow" or not collection_path.match("test_*.py"):
+        return None
+    return _is_in_a_slow_folder(collection_path) or bool(SLOW_FILE.search(collection_path.read_bytes())) or None
+
+
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Mark the tests of slow folders, so that only `-m slow` runs them, and begin with the file that takes longest."""
     items.sort(key=lambda item: item.path.name != "test_ray.py")
-    here = Path(__file__).parent
     for item in items:
-        if item.path.is_relative_to(here) and item.path.relative_to(here).parts[0] in SLOW:
+        if _is_in_a_slow_folder(item.path):
             item.add_marker(pytest.mark.slow)
+
+
+@cache
+def _is_in_a_slow_folder(file: Path) -> bool:
+    return any(file.is_relative_to(Path(__file__).with_name(folder)) for folder in SLOW)
 
 
 def pytest_collection_finish() -> None:
