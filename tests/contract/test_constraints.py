@@ -122,6 +122,7 @@ def test_runs_that_leave_the_constraint_refute_nothing(check):
     assert [step.action for step in deadlock.steps] == [*["tick"] * 4, "rest"]
 
 
+@pytest.mark.slow
 def test_random_runs_end_beyond_the_constraint():
     """A random search sees the same 25 states, refutes what an exhaustive one refutes, and nothing else."""
     system = clocks(below_four, below_five, shows_five, everybody_rests, nobody_rests, deadlock="forbidden")
@@ -133,6 +134,7 @@ def test_random_runs_end_beyond_the_constraint():
     assert "the search stops where the constraint small does not hold" in result.assumptions
 
 
+@pytest.mark.slow
 def test_declared_symmetry_goes_with_a_constraint(check):
     """A constraint works together with declared symmetry."""
     result = check(clocks(below_five, symmetric=[Site]))
@@ -204,6 +206,7 @@ def what_is_known_is_true(s: Computation) -> Claims:
     yield claim(not s.known or is_over(s), "all is over")
 
 
+@pytest.mark.slow
 def test_other_checkers_count_the_states_within(check):
     """AsyncTerminationDetection of the TLA+ examples has 4,097 states with this constraint."""
     starts = [Computation(active=SetOf(NODES, some)) for size in range(5) for some in combinations(NODES, size)]

@@ -9,6 +9,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models import mini_cluster, paxos, philosophers, raft, snapshot, two_phase_commit
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("system", "states", "outcomes"),
     [
@@ -27,6 +28,7 @@ def test_the_classics(check, system, states, outcomes):
     assert result.exit_code() == 0
 
 
+@pytest.mark.slow
 def test_paxos(check):
     """As many states as TLC finds in MCPaxosTiny of the TLA+ examples; one value is chosen, and each can be."""
     result = check(paxos.system(ballots=2))
@@ -35,6 +37,7 @@ def test_paxos(check):
     assert result.exit_code() == 0
 
 
+@pytest.mark.slow
 def test_raft_needs_majorities(check, monkeypatch):
     """One term has 698 states, and two servers lead in it only if one vote is enough."""
     proved = check(raft.system(terms=1), symmetry=False)
@@ -45,6 +48,7 @@ def test_raft_needs_majorities(check, monkeypatch):
     assert refuted.verdict is Verdict.REFUTED
 
 
+@pytest.mark.slow
 def test_snapshots_have_all_the_money(check, monkeypatch):
     """A snapshot is complete in the end, and has as much money as there is, unless banks do not record theirs."""
 
@@ -60,6 +64,7 @@ def test_snapshots_have_all_the_money(check, monkeypatch):
     assert refuted.verdict is Verdict.REFUTED
 
 
+@pytest.mark.slow
 def test_the_mini_cluster(check):
     """The mini cluster has exactly the known numbers of states, steps and levels."""
     result = check(mini_cluster.system())

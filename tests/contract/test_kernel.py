@@ -161,6 +161,7 @@ def test_a_sample_tries_the_last_second_of_a_long_timer() -> None:
     assert ["+3599s, cook.look()" in line for line in result.warnings] == [True]
 
 
+@pytest.mark.slow
 def test_a_sample_tries_new_orders_of_timers(monkeypatch: pytest.MonkeyPatch) -> None:
     """A run between two timers is found although most steps have nothing to do with them."""
     monkeypatch.setattr("clusterproof.checker.check.second_opinion.MAX_STATES", 10)
@@ -367,6 +368,7 @@ def test_all_initial_states_have_the_ids_of_the_first() -> None:
     assert check_system(System(initial, components=[baker], properties=[has_two_racks])).verdict is Verdict.PROVED
 
 
+@pytest.mark.slow
 def test_a_sample_notices_that_time_stands_still(monkeypatch: pytest.MonkeyPatch) -> None:
     """Urgent steps begin after a second, and have more states than the kernel visits."""
     monkeypatch.setattr("clusterproof.checker.check.second_opinion.MAX_STATES", 10)

@@ -51,6 +51,7 @@ def nobody_twice(s: Desk) -> Claims:
     yield claim(s.served not in s.queue, "the last one does not wait again")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ["reference", pytest.param("learned", marks=pytest.mark.slow)])
 def test_an_empty_collection_disables_a_step_unless_it_is_optional(engine: str) -> None:
     """The queue has 7 states and the folder 2, and the kernel finds the same."""

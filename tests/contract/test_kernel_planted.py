@@ -242,6 +242,7 @@ def a_never_leads(s: Site) -> Claims:
     yield claim(s.leader != "a", "another one leads")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("action", [by_a_context_variable, by_unknown_code])
 def test_what_statements_share_is_noticed(action: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     """The kernel calls whole functions, so it contradicts a wrong cut if it visits the state."""
@@ -264,6 +265,7 @@ def elect_late(s: Site) -> None:
         s.leader = next(iter({"c", "d"}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ["reference", "learned"])
 def test_only_the_runtime_notices_the_order_of_a_set(engine: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The runtime varies a late line, also in a statement, but the kernel has the hash seed of the search."""

@@ -83,6 +83,7 @@ def test_a_search_ends_before_the_system_ends_it(check, monkeypatch):
     assert "no memory left" in result.properties[0].reason
 
 
+@pytest.mark.slow
 def test_a_field_that_grows_is_named(check):
     """A search that stops at its bound names the field that keeps growing, so that the user can limit it."""
     result = check(numbers(small, only=[count]), bounds=Bounds(states=100))
@@ -109,6 +110,7 @@ def test_a_truncated_search_may_refute_liveness(check):
     assert result.properties[0].verdict is REFUTED
 
 
+@pytest.mark.slow
 def test_a_bound_that_is_not_reached_cuts_nothing(check):
     """A search is exhaustive if its bound is exactly the number of states, or one step more than the depth."""
     assert check(shop(done_is_done), bounds=Bounds(states=10)).exhaustive
@@ -165,6 +167,7 @@ def test_a_decided_search_stops_early(check):
     assert check(shop(nothing_is_lost, jobs=3)).states < check(shop(jobs=3)).states
 
 
+@pytest.mark.slow
 def test_an_interrupt_leaves_what_was_found(check):
     """Ctrl-C gives the counts so far, and no proof."""
 
@@ -211,6 +214,7 @@ def test_impure_actions_are_errors(check):
     assert found.reason.startswith("chaos.remember() gave another result the second time")
 
 
+@pytest.mark.slow
 def test_pure_systems_pass_verification(check):
     """A second exploration of a pure system changes no verdict and no count, and the result mentions it."""
     once, twice = (check(shop(*SHOP, jobs=2), verify=verify) for verify in (0, 1_000))
@@ -246,6 +250,7 @@ def test_a_needed_action_that_never_fires_proves_nothing(check, monkeypatch):
     assert str(result) == "done-is-done [jobs/j0]: not checked: explode never fired"
 
 
+@pytest.mark.slow
 def test_durations_mean_nothing_without_a_clock(check):
     """A property about durations is not checked in an untimed scope."""
     timed = check(lease(nobody_notices, notices_in_time, a_loss_is_noticed))

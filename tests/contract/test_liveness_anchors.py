@@ -11,6 +11,8 @@ from clusterproof.fairness import Fairness
 from clusterproof.models import mini_cluster
 from clusterproof.models.mini_cluster import Cluster, Phase, PodId
 
+pytestmark = pytest.mark.slow
+
 ALWAYS_WEAK = ("start_control_plane", "recover_node")
 
 

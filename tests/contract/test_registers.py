@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from typing import Any, NewType
 
+import pytest
+
 from clusterproof import Claims, Component, Map, System, always, state
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.linearizability import History, answered, called, linearizable, register
@@ -107,6 +109,7 @@ def world(*names: str, losses: int = 0) -> System[World]:
     )
 
 
+@pytest.mark.slow
 def test_one_server_is_a_register(check):
     """One server is linearizable, with as many states as in Stateright, and also if a message is lost."""
     kept, lossy = check(world("s1"), symmetry=False), check(world("s1", losses=1), symmetry=False)

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from typing import NewType
 
+import pytest
+
 from clusterproof import Claims, Component, SetOf, System, always, choose, claim, require, state
 from clusterproof.checker.results.verdict import Verdict
+
+pytestmark = pytest.mark.slow
 
 Voter = NewType("Voter", str)
 VOTERS = tuple(map(Voter, ("ann", "bob", "cid", "dan")))

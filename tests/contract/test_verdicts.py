@@ -125,6 +125,7 @@ def test_a_premise_that_is_never_true_proves_nothing(check):
     assert (result.verdict, result.reason) == (None, "`given` was never true")
 
 
+@pytest.mark.slow
 def test_the_hungry_eat_only_with_strong_fairness(check, monkeypatch):
     """A hungry philosopher is sure to eat only with strong fairness, because the forks are not free all the time."""
     strongly = check(philosophers.system(3), properties=["the-hungry-eat"])
@@ -144,6 +145,7 @@ def terminating_pods_go(c: mini_cluster.Cluster, p: mini_cluster.PodId) -> Whene
     return Whenever(given=terminating, then=not terminating)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("max_down", "promise", "verdict"), [(0, weak, REFUTED), (0, strong, PROVED), (1, strong, REFUTED)]
 )

@@ -115,6 +115,7 @@ def test_later_claims_count(check, prop):
     assert "in no reachable state" in result.reason
 
 
+@pytest.mark.slow
 def test_walks_do_not_prove_what_may_claim_more():
     """Random walks prove nothing about a property that may make further claims."""
     (fixed,) = explore_system(system_with(second_floor), examples=5).properties

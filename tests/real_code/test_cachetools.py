@@ -10,6 +10,8 @@ from cachetools import FIFOCache, TTLCache
 from clusterproof import Component, Map, System, Timer, cover, require, state
 from clusterproof.conformance import Driver, Mismatch, conforms, invisible
 
+pytestmark = pytest.mark.slow
+
 Key = NewType("Key", str)
 Value = Literal[1, 2]
 SIZE, TTL = 2, 3

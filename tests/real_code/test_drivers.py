@@ -84,6 +84,7 @@ def failure(driver: Any, system: System[Any] = JAR, **options: Any) -> str:
     return " ".join(str(raised.value).split())
 
 
+@pytest.mark.slow
 def test_the_code_chooses_among_the_allowed_results() -> None:
     """Any result that `choose` allows passes, and another one fails with the allowed ones."""
     greedy = jars(take=lambda self: 3 if self.coins == 3 else Jars.take(self))
@@ -92,6 +93,7 @@ def test_the_code_chooses_among_the_allowed_results() -> None:
     assert "4 take() -> 3 allowed 1 or 2" in failure(greedy)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("refused", [lambda result: result is None, lambda _self, result: result is None])
 def test_a_result_may_be_a_refusal(refused: Any) -> None:
     """`refused` may be a function of the result, with or without `self`."""
@@ -104,12 +106,14 @@ def test_a_result_may_be_a_refusal(refused: Any) -> None:
     assert conforms(JAR, quiet, steps=100).refused.keys() == {"add", "take"}
 
 
+@pytest.mark.slow
 def test_forbidden_calls_can_be_left_out() -> None:
     """No forbidden call is made of a precondition, or of a driver without `refused`, and the report says so."""
     assert conforms(JAR, Jars, preconditions=[take], steps=100).refused.keys() == {"add"}
     assert "the driver has no `refused`" in str(conforms(JAR, jars(refused=()), steps=100))
 
 
+@pytest.mark.slow
 def test_code_may_give_up_only_if_that_is_allowed() -> None:
     """With `may_refuse` a refusal passes, and the report names an action that was never accepted."""
     lazy = jars(take=lambda _: int("no"))
@@ -118,6 +122,7 @@ def test_code_may_give_up_only_if_that_is_allowed() -> None:
     assert conforms(JAR, lazy, may_refuse=["take"], steps=100).not_reached == ["never accepted: take"]
 
 
+@pytest.mark.slow
 def test_budgets_limit_hidden_and_visible_faults() -> None:
     """A hidden fault explains one loss but not two, and a visible one is not called beyond its budget."""
     robbed = System(Jar(), components=[hand, thief], budgets={steal: 1})
@@ -174,6 +179,7 @@ class AsyncJars(Jars):
         return super().add()
 
 
+@pytest.mark.slow
 def test_async_methods_are_awaited_and_overlap_as_tasks() -> None:
     """The jar passes one call at a time, and fails with two."""
     conforms(JAR, AsyncJars, steps=100)
@@ -181,6 +187,7 @@ def test_async_methods_are_awaited_and_overlap_as_tasks() -> None:
     assert "no order of the overlapping calls" in failure(AsyncJars, threads=2, steps=600)
 
 
+@pytest.mark.slow
 def test_overlapping_calls_keep_their_preconditions() -> None:
     """Calls overlap only if each is possible in every order."""
     lock = threading.Lock()
@@ -270,12 +277,14 @@ class Cloakrooms(Driver):
         self.coats = {ticket: left - seconds for ticket, left in self.coats.items() if left > seconds}
 
 
+@pytest.mark.slow
 def test_made_up_ids_are_translated() -> None:
     """The driver gets its own ids back, the specification may use an id again, and the code may not."""
     assert conforms(CLOAKROOM, Cloakrooms, steps=400, **IDS).refused["fetch"] > 0
     assert "was another Ticket before" in failure(lambda: Cloakrooms(ticket=lambda: "same"), CLOAKROOM, **IDS)
 
 
+@pytest.mark.slow
 def test_a_table_is_observed_by_the_ids_of_the_code() -> None:
     """The code's own keys are translated, and a lost object is noticed."""
 

@@ -47,6 +47,7 @@ def test_the_manual_imports_nothing_internal(checkout: Checkout, listed: set[tup
     assert imported - listed == set()
 
 
+@pytest.mark.slow
 def test_modules_in_strings_exist(checkout: Checkout) -> None:
     """Every string in the source that is the full name of a module names an existing one."""
     modules = checkout.modules()

@@ -38,6 +38,7 @@ def test_other_bytes_fail(script: dict[str, Any], tmp_path: Path, files: dict[st
     assert {file.name: file.read_bytes() for file in tmp_path.iterdir()} == files
 
 
+@pytest.mark.slow
 def test_other_tools_are_refused(script: dict[str, Any]) -> None:
     """A tool of another version than the pinned one is named, and nothing is built with it."""
     script["TOOLS"]["python"] = "2.7"

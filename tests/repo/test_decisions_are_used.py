@@ -6,6 +6,7 @@ import ast
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
+import pytest
 from support.harness.checkout import Checkout
 
 DECISIONS = "clusterproof.models.kubernetes.decisions."
@@ -53,6 +54,7 @@ def unreached(sources: Mapping[str, str]) -> set[str]:
     return {name.removeprefix(DECISIONS) for name in defined}
 
 
+@pytest.mark.slow
 def test_the_model_reaches_every_decision(checkout: Checkout) -> None:
     """Every definition in `decisions/` is used by the package; else call it from the model, or delete it."""
     sources = {name: path.read_text(encoding="utf-8") for name, path in checkout.modules().items()}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 import yaml
 
 from clusterproof.checker.cli import main
@@ -16,6 +17,7 @@ def test_the_job_names_the_head(checkout):
     assert parse(words).ray == f"ray://{cluster['metadata']['name']}-head-svc:10001"
 
 
+@pytest.mark.slow
 def test_the_workers_pass_the_drill(checkout, tmp_path):
     """No event of a drill stops all workers, if a Deployment keeps their pods running in place of KubeRay."""
     cluster, budget, _ = yaml.safe_load_all((checkout.root / "docs/kuberay.yaml").read_text())

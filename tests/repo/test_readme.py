@@ -47,6 +47,7 @@ def test_readme_has_the_two_commands(checkout: Checkout) -> None:
     assert " .venv/bin/python -m pytest" in commands["test"][0]
 
 
+@pytest.mark.slow
 def test_links_lead_somewhere(checkout: Checkout) -> None:
     """Every relative link leads to a file of the checkout, and to an existing heading if it names one."""
     broken = [
@@ -59,6 +60,7 @@ def test_links_lead_somewhere(checkout: Checkout) -> None:
     assert broken == []
 
 
+@pytest.mark.slow
 def test_every_page_can_be_found(checkout: Checkout) -> None:
     """Every page of the documentation has a link from another page."""
     linked = {file for page in pages(checkout) for file, _ in links(page) if file != page}

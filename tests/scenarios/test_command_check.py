@@ -33,6 +33,7 @@ def verdicts(data: dict[str, Any], name: str) -> set[str]:
     return {one["verdict"] for one in data["properties"] if one["name"] == name}
 
 
+@pytest.mark.slow
 def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) -> None:
     """With --verbose the report names the cluster, the workloads, the faults, the assumptions and what to try next."""
     code = main(["check", *SMALL, "--verbose"])
@@ -56,6 +57,7 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
         assert expected in text
 
 
+@pytest.mark.slow
 def test_the_mapped_worker_is_a_single_point_of_failure(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Losing one worker refutes both claims of entry-point-reachable in one step each, and both traces replay."""
     words = (*NO_FAULTS, "--fault", "crash-node=1", "--property", "entry-point-reachable", "--bound", "depth=1")
@@ -70,6 +72,7 @@ def test_the_mapped_worker_is_a_single_point_of_failure(tmp_path: Path, capsys: 
         assert "shortest: 1 step, 1 fault" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_a_bound_makes_it_undetermined(tmp_path: Path) -> None:
     """A check that stops at a bound on states is UNDETERMINED, names the bound, and ends with exit code 3."""
     words = ("--fault", "crash-node=1", "--property", "replicas-converge", "--bound", "states=100", "--slicing", "off")
@@ -79,6 +82,7 @@ def test_a_bound_makes_it_undetermined(tmp_path: Path) -> None:
     assert "the bound of 100 states" in data["properties"][0]["reason"]
 
 
+@pytest.mark.slow
 def test_a_bound_covers_the_search_for_initial_states(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """If a bound is reached before all initial states are known, nothing is proved, and the report says why."""
     code, data = run_of(tmp_path, *NO_FAULTS, "--property", "node-capacity", "--bound", "states=50")
@@ -88,6 +92,7 @@ def test_a_bound_covers_the_search_for_initial_states(tmp_path: Path, capsys: py
     assert "the bound of 50 states, reached during the search for the initial states" in text
 
 
+@pytest.mark.slow
 def test_a_property_that_was_asked_for_and_cannot_be_checked_is_vacuous(tmp_path: Path) -> None:
     """A property that is selected by name but needs an action outside of the
     scope is UNDETERMINED, and not left out.
@@ -98,6 +103,7 @@ def test_a_property_that_was_asked_for_and_cannot_be_checked_is_vacuous(tmp_path
     assert all("needs drain" in one["reason"] for one in data["properties"])
 
 
+@pytest.mark.slow
 def test_a_check_file_puts_user_actions_into_the_scope(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """A check file can add scaling and draining to the scope, and the report prints them."""
     (tmp_path / "check.yaml").write_text(
@@ -116,6 +122,7 @@ def test_a_check_file_puts_user_actions_into_the_scope(tmp_path: Path, capsys: p
     assert "scale once (hello-server to 2, 3, 4), drain once (multinode-nodeport-worker with" in text
 
 
+@pytest.mark.slow
 def test_what_is_not_modelled_is_a_warning(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """An object that the model does not know is a warning, which --strict turns into exit code 3."""
     (tmp_path / "all.yaml").write_text(
@@ -139,6 +146,7 @@ def test_manifests_with_nothing_to_check_are_refused(tmp_path: Path, capsys: pyt
     assert "nothing that can be checked" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["config-map-trap", "config_map_trap", "anti-affinity"])
 def test_the_other_examples_can_be_checked(tmp_path: Path, name: str) -> None:
     """Each built-in cluster can be named with dashes or underscores."""
@@ -147,6 +155,7 @@ def test_the_other_examples_can_be_checked(tmp_path: Path, name: str) -> None:
     assert run_of(tmp_path, *words)[0] in (0, 3)
 
 
+@pytest.mark.slow
 def test_some_placements_prove_nothing(tmp_path: Path) -> None:
     """With sampled placements nothing is PROVED, but violations are still REFUTED."""
     code, data = run_of(tmp_path, "--start", "sampled", *NO_FAULTS, "--property", "node-capacity")
@@ -175,6 +184,7 @@ spec:
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("size", "shown", "verdict"),
     [
@@ -200,6 +210,7 @@ def test_a_node_size_that_is_no_quantity_is_refused(capsys: pytest.CaptureFixtur
     assert capsys.readouterr().err.startswith("clusterproof: --set node_memory=8 GB: '8 GB' is not a quantity; write")
 
 
+@pytest.mark.slow
 def test_a_cluster_that_never_comes_to_rest_is_followed_from_apply(tmp_path: Path) -> None:
     """A cluster that never stops changing has no deployed state and is UNDETERMINED; from apply it can be checked.
 

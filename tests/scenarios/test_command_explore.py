@@ -76,6 +76,7 @@ def run_of(*words: str) -> tuple[int, dict[str, Any]]:
     return code, json.loads(Path("run.json").read_text(encoding="utf-8"))
 
 
+@pytest.mark.slow
 def test_the_mini_cluster_is_covered(capsys: pytest.CaptureFixture[str]) -> None:
     """Without a counterexample the report shows the coverage and says that
     nothing is proved, and the exit code is 0.
@@ -90,6 +91,7 @@ def test_the_mini_cluster_is_covered(capsys: pytest.CaptureFixture[str]) -> None
     assert "PROVED" not in text
 
 
+@pytest.mark.slow
 def test_undetermined_may_fail() -> None:
     """With --fail-on undetermined, an exploration without a counterexample ends with exit code 3, also in the JSON."""
     code, data = run_of("mini-cluster", *SHORT, "--fail-on", "undetermined")
@@ -98,6 +100,7 @@ def test_undetermined_may_fail() -> None:
     assert {one["verdict"] for one in data["properties"]} == {"UNDETERMINED"}
 
 
+@pytest.mark.slow
 def test_the_json_says_what_was_covered() -> None:
     """The JSON contains the whole coverage that the report shows."""
     _, data = run_of("mini-cluster", *SHORT)
@@ -110,6 +113,7 @@ def test_the_json_says_what_was_covered() -> None:
     assert 0 < coverage["new_share_of_last_walks"] <= 1
 
 
+@pytest.mark.slow
 def test_a_seed_repeats_a_run() -> None:
     """Two runs with the same seed have the same result, except for times and memory."""
     runs = []
@@ -122,6 +126,7 @@ def test_a_seed_repeats_a_run() -> None:
     assert runs[0] == runs[1]
 
 
+@pytest.mark.slow
 def test_a_range_is_explored_and_the_smallest_scope_shown(capsys: pytest.CaptureFixture[str]) -> None:
     """In a range of settings, the counterexample with the smallest setting is shown, and its trace replays."""
     code, data = run_of("store.py:system", "--set", "n=2..5", *SHORT, "--out", "out")
@@ -138,6 +143,7 @@ def traces(data: dict[str, Any]) -> list[dict[str, Any]]:
     return [one["trace"] for one in data["properties"] if one["trace"]]
 
 
+@pytest.mark.slow
 def test_a_check_file_may_have_ranges(capsys: pytest.CaptureFixture[str]) -> None:
     """`explore` draws from a range in a check file; `check` refuses the range and names its line."""
     Path("check.yaml").write_text("target: philosophers\nscope:\n  'n': 2..3\n", encoding="utf-8")
@@ -178,6 +184,7 @@ def test_bad_options_are_one_line(words: list[str], named: str, capsys: pytest.C
     assert "Traceback" not in error
 
 
+@pytest.mark.slow
 def test_a_second_run_tries_what_the_first_one_found() -> None:
     """A second run repeats the stored counterexample without a new search; --database none searches again."""
     words = ("store.py:system", "--set", "n=3", *SHORT, "--stop-at-first")
@@ -196,6 +203,7 @@ def test_without_a_database_nothing_is_written() -> None:
     assert not Path(".hypothesis").exists()
 
 
+@pytest.mark.slow
 def test_runs_are_shown(capsys: pytest.CaptureFixture[str]) -> None:
     """--show 3 prints three runs without a violation, and calls none of them the shortest."""
     main(["explore", "philosophers", "--set", "n=2", *SHORT, "--show", "3"])
@@ -205,6 +213,7 @@ def test_runs_are_shown(capsys: pytest.CaptureFixture[str]) -> None:
     assert "shortest" not in text
 
 
+@pytest.mark.slow
 def test_a_cluster_loses_its_worker() -> None:
     """In the built-in example, `explore` finds that a lost worker breaks the entry point, in one step."""
     code, data = run_of("--fault", "crash-node=1", "--property", "entry-point-reachable", *SHORT, "--stop-at-first")

@@ -92,6 +92,7 @@ def kubectl(
 # ---------------------------------------------------------------- traces
 
 
+@pytest.mark.slow
 def test_a_trace_is_read_after_any_step(kubectl: Callable[..., Ran]) -> None:
     """kubectl shows the state after any step: first no change, then a node that
     is not ready, then a replacement pod.
@@ -105,16 +106,19 @@ def test_a_trace_is_read_after_any_step(kubectl: Callable[..., Ran]) -> None:
     assert kubectl(f"lost/{TRACE}@12", "get", "pods") == last
 
 
+@pytest.mark.slow
 def test_an_untimed_trace_has_no_ages(kubectl: Callable[..., Ran]) -> None:
     """In an untimed trace, ages are unknown."""
     assert {row[-1] for row in kubectl(f"untimed/{TRACE}", "get", "pods").rows} == {"<unknown>"}
 
 
+@pytest.mark.slow
 def test_a_result_with_one_trace_is_a_trace(kubectl: Callable[..., Ran]) -> None:
     """A result that --json has written is read like a trace that --out has written, if it contains one trace."""
     assert kubectl("lost.json@2", "get", "all") == kubectl(f"lost/{TRACE}@2", "get", "all")
 
 
+@pytest.mark.slow
 def test_the_outage_is_refused(kubectl: Callable[..., Ran]) -> None:
     """While the control plane is down, kubectl fails with its real error; one step earlier it answers."""
     assert kubectl(f"outage/{TRACE}", "get", "pods") == Ran(1, "", REFUSED)
@@ -122,6 +126,7 @@ def test_the_outage_is_refused(kubectl: Callable[..., Ran]) -> None:
     assert kubectl(f"outage/{TRACE}@1", "get", "deploy").rows == [["web", "0/1", "0", "0", "0s"]]
 
 
+@pytest.mark.slow
 def test_a_trace_is_read_from_elsewhere(
     kubectl: Callable[..., Ran], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -135,6 +140,7 @@ def test_a_trace_is_read_from_elsewhere(
 # ---------------------------------------------------------------- clusters
 
 
+@pytest.mark.slow
 def test_a_cluster_is_read_as_it_was_deployed(kubectl: Callable[..., Ran]) -> None:
     """Manifests, a check file, or the built-in example are shown in their deployed state, wherever the check begins."""
     assert kubectl("web.yaml", "get", "deploy").rows == [["web", "1/1", "1", "1", "0s"]]
@@ -147,6 +153,7 @@ def test_a_cluster_is_read_as_it_was_deployed(kubectl: Callable[..., Ran]) -> No
     assert len(kubectl("get", "pods").rows) == len(kubectl("hello-server", "get", "pods").rows) == 3
 
 
+@pytest.mark.slow
 def test_objects_of_custom_kinds_are_read(kubectl: Callable[..., Ran]) -> None:
     """Objects of custom kinds are shown by any of their names, together with the
     objects that their controller created.
@@ -161,6 +168,7 @@ def test_objects_of_custom_kinds_are_read(kubectl: Callable[..., Ran]) -> None:
     assert '"selfHeal": true' in kubectl("application", "get", "application", "-o", "json").out
 
 
+@pytest.mark.slow
 def test_flags_may_stand_anywhere(kubectl: Callable[..., Ran]) -> None:
     """Flags of kubectl may be before, between and after names, followed by a space, an equals sign or nothing."""
     wide = kubectl("hello-server", "get", "-o", "wide", "pods", "hello-server-a")
@@ -175,6 +183,7 @@ def test_flags_may_stand_anywhere(kubectl: Callable[..., Ran]) -> None:
     )
 
 
+@pytest.mark.slow
 def test_help_names_the_flags(kubectl: Callable[..., Ran]) -> None:
     """--help works before and after the target."""
     assert "jsonpath=TEMPLATE" in kubectl("hello-server", "get", "--help").out
@@ -186,6 +195,7 @@ def test_json_is_json(kubectl: Callable[..., Ran]) -> None:
     assert json.loads(kubectl("hello-server", "get", "svc", "-o", "json").out)["items"][0]["kind"] == "Service"
 
 
+@pytest.mark.slow
 def test_names_do_not_reach_the_terminal_raw(kubectl: Callable[..., Ran]) -> None:
     """Control characters in the user's data are shown as escapes, except tabs and line breaks."""
     settings = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\ndata: {a: "\\e[31m\\n\\tb"}\n'
@@ -196,6 +206,7 @@ def test_names_do_not_reach_the_terminal_raw(kubectl: Callable[..., Ran]) -> Non
     assert "\x1b" not in kubectl("written.yaml", "get", "cm", "-o", "yaml").out
 
 
+@pytest.mark.slow
 def test_a_directory_may_have_an_at_sign(kubectl: Callable[..., Ran]) -> None:
     """A file whose name contains an at sign is read as a whole name, and not as a file and a step."""
     Path("web.yaml@2").write_text(WEB.replace("name: web}", "name: other}"))
@@ -207,6 +218,7 @@ def test_a_directory_may_have_an_at_sign(kubectl: Callable[..., Ran]) -> None:
 # ---------------------------------------------------------------- what makes no sense
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("words", "line"),
     [
@@ -264,6 +276,7 @@ def test_what_makes_no_sense_is_one_line(kubectl: Callable[..., Ran], words: lis
     assert ran.err.count("\n") == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "line"),
     [
@@ -290,6 +303,7 @@ def test_what_is_no_trace_is_one_line(kubectl: Callable[..., Ran], text: str, li
     assert ran.err.count("\n") == 1
 
 
+@pytest.mark.slow
 def test_a_trace_of_another_system_is_refused(kubectl: Callable[..., Ran]) -> None:
     """A trace that does not fit its system any more is refused, and nothing is shown."""
     shutil.copy("lost.json", "written.json")

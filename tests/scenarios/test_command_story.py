@@ -70,6 +70,7 @@ def test_four_steps_from_apply_to_running(capsys: pytest.CaptureFixture[str]) ->
     assert text.count("1/1     Running   0") == 3
 
 
+@pytest.mark.slow
 def test_the_control_plane_stops_and_the_containers_run_on(capsys: pytest.CaptureFixture[str]) -> None:
     """While the control plane is down, kubectl is refused but the port answers; afterwards the same pods exist."""
     text = told(capsys, "--fault", "stop-control-plane")
@@ -86,6 +87,7 @@ def test_the_control_plane_stops_and_the_containers_run_on(capsys: pytest.Captur
     assert "the same pods as before, and none was restarted" in after
 
 
+@pytest.mark.slow
 def test_a_lost_worker_takes_the_port_with_it(capsys: pytest.CaptureFixture[str]) -> None:
     """A lost worker is marked as unreachable, its pods are replaced, and its mapped port no longer answers."""
     text = told(capsys, "--fault", "crash-node=1")
@@ -95,6 +97,7 @@ def test_a_lost_worker_takes_the_port_with_it(capsys: pytest.CaptureFixture[str]
     assert "Nothing repairs it." in text
 
 
+@pytest.mark.slow
 def test_a_pod_that_fits_nowhere_is_told(capsys: pytest.CaptureFixture[str]) -> None:
     """The story of a pod that stays Pending names the filter that refuses each node."""
     text = told(capsys, "anti-affinity")
@@ -103,6 +106,7 @@ def test_a_pod_that_fits_nowhere_is_told(capsys: pytest.CaptureFixture[str]) -> 
     assert "kind-worker2: node(s) didn't match pod anti-affinity rules" in text
 
 
+@pytest.mark.slow
 def test_the_story_is_written_too(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     """With --out, the story is written as a Markdown file with a diagram, and as a graph."""
     told(capsys, "--out", str(tmp_path))
@@ -133,6 +137,7 @@ def test_init_containers_are_part_of_the_story(capsys: pytest.CaptureFixture[str
     assert "an init container of web is done, start what comes next" in text
 
 
+@pytest.mark.slow
 def test_autoscalers_quotas_and_webhooks_are_applied_by_their_paths(
     capsys: pytest.CaptureFixture[str], tmp_path: Path
 ) -> None:
@@ -148,6 +153,7 @@ def test_autoscalers_quotas_and_webhooks_are_applied_by_their_paths(
         assert f"POST {path} 201" in text
 
 
+@pytest.mark.slow
 def test_an_autoscaler_follows_the_load(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
     """The story shows the pods that an autoscaler adds for more CPU, and takes away minutes after the load has gone."""
     (tmp_path / "all.yaml").write_text(_application("web").replace("replicas: 2", "replicas: 1") + AROUND_IT)

@@ -8,6 +8,8 @@ import pytest
 
 from clusterproof.checker.cli import main
 
+pytestmark = pytest.mark.slow
+
 LABELS = {"app": "web"}
 
 

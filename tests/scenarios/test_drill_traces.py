@@ -10,6 +10,8 @@ from support.kubernetes.group_manifests import service, workload
 
 from clusterproof.checker.cli import main
 
+pytestmark = pytest.mark.slow
+
 TRACE = "out/worker-lost-1.itf.json"
 
 

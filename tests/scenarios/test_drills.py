@@ -16,6 +16,8 @@ import pytest
 
 from clusterproof.checker.cli import main
 
+pytestmark = pytest.mark.slow
+
 FILES = sorted(Path(__file__).with_name("drills").glob("*.txt"))
 MANIFESTS, ANSWERS = "\n== manifests\n", "\n== answers\n"
 

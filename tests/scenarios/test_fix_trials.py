@@ -15,6 +15,8 @@ from support.kubernetes.clusters import deployment, service
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import patching
 
+pytestmark = pytest.mark.slow
+
 FILES = sorted(Path(__file__).with_name("fixes").glob("*.txt"))
 MANIFESTS, ADVICE = "\n== manifests\n", "\n== advice\n"
 COMMON = ("-f", "k8s.yaml", "--cores=1", "--fault", "stop-control-plane=0")

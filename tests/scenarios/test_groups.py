@@ -14,6 +14,8 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets import request
 from clusterproof.checker.search.shared import parallel
 
+pytestmark = pytest.mark.slow
+
 QUIET = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", "--set", "workers=2")
 CANNOT = workload("cannot", replicas=3, spec=AWAY_FROM.format("cannot"))
 
@@ -34,7 +36,6 @@ def write(*documents: str) -> None:
     Path("k8s.yaml").write_text("---\n".join(documents))
 
 
-@pytest.mark.slow
 def test_more_placements_than_can_be_listed(capsys: pytest.CaptureFixture[str]) -> None:
     """Twenty workloads, which have a million placements together, are proved separately."""
     write(*(document for n in range(20) for document in (workload(f"w{n}"), service(f"w{n}"))))

@@ -25,6 +25,8 @@ from clusterproof.models.kubernetes.state.names import DeploymentId
 from clusterproof.models.kubernetes.topology import load_topology
 from clusterproof.properties.catalogue import CATALOGUE
 
+pytestmark = pytest.mark.slow
+
 ENTRY, CONVERGE, NO_WRITE = "entry-point-reachable", "replicas-converge", "no-write-while-control-plane-down"
 SURVIVE = "running-workloads-survive-control-plane-loss"
 ONLY_PROVED = {Verdict.PROVED}
@@ -51,7 +53,6 @@ def three_control_planes(tmp_path: Path) -> Path:
     return path
 
 
-@pytest.mark.slow
 def test_losing_one_changes_nothing_for_users(tmp_path: Path) -> None:
     """If one of three control-plane nodes stops, the entry point answers, replicas converge, and some API server
     answers.
@@ -87,7 +88,6 @@ def losing_two(properties: Sequence[str | Property[Any]]) -> System[Cluster]:
     return small_system(deployment(), control_planes=3, faults={"stop-control-plane": 2}, properties=properties)
 
 
-@pytest.mark.slow
 def test_losing_two_stops_writes_and_no_workload() -> None:
     """If two of three control-plane nodes stop, nothing is written, containers keep running, and later replicas
     converge.

@@ -83,6 +83,7 @@ def changed(old: str, new: str) -> str:
     return WEB.replace(old, new, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "line"),
     [
@@ -213,6 +214,7 @@ def test_traces_are_refused(refused: Callable[..., str], text: str | bytes, line
 # ---------------------------------------------------------------- paths
 
 
+@pytest.mark.slow
 def test_paths_that_are_no_files_are_refused(refused: Callable[..., str], monkeypatch: pytest.MonkeyPatch) -> None:
     """Folders without manifests or with too many levels, link loops, devices and
     silent pipes are refused in one line.
@@ -259,6 +261,7 @@ def test_files_that_fail_to_be_read_are_refused(refused: Callable[..., str], mon
     assert refused("replay", "trace.json") == "trace.json: cannot be read: Permission denied"
 
 
+@pytest.mark.slow
 def test_stories_and_footprints_end(refused: Callable[..., str], capsys: pytest.CaptureFixture[str]) -> None:
     """A story that would take too long is stopped in one line, and a footprint says which part it has seen."""
     write("web.yaml", changed("replicas: 1", "replicas: 60"))
@@ -273,6 +276,7 @@ def test_stories_and_footprints_end(refused: Callable[..., str], capsys: pytest.
 # ---------------------------------------------------------------- what the API server accepts
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("resources", ["resources: {requests: {cpu: 100}}", "resources: {requests: {memory: 7Ei}}"])  # fmt: skip
 def test_what_no_node_has_room_for_is_a_verdict(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], resources: str
@@ -288,6 +292,7 @@ def test_what_no_node_has_room_for_is_a_verdict(
     assert "fits no node" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_more_pods_than_a_node_takes_is_a_verdict(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

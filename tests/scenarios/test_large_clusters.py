@@ -10,6 +10,8 @@ from support.kubernetes.clusters import deployment, service
 
 from clusterproof.checker.cli import main
 
+pytestmark = pytest.mark.slow
+
 KIND = "kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes:\n- role: control-plane\n"
 
 

@@ -100,6 +100,7 @@ def test_overlapping_calls_show_a_missing_transaction(bug: str, answer: LogVerdi
     assert validated(records).answer is answer
 
 
+@pytest.mark.slow
 def test_long_logs_are_not_held(monkeypatch: pytest.MonkeyPatch) -> None:
     """At the end of a log only the last events are in memory, also behind a call that never got an answer."""
     monkeypatch.setattr(search, "WINDOW", 20)

@@ -25,6 +25,7 @@ EVENTUALLY, ONE, FIXPOINT, MOST = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("system", "states", "proved", "refuted"),
     [
@@ -44,6 +45,7 @@ def test_examples_have_their_verdicts(system: System[Any], states: int, proved: 
     assert {each.name for each in found if each.verdict is Verdict.REFUTED} == refuted
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "states"),
     [
@@ -62,6 +64,7 @@ def test_otofu_keeps_its_promises_under_more(options: dict[str, Any], states: in
     assert {each.verdict for each in result.properties} <= {Verdict.PROVED, None}
 
 
+@pytest.mark.slow
 def test_an_otofu_of_two(tmp_path: Path) -> None:
     """An Otofu of size 2 gets two pods, one after the other, and no third one, whenever its controller crashes."""
     text = (Path(otofu.__file__).parent / "my-otofu.yaml").read_text()
@@ -80,6 +83,7 @@ def otofus(**options: Any) -> System[Any]:
     )
 
 
+@pytest.mark.slow
 def test_the_explorer_finds_nothing_in_otofu() -> None:
     """Random walks find no violation in Otofu."""
     result = explore_system(otofu.system, bounds=Bounds(seconds=20), examples=3, seed=1)
@@ -87,6 +91,7 @@ def test_the_explorer_finds_nothing_in_otofu() -> None:
     assert Verdict.REFUTED not in {each.verdict for each in result.properties}
 
 
+@pytest.mark.slow
 def test_the_explorer_finds_what_nobody_heals() -> None:
     """Random walks find the violation in an Application that does not repair the user's changes."""
     result = explore_system(application.without_self_heal, bounds=Bounds(seconds=40), seed=1, stop_at_first=True)

@@ -55,6 +55,7 @@ def verdicts(*found: dict[str, Any]) -> Verdicts:
     return told
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("documents", "words", "count"),
     [
@@ -77,6 +78,7 @@ def test_all_parts_together(run: Run, documents: Sequence[str], words: Sequence[
     assert len([found for _, found, _ in parts if found["states"]]) > 1 or "--slicing=off" in words
 
 
+@pytest.mark.slow
 def test_a_part_says_what_it_leaves_to_others(run: Run) -> None:
     """A part names its number and how much it does; one without work succeeds and says why."""
     write(workload("web"), workload("db"))
@@ -89,6 +91,7 @@ def test_a_part_says_what_it_leaves_to_others(run: Run) -> None:
     assert idle[2].startswith("part 3 of 3, with nothing to do: there are 2 searches\n")
 
 
+@pytest.mark.slow
 def test_large_groups_come_first(run: Run) -> None:
     """A group that takes as long as all others has a part of its own."""
     write(workload("web"), workload("db"), workload("large", replicas=3), service("large"), workload("cache"))
@@ -101,6 +104,7 @@ def test_large_groups_come_first(run: Run) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_findings_of_earlier_parts(run: Run) -> None:
     """The files of all parts of an earlier check are the baseline for any later part, however it is divided."""
     write(CANNOT, workload("web"))

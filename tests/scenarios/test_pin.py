@@ -81,6 +81,7 @@ def test_objects_that_are_gone_are_no_fix(tmp_path: Path) -> None:
     assert "UsageError" in outcome()
 
 
+@pytest.mark.slow
 def test_pinning_again_changes_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     """Pinning a trace again does not write a second test, and never overwrites an edited one."""
     main(["pin", TRACE, "tests"])
@@ -156,6 +157,7 @@ def test_all_that_was_said_of_an_action_is_pinned() -> None:
     assert written == [{**told, "sizes": [1, 2]}]
 
 
+@pytest.mark.slow
 def test_a_pinned_system_in_python(tmp_path: Path) -> None:
     """A counterexample of FILE.py:system is pinned with the path of the file, and its endless loop is judged again."""
     source = (

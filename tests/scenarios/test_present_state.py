@@ -29,6 +29,7 @@ CRASHING = pod("web-b", "n2", waiting="CrashLoopBackOff", restarts=47, last_exit
 BLOCKED = {"disruptionsAllowed": 0, "currentHealthy": 1, "desiredHealthy": 1, "expectedPods": 2}
 
 
+@pytest.mark.slow
 def test_a_healthy_dump_has_no_finding(tmp_path: Path) -> None:
     """Neither one old kill nor restarts at the start of a pod are worth a word."""
     killed = pod("web-b", "n2", age=90 * DAY, restarts=1, last_exit=("OOMKilled", 30 * DAY))
@@ -39,6 +40,7 @@ def test_a_healthy_dump_has_no_finding(tmp_path: Path) -> None:
     assert (found.data["exit_code"], found.said()) == (0, [])
 
 
+@pytest.mark.slow
 def test_a_crashing_pod_is_no_spare(tmp_path: Path) -> None:
     """The report says what follows, and --healthy gives the answer for the manifests."""
     dump = [*NODES, *WEB, CRASHING]
@@ -53,6 +55,7 @@ def test_a_crashing_pod_is_no_spare(tmp_path: Path) -> None:
     assert healthy.said("present-state")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("others", "n1", "n2"),
     [
@@ -71,6 +74,7 @@ def test_pods_are_as_they_are(tmp_path: Path, others: list[Object], n1: str, n2:
     assert [each.cell("web", "worker-lost") for each in found] == [n1, n2]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("listed", [[CRASHING, pod("web-a", "n1", ready=False)], []], ids=["by pods", "by counters"])
 def test_a_service_without_a_ready_pod_is_down(tmp_path: Path, listed: list[Object]) -> None:
     """It fails the run, also without nodes, and if the dump has only the Deployment."""
@@ -80,6 +84,7 @@ def test_a_service_without_a_ready_pod_is_down(tmp_path: Path, listed: list[Obje
     assert found.said("down-now")[0].startswith("web is down now, with 0 of 2 pods ready")
 
 
+@pytest.mark.slow
 def test_a_later_pod_of_a_stateful_set_outlives_a_failing_one(tmp_path: Path) -> None:
     """Pods keep their ordinals, although the controller would not create db-1 while db-0 fails."""
     pods = [pod("db-0", "n3", owner="StatefulSet", waiting="CrashLoopBackOff"), pod("db-1", "n1", owner="StatefulSet")]
@@ -89,6 +94,7 @@ def test_a_later_pod_of_a_stateful_set_outlives_a_failing_one(tmp_path: Path) ->
     assert [each.cell("db", "worker-lost") for each in found] == ["never", "ok"]
 
 
+@pytest.mark.slow
 def test_a_node_that_is_down_has_no_healthy_pod(tmp_path: Path) -> None:
     """Its pod still says that it is ready, and an upgrade leaves the node out."""
     nodes = [node("n1"), node("n2", "b", condition("Ready", "Unknown", 180)), node("n3")]
@@ -99,6 +105,7 @@ def test_a_node_that_is_down_has_no_healthy_pod(tmp_path: Path) -> None:
     assert "n2 is NotReady, for 3m." in found.said()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("second", "status"),
     [
@@ -118,6 +125,7 @@ def test_a_budget_that_allows_no_eviction_blocks_the_drain(tmp_path: Path, secon
     assert "A drain of n1" in found.said("budget-blocks-now")[0]
 
 
+@pytest.mark.slow
 def test_a_budget_of_pods_that_are_not_drilled_blocks_the_drain(tmp_path: Path) -> None:
     """It fails the question about their node, and no other."""
     others = [pod("queue-a", "n3", owner="Queue"), budget("queue", BLOCKED, minAvailable=1)]
@@ -143,6 +151,7 @@ def test_a_note_says_which_namesake_it_means(tmp_path: Path, capsys: pytest.Capt
     assert capsys.readouterr().out.count("staging/web has 1 healthy pod of 2") == 1
 
 
+@pytest.mark.slow
 def test_a_rollout_that_repairs_pods_is_not_stuck(tmp_path: Path) -> None:
     """The failing pod is of the older template."""
     new = [pod(f"web-{each}", f"n{each}", revision="r2", age=HOUR) for each in (1, 3)]
@@ -152,6 +161,7 @@ def test_a_rollout_that_repairs_pods_is_not_stuck(tmp_path: Path) -> None:
     assert found.said("rollout-now") == ["A rollout of web is under way."]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("other", "expected"),
     [
@@ -171,6 +181,7 @@ def test_other_pods_and_pressure_take_capacity(tmp_path: Path, other: list[Objec
     assert found.cell("web", "worker-lost") == expected
 
 
+@pytest.mark.slow
 def test_injected_sidecars_take_capacity(tmp_path: Path) -> None:
     """A new pod gets the sidecar that the real ones have."""
     injected = pod("web-a", "n1", cpu="1")
@@ -181,6 +192,7 @@ def test_injected_sidecars_take_capacity(tmp_path: Path) -> None:
     assert found.cell("web", "worker-lost") == "never"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("seen", "words", "expected"),
     [
@@ -197,6 +209,7 @@ def test_start_up_times_come_from_pods(tmp_path: Path, seen: Object, words: tupl
     assert found.cell("web", "upgrade") == expected
 
 
+@pytest.mark.slow
 def test_pods_that_pile_up_are_evicted(tmp_path: Path) -> None:
     """The request that the note proposes ends the evictions."""
 
@@ -212,6 +225,7 @@ def test_pods_that_pile_up_are_evicted(tmp_path: Path) -> None:
     assert "n1 is 63% full" in found.said("memory-headroom")[0]
 
 
+@pytest.mark.slow
 def test_the_request_that_ends_an_outage_is_proposed(tmp_path: Path) -> None:
     """A drained pod goes to a worker that only looks empty, whose kubelet then evicts a neighbour."""
     nodes = [node("n1", memory="4Gi"), node("n2", "b", memory="4Gi"), node("n3", memory="4Gi")]
@@ -226,6 +240,7 @@ def test_the_request_that_ends_an_outage_is_proposed(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_a_stuck_drain_comes_with_its_commands(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """The answer names the node, and the time of the state."""
     drill(tmp_path, [*NODES, *WEB, CRASHING, budget("web", BLOCKED, minAvailable=1)], "--node=n1", "-v")
@@ -236,6 +251,7 @@ def test_a_stuck_drain_comes_with_its_commands(tmp_path: Path, capsys: pytest.Ca
     assert f"The state is that of {ago(0)}" in report
 
 
+@pytest.mark.slow
 def test_a_use_above_the_limit_is_an_outage(tmp_path: Path) -> None:
     """A setting can say what no sample shows."""
     manifests = workload("web")
@@ -260,6 +276,7 @@ def test_a_heap_must_stay_below_the_limit(tmp_path: Path, command: str, is_warne
     assert bool(drill(tmp_path, manifests, "--event=bad-release").said("heap-above-limit")) == is_warned
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("today", "rules", "code"),
     [("2026-03-02", [], 0), ("2026-04-10", ["renewal-overdue"], 0), ("2026-05-02", ["certificate-expired"], 1)],
@@ -290,6 +307,7 @@ def test_the_certificate_in_a_secret_is_read(tmp_path: Path, ends_ago: int, rule
     assert [each["rule"] for each in found.data["warnings"] if each["severity"] in ("error", "warning")] == rules
 
 
+@pytest.mark.slow
 def test_a_damaged_status_gets_a_warning_with_its_place(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The rest of that status still counts."""
     monkeypatch.chdir(tmp_path)
@@ -303,6 +321,7 @@ def test_a_damaged_status_gets_a_warning_with_its_place(tmp_path: Path, monkeypa
     assert found.cell("web", "worker-lost") == "down 360"
 
 
+@pytest.mark.slow
 def test_a_zone_is_drained_and_lost(tmp_path: Path) -> None:
     """Events strike only the zone that is named."""
     found = (drill(tmp_path, [*NODES, *WEB, pod("web-b", "n3")], f"--zone={zone}") for zone in "ab")
@@ -335,6 +354,7 @@ def test_a_trace_starts_from_the_same_state(tmp_path: Path) -> None:
     assert main(["replay", str(trace)]) in (0, 1)
 
 
+@pytest.mark.slow
 def test_an_address_with_an_expired_certificate_never_answers(tmp_path: Path) -> None:
     """Its Service does, and who accepts the certificate gets the cells without it."""
     ingress, secret = tls("web", "shop.example.com", DAY)
@@ -348,6 +368,7 @@ def test_an_address_with_an_expired_certificate_never_answers(tmp_path: Path) ->
     assert (cells, found.row("web")["broken"], accepted.data["exit_code"]) == (["never", "some"], None, 0)
 
 
+@pytest.mark.slow
 def test_a_service_that_is_down_can_be_accepted(tmp_path: Path) -> None:
     """The rule stands for its whole row."""
     dump = [*NODES, *workload("web"), CRASHING, pod("web-a", "n1", ready=False)]
@@ -357,6 +378,7 @@ def test_a_service_that_is_down_can_be_accepted(tmp_path: Path) -> None:
     assert [each.data["exit_code"] for each in found] == [0, 1]
 
 
+@pytest.mark.slow
 def test_a_crashing_pod_is_to_be_repaired(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Accepting its outages would also hide those of a later crash."""
     drill(tmp_path, [*NODES, *WEB, CRASHING], "--event=container-crash", "-v")

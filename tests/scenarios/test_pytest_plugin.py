@@ -12,6 +12,8 @@ from xml.etree import ElementTree as ET
 import pytest
 from support.kubernetes.check_files import CHECK_FILE, CONVERGES, break_it, lay_out
 
+pytestmark = pytest.mark.slow
+
 pytest_plugins = ["pytester"]
 
 
@@ -50,7 +52,6 @@ def test_an_item_per_property_and_object(pytester: pytest.Pytester) -> None:
     )
 
 
-@pytest.mark.slow
 def test_what_is_out_of_scope_is_skipped(pytester: pytest.Pytester) -> None:
     """A property outside of the scope is skipped with the reason, unless the check file selects it by name."""
     (pytester.path / "web.clusterproof.yaml").write_text("manifests: k8s\n")
@@ -84,7 +85,6 @@ def test_a_broken_manifest_turns_the_right_item_red(pytester: pytest.Pytester) -
     done.stdout.no_fnmatch_line("*Traceback*")
 
 
-@pytest.mark.slow
 def test_an_accepted_finding_is_an_expected_failure(pytester: pytest.Pytester) -> None:
     """A refuted property that the check file accepts is an expected failure, and the summary has its reason."""
     break_it(pytester.path)
@@ -96,7 +96,6 @@ def test_an_accepted_finding_is_an_expected_failure(pytester: pytest.Pytester) -
     done.stdout.fnmatch_lines(["XFAIL *accepted: two workers are enough*"])
 
 
-@pytest.mark.slow
 def test_the_replay_line_can_be_pasted(pytester: pytest.Pytester) -> None:
     """The replay command in a failure works, with the trace in the cache or in the chosen folder."""
     break_it(pytester.path)
@@ -111,7 +110,6 @@ def test_the_replay_line_can_be_pasted(pytester: pytest.Pytester) -> None:
 
 
 @pytest.mark.parametrize("words", [(CONVERGES,), ("-k", "replicas-converge")])
-@pytest.mark.slow
 def test_selected_properties_are_checked_alone(pytester: pytest.Pytester, words: tuple[str, ...]) -> None:
     """If a node id or -k selects a test, only its property is checked."""
     done = run(pytester, "-q", *words)
@@ -132,7 +130,6 @@ def test_selected_properties_are_checked_alone(pytester: pytest.Pytester, words:
         ),
     ],
 )
-@pytest.mark.slow
 def test_a_bad_file_is_one_line(pytester: pytest.Pytester, text: str, line: str) -> None:
     """A mistake in a check file is reported with file, line and field, and without a traceback."""
     (pytester.path / "web.clusterproof.yaml").write_text(text)
@@ -144,7 +141,6 @@ def test_a_bad_file_is_one_line(pytester: pytest.Pytester, text: str, line: str)
     done.stdout.no_fnmatch_line("*checker/*.py*")
 
 
-@pytest.mark.slow
 def test_undetermined_fails_unless_the_file_allows_it(pytester: pytest.Pytester) -> None:
     """A check that stops at a bound fails with reason and command, unless the file allows this; then the summary names
     it.
@@ -162,7 +158,6 @@ def test_undetermined_fails_unless_the_file_allows_it(pytester: pytest.Pytester)
 
 
 @pytest.mark.parametrize("dist", ["load", "loadfile"])
-@pytest.mark.slow
 def test_xdist(pytester: pytest.Pytester, dist: str) -> None:
     """The same tests pass and fail in several processes, and --dist loadfile
     keeps the tests of a file in one of them.
@@ -258,7 +253,6 @@ def test_what_is_not_drilled_is_a_test_too(pytester: pytest.Pytester) -> None:
     done.stdout.fnmatch_lines(["*::refused[[]Deployment/db] FAILED*", "*::left-out[[]Keycloak/login] SKIPPED*"])
 
 
-@pytest.mark.slow
 def test_the_file_of_a_repository_is_drilled(pytester: pytest.Pytester) -> None:
     """A clusterproof.yaml with sources needs no arguments, and its commands need consent."""
     (pytester.path / "clusterproof.yaml").write_text("sources: [k8s, {command: echo kind ; false}]\n")

@@ -13,6 +13,8 @@ from clusterproof.models.kubernetes.setup.constants.user_actions import UserActi
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, StaticPodId
 
+pytestmark = pytest.mark.slow
+
 SURVIVE = "running-workloads-survive-control-plane-loss"
 PROMISED = (SURVIVE, "entry-point-reachable", "replicas-converge", "no-write-while-control-plane-down")
 ONLY_PROVED = {Verdict.PROVED}
@@ -89,7 +91,6 @@ def test_losing_a_worker_refutes_the_entry_point_in_one_step():
     assert result.exit_code() == 1
 
 
-@pytest.mark.slow
 def test_stale_endpoints_stay_when_nobody_is_left_to_update_them():
     """If a worker dies while the control plane is gone for good, its endpoints stay listed forever."""
     gone = FaultBudget(budget=1, heals=False)
@@ -193,7 +194,6 @@ def test_the_config_map_trap_blocks_a_drain(trap):
 
 
 @pytest.mark.parametrize("timing", ["timed", "untimed"])
-@pytest.mark.slow
 def test_an_ordinary_rollout_keeps_its_floor_and_breaks_its_ceiling(timing):
     """A rollout never has too few available pods, but may have too many pods, because a surge pod comes before the old
     one goes.

@@ -17,6 +17,8 @@ from support.kubernetes.group_manifests import workload
 from clusterproof.checker.cli import main
 from clusterproof.checker.search.shared.checkpoints import CHECK_FILE
 
+pytestmark = pytest.mark.slow
+
 CLUSTER = """
 from clusterproof import Whenever, leads_to
 from clusterproof.models.mini_cluster import Cluster, Phase, PodId, system
@@ -89,7 +91,6 @@ def any_check(kept: Path) -> bool:
     ],
     ids=["safety", "liveness", "cluster", "groups"],
 )
-@pytest.mark.slow
 def test_a_killed_check_is_gone_on_with(words: list[str], seed: int, tmp_path: Path) -> None:
     """A check that is killed several times and resumed has the counts, verdicts and traces of an undisturbed one."""
     (tmp_path / "cluster.py").write_text(CLUSTER)

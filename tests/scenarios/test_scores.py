@@ -13,6 +13,8 @@ from support.kubernetes.clusters import deployment, service
 
 from clusterproof.checker.cli import main
 
+pytestmark = pytest.mark.slow
+
 ON_HOST = "topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}"
 APART = (
     "affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: "
@@ -84,7 +86,6 @@ def test_replicas_that_prefer_company(capsys: pytest.CaptureFixture[str]) -> Non
 
 
 @pytest.mark.parametrize("scheduler", ["highest-score", "any-feasible-node"])
-@pytest.mark.slow
 def test_scores_do_not_help_where_one_node_is_left(scheduler: str, capsys: pytest.CaptureFixture[str]) -> None:
     """If a drain leaves only one node, both replicas may be lost with it, with and without scores."""
     code, data = check(scheduler, APART, DRAINED)

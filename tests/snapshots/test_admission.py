@@ -12,6 +12,8 @@ from clusterproof import System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.render.text import trace_text
 
+pytestmark = pytest.mark.slow
+
 REPLAY = "clusterproof replay trace.json"
 
 

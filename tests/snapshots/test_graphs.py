@@ -98,6 +98,7 @@ def test_edges_to_nowhere_are_refused():
         state_space_graph([["x"]], [(0, 1, "go", False)])
 
 
+@pytest.mark.slow
 def test_pictures_show_names_as_they_are(examples, renderer, tmp_path):
     """A picture shows names with special characters letter by letter."""
     drawn = write_graph(trace_graph(examples["hostile"]), tmp_path, "hostile")

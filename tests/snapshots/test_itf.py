@@ -93,6 +93,7 @@ def traces(draw: st.DrawFn) -> Trace:
     return attrs.evolve(trace, states=states, loop_from=loop_from)
 
 
+@pytest.mark.slow
 @given(trace=traces())
 def test_round_trip_is_exact(trace):
     """A trace is the same after writing it to JSON text and reading it, including the types of its values."""
@@ -176,6 +177,7 @@ def test_damage_is_told_in_one_line(examples, damage, message):
     assert str(raised.value).isprintable()
 
 
+@pytest.mark.slow
 @given(data=st.data())
 def test_any_damage_is_a_trace_file_error(data):
     """If any part of the JSON is removed or replaced, reading gives a trace or a TraceFileError."""

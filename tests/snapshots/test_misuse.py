@@ -34,6 +34,8 @@ from clusterproof import (
 from clusterproof.errors import UserCodeError
 from clusterproof.runtime.compiled import Compiled
 
+pytestmark = pytest.mark.slow
+
 Colour = NewType("Colour", str)
 
 

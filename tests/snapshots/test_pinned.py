@@ -9,6 +9,8 @@ import pytest
 
 from clusterproof.checker.cli import main
 
+pytestmark = pytest.mark.slow
+
 HERE = Path(__file__).parent
 
 

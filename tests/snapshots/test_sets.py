@@ -13,6 +13,8 @@ from clusterproof.checker.check import check_system
 from clusterproof.checker.render.text import trace_text
 from clusterproof.properties.lost_disks import containers_outlive_lost_disks
 
+pytestmark = pytest.mark.slow
+
 REPLAY = "clusterproof replay trace.json"
 
 

@@ -59,6 +59,7 @@ def test_narrow_terminals(examples, snapshot, width):
     snapshot(f"safety-{width}.txt", trace_text(examples["safety"], REPLAY, width))
 
 
+@pytest.mark.slow
 @given(trace=traces, width=st.integers(0, 200))
 def test_lines_fit(trace, width):
     """No line is wider than the given width, or contains a control character."""
@@ -68,6 +69,7 @@ def test_lines_fit(trace, width):
     assert all(line.isprintable() for line in text.split("\n"))
 
 
+@pytest.mark.slow
 @given(trace=traces)
 def test_nothing_is_left_out(trace):
     """The text contains every object, path, value, witness and note of a trace."""

@@ -68,6 +68,7 @@ def test_the_printed_lines_run_and_fail(system: System[Any], says: str) -> None:
         exec(lines, {machine.__name__: machine})
 
 
+@pytest.mark.slow
 def test_the_shortest_story_is_found() -> None:
     """Hypothesis finds the fewest steps that violate the property."""
     assert "REFUTED nothing-is-lost   2 steps, 1 fault" in str(
@@ -83,6 +84,7 @@ def test_what_holds_passes_under_users_settings() -> None:
     case("runTest").runTest()
 
 
+@pytest.mark.slow
 def test_users_database_is_used() -> None:
     """A failure is stored in the database of the user's settings, and tried first the next time."""
     database = InMemoryExampleDatabase()
@@ -108,6 +110,7 @@ def test_a_step_that_is_not_possible_is_refused() -> None:
         machine.worker_finish(step="worker[j0].finish()")
 
 
+@pytest.mark.slow
 def test_every_initial_state_is_drawn() -> None:
     """Every initial state is tried, and the number of the one that fails is printed."""
     system = shop(nothing_is_lost)

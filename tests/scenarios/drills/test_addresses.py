@@ -22,6 +22,7 @@ def alb(backend: str = "web", host: str = ADDRESS) -> Any:
     return ingress(backend, host, marks={"alb.ingress.kubernetes.io/target-type": "ip"}, ingressClassName="alb")
 
 
+@pytest.mark.slow
 def test_an_address_is_down_with_its_proxy() -> None:
     """The address leads the report, and the one finding is that of the proxy's Service."""
     edge = app("edge", {"image": "registry.k8s.io/ingress-nginx/controller:v1"}, service={"type": "LoadBalancer"})
@@ -34,6 +35,7 @@ def test_an_address_is_down_with_its_proxy() -> None:
     assert "edge has one pod. It is down for 10s when a container crashes. That takes down shop" in found.said
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("accept", ["container-crash<=10s", "web: any<=10s", f"{ADDRESS}: any<=10s"])
 def test_an_accepted_outage_of_a_service_covers_its_address(accept: str) -> None:
     """The load balancer makes the same outage longer, and that is no second finding."""
@@ -43,6 +45,7 @@ def test_an_accepted_outage_of_a_service_covers_its_address(accept: str) -> None
     assert found.code == 0
 
 
+@pytest.mark.slow
 def test_a_baseline_without_addresses_still_passes() -> None:
     """The findings with an Ingress are those without it."""
     earlier = drill(CRASH, app())
@@ -52,6 +55,7 @@ def test_a_baseline_without_addresses_still_passes() -> None:
     assert (earlier.code, found.code) == (1, 0)
 
 
+@pytest.mark.slow
 def test_an_address_has_its_own_finding_where_its_service_answers() -> None:
     """A rollout outruns the load balancer, and the label for readiness gates is tried and proposed."""
     found = drill("rollout", PAUSED, alb(), NAMESPACE)
@@ -62,6 +66,7 @@ def test_an_address_has_its_own_finding_where_its_service_answers() -> None:
     assert [(each["service"], each["after"]["outcome"]) for each in fix["effects"]] == [(ADDRESS, "ok")]
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("kustomize"), reason="no kustomize")
 def test_the_label_for_gates_is_written_as_a_patch() -> None:
     """The component has the label, and the name of the Namespace keeps what looks like a prefix."""
@@ -81,6 +86,7 @@ def test_an_unknown_readiness_gate_fails_no_build() -> None:
     assert "unless the pods have a readiness gate" in found.said
 
 
+@pytest.mark.slow
 def test_equal_applications_keep_their_own_addresses() -> None:
     """Fixes are searched once for equal applications, but another proxy makes another application."""
     api = app("api", pause(25)), alb("api", "api.example.com")
@@ -92,6 +98,7 @@ def test_equal_applications_keep_their_own_addresses() -> None:
     assert effects == [("Deployment/web", ADDRESS), ("Deployment/api", "api.example.com")]
 
 
+@pytest.mark.slow
 def test_services_share_the_requests_of_an_address() -> None:
     """One container crashes at a time, so only some requests fail."""
     cell = drill(CRASH, app(), NGINX, app("next"), ingress("next", ingressClassName="nginx")).cell(ADDRESS)
@@ -108,6 +115,7 @@ def test_an_address_never_answers_if_its_service_selects_nothing() -> None:
     assert ADDRESS not in [each["object"] for each in found.data["findings"]]
 
 
+@pytest.mark.slow
 def test_the_stop_race_is_told_once_and_gets_no_column() -> None:
     """Failures of a few seconds are in the JSON and in one sentence, and fail no build."""
     found = drill("rollout", app("web", replicas=2), NGINX)
@@ -145,6 +153,7 @@ def test_users_can_set_the_times(setting: str, seconds: int) -> None:
     assert drill("rollout", app(), NGINX, options=f"--set {setting}").cell(ADDRESS)["partly_seconds"] == seconds
 
 
+@pytest.mark.slow
 def test_delays_change_no_outage_of_a_service() -> None:
     """Without delays only the blips are gone."""
     late, at_once = (drill("upgrade", app(), NGINX, options=f"--set delays={each}").cell() for each in ("on", "off"))

@@ -25,6 +25,7 @@ def test_the_same_outage_again_fails_no_build() -> None:
     assert [found.cell("web", event)["outcome"] for event in events] == ["down", "down", "never"]
 
 
+@pytest.mark.slow
 def test_a_much_longer_outage_is_not_excused_by_an_accepted_short_one() -> None:
     """Without a spare node, the pod waits two minutes for a new one, while an upgrade moves it in ten seconds."""
     how = "--set replacement=gke --set new_nodes_first=none --set nodes_at_a_time=2"
@@ -46,6 +47,7 @@ def test_two_faults_give_a_warning() -> None:
     assert drill_cells("registry-away", *web, options=workers(3)).code == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("needs", [("b: start", "a: readiness"), ("quorum: readiness", "")])
 def test_a_cycle_gets_a_restart_of_all_pods(needs: tuple[str, str]) -> None:
     """The event is played for two workloads that wait for each other, and for one that waits for itself."""
@@ -54,11 +56,13 @@ def test_a_cycle_gets_a_restart_of_all_pods(needs: tuple[str, str]) -> None:
     assert "all-pods-restart" in drill_cells("", *objects, options=workers(1)).data["events"]
 
 
+@pytest.mark.slow
 def test_pods_of_operators_do_not_pull_at_each_start() -> None:
     """Their images are unknown, so nothing says that a restart needs the registry."""
     assert drill_cells("registry-away", postgres(2)).cell("db-r")["outcome"] != "down"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("provider", "is_down"), [("eks", True), ("gke", False)])
 def test_eks_takes_all_old_nodes_out_of_load_balancers(provider: str, is_down: bool) -> None:
     """With the policy Local, no node that gets requests has a pod until the first one has moved."""

@@ -64,6 +64,7 @@ def events_of(fix: Any) -> list[str]:
     return [effect["event"] for effect in fix["effects"]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", HELPED)
 def test_a_fix_is_proposed_where_it_helps(kind: str) -> None:
     """A fix that ends or clearly shortens an outage is proposed, with its effect."""
@@ -73,6 +74,7 @@ def test_a_fix_is_proposed_where_it_helps(kind: str) -> None:
     assert all(badness(each["after"]) < badness(each["before"]) for each in effects)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kinds", NOT_HELPED)
 def test_a_fix_is_not_proposed_where_it_does_not_help(kinds: str) -> None:
     """A fix that does not help, or that does not suit the workload, is not proposed."""
@@ -82,6 +84,7 @@ def test_a_fix_is_not_proposed_where_it_does_not_help(kinds: str) -> None:
 # ---------------------------------------------------------------- probes and rollouts
 
 
+@pytest.mark.slow
 def test_all_workloads_of_a_service_get_the_fix() -> None:
     """Each of three workloads behind a Service gets a probe, because one would protect a third of the requests."""
     versions = [workload(f"web-{v}", ports(80) | NO_PROBE, selector={"app": "web", "version": v}) for v in "abc"]
@@ -91,6 +94,7 @@ def test_all_workloads_of_a_service_get_the_fix() -> None:
     assert [(each["kind"], each["workload"][-1]) for each in changes] == [("readiness-probe", v) for v in "abc"]
 
 
+@pytest.mark.slow
 def test_no_probe_for_udp() -> None:
     """No TCP probe is proposed for a UDP port, because it would never succeed."""
     udp = web(2, ports(80, protocol="UDP") | NO_PROBE, service={"ports": [{"port": 80, "protocol": "UDP"}]})
@@ -98,6 +102,7 @@ def test_no_probe_for_udp() -> None:
     assert "readiness-probe" not in fixes_for("bad-release", 2, (udp,))
 
 
+@pytest.mark.slow
 def test_the_cause_of_a_recreated_deployment() -> None:
     """If a Deployment with the strategy Recreate cannot surge, the cause is that field as it is written."""
     found = fixes_for("rollout", 2, (web(2, ports(80, hostPort=80), strategy=RECREATE),))
@@ -105,6 +110,7 @@ def test_the_cause_of_a_recreated_deployment() -> None:
     assert found["no-surge"]["cause"] == "strategy: {type: Recreate}"
 
 
+@pytest.mark.slow
 def test_a_daemon_set_that_stops_everywhere() -> None:
     """A DaemonSet whose rollout stops all pods at once gets a rollout that goes from node to node."""
     agent = app("web", kind="DaemonSet", updateStrategy={"rollingUpdate": {"maxUnavailable": "100%"}})
@@ -115,6 +121,7 @@ def test_a_daemon_set_that_stops_everywhere() -> None:
     assert {*events_of(fix)} == {"bad-release", "rollout"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("probe", "outcome", "kinds"), [(NO_PROBE, "never", ["readiness-probe"]), ({}, "ok", [])])
 def test_a_bad_release_may_start_beside_the_old_pod(probe: Any, outcome: str, kinds: list[str]) -> None:
     """A new pod can start on the node that has the disk, so only a readiness probe stops a bad release."""
@@ -123,6 +130,7 @@ def test_a_bad_release_may_start_beside_the_old_pod(probe: Any, outcome: str, ki
     assert (found.cell()["outcome"], found.kinds("changes")) == (outcome, kinds)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("pod", "kinds"), [({}, ["no-surge"]), (mounts("data"), [])], ids=["own disk", "shared disk"])
 def test_recreate_needs_a_disk_of_its_own(pod: Any, kinds: list[str]) -> None:
     """Recreate is not proposed if another workload keeps the disk, because the new pod might then never start."""
@@ -131,6 +139,7 @@ def test_recreate_needs_a_disk_of_its_own(pod: Any, kinds: list[str]) -> None:
     assert found.kinds("questions", "web") == kinds
 
 
+@pytest.mark.slow
 def test_a_webhook_keeps_guarding_its_neighbours() -> None:
     """To leave its namespace out is a question if other applications run there."""
     found = drill("rollout", app("hook", strategy=RECREATE), app("web"), webhook("hook"))
@@ -142,6 +151,7 @@ def test_a_webhook_keeps_guarding_its_neighbours() -> None:
 # ---------------------------------------------------------------- second pods and budgets
 
 
+@pytest.mark.slow
 def test_what_never_ends_is_fixed_first() -> None:
     """A budget that blocks a drain permanently is changed before a second pod is added."""
     found = fixes_for("upgrade", 3, (web(1), budget(minAvailable="80%")))
@@ -150,6 +160,7 @@ def test_what_never_ends_is_fixed_first() -> None:
     assert "needed: 1" in found["budget"]["effects"][0]["before"]["action"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("limit", "what_to_do"),
     [
@@ -164,6 +175,7 @@ def test_a_budget_that_lets_no_pod_go_is_no_quorum(limit: Any, what_to_do: str) 
     assert (kind, fix["what_to_do"], events_of(fix)) == ("budget", what_to_do, ["upgrade"])
 
 
+@pytest.mark.slow
 def test_a_second_pod_makes_another_budget_unnecessary() -> None:
     """If a budget keeps the only pod from being drained, a second pod is proposed, and not another budget, too."""
     [(kind, fix)] = fixes_for("upgrade", 2, (web(1), budget(minAvailable=1))).items()
@@ -171,6 +183,7 @@ def test_a_second_pod_makes_another_budget_unnecessary() -> None:
     assert (kind, fix["cause"]) == ("second-pod", "replicas: 1")
 
 
+@pytest.mark.slow
 def test_a_new_budget_gets_a_free_name() -> None:
     """One with the name of the workload is there already, and selects other pods."""
     [fix] = drill("upgrade", web(pod=prefers()), budget("web", {"app": "other"})).data["changes"]
@@ -178,6 +191,7 @@ def test_a_new_budget_gets_a_free_name() -> None:
     assert [each["metadata"]["name"] for each in fix["resources"]] == ["web-one-at-a-time"]
 
 
+@pytest.mark.slow
 def test_keda_gets_the_second_pod() -> None:
     """A second pod for a workload that KEDA scales is a patch of its ScaledObject."""
     [patch] = fixes_for("container-crash", 2, (web(1), scaled_object()))["second-pod"]["patches"]
@@ -185,6 +199,7 @@ def test_keda_gets_the_second_pod() -> None:
     assert (patch["kind"], patch["spec"]) == ("ScaledObject", {"minReplicaCount": 2})
 
 
+@pytest.mark.slow
 def test_a_rollout_of_argo_gets_a_patch_without_lists() -> None:
     """Its releases have no answer, and its tolerations no patch: kustomize replaces whole lists of custom kinds."""
     steps = {"canary": {"steps": [{"pause": {}}]}}
@@ -200,6 +215,7 @@ def test_a_rollout_of_argo_gets_a_patch_without_lists() -> None:
     assert not alone.fixes["leave-lost-nodes-early"].get("patches")
 
 
+@pytest.mark.slow
 def test_applications_of_one_shape_keep_their_names_and_their_data() -> None:
     """They share one search, but a name that is a word of a story stays, and a data store gets no second pod."""
     equal = [workload(name, {"image": "nginx"} | NO_PROBE) for name in ("pod", "mailer")]
@@ -224,6 +240,7 @@ def on_labelled_workers(pod: Any, *labels: Any) -> Drill:
     return drill("worker-lost", web(pod=pod), nodes=nodes, options="-v")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("others", [{}, {"disk": ["ssd"]}], ids=["alone", "among others"])
 def test_a_fix_removes_only_the_rule_that_pins_pods(others: Any) -> None:
     """A required node affinity loses only the expressions that name a worker, and preferences stay."""
@@ -235,6 +252,7 @@ def test_a_fix_removes_only_the_rule_that_pins_pods(others: Any) -> None:
     assert yaml.safe_load(f"     affinity:{shown}") == (on_nodes(others) if others else nothing)
 
 
+@pytest.mark.slow
 def test_pods_that_ask_for_a_rare_label() -> None:
     """Pods that only one worker accepts, because of its label, run on others that get the label."""
     fix = on_labelled_workers({"nodeSelector": {"gpu": "yes"}}, {"gpu": "yes"}, {}, {}).fixes["more-nodes"]
@@ -242,6 +260,7 @@ def test_pods_that_ask_for_a_rare_label() -> None:
     assert (fix["what_to_do"], fix.get("patches", [])) == ("give more workers the label gpu=yes", [])
 
 
+@pytest.mark.slow
 def test_only_pods_without_data_on_their_node_are_moved() -> None:
     """Of two applications that differ in a directory of the node, only the other one is asked to run elsewhere."""
     pinned = {"nodeSelector": {ZONE: "a"}}
@@ -252,6 +271,7 @@ def test_only_pods_without_data_on_their_node_are_moved() -> None:
     assert [each["workload"] for each in found.data["questions"] if each["kind"] == "more-nodes"] == ["Deployment/web"]
 
 
+@pytest.mark.slow
 def test_volumes_cannot_follow_a_spread_over_zones() -> None:
     """The spread is a question, because a pod whose volume is in the fuller zone would wait permanently."""
     found = drill(
@@ -262,6 +282,7 @@ def test_volumes_cannot_follow_a_spread_over_zones() -> None:
     assert "spread-over-zones" not in found.kinds("changes")
 
 
+@pytest.mark.slow
 def test_pods_that_stay_missing() -> None:
     """If pods answer but one stays missing after a worker is lost, a fix that finds it a place is proposed."""
     [(kind, fix)] = fixes_for("worker-lost", 3, (web(3, pod=spread()),)).items()
@@ -270,6 +291,7 @@ def test_pods_that_stay_missing() -> None:
     assert (kind, effect["before"]["outcome"], bool(effect["before"]["action"])) == ("nodes-that-count", "some", True)
 
 
+@pytest.mark.slow
 def test_pods_that_tolerate_everything() -> None:
     """Pods that tolerate every taint stay on a lost worker permanently, until they name their taints."""
     [effect] = fixes_for(*HELPED["leave-lost-nodes"])["leave-lost-nodes"]["effects"]
@@ -279,6 +301,7 @@ def test_pods_that_tolerate_everything() -> None:
     assert "leave-lost-nodes" in fixes_for("worker-lost", 2, (web(pod=TOLERANT),))  # one of two pods stays missing
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("container", "pod", "key", "words"),
     [
@@ -309,6 +332,7 @@ def amounts(*objects: Any) -> list[Any]:
     return [patch["spec"]["hard"] for each in changes for patch in each["patches"] if patch["kind"] == "ResourceQuota"]
 
 
+@pytest.mark.slow
 def test_a_full_quota() -> None:
     """If a quota of CPU allows no new pod, the drill says what is used, and mends only rollouts."""
     fix = fixes_for("bad-release rollout", 2, (web(2, requests(cpu="500m")), quota({"requests.cpu": 1})))["no-surge"]
@@ -340,12 +364,14 @@ QUOTAS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("objects", "expected"), QUOTAS.values(), ids=QUOTAS)
 def test_a_quota_is_raised_for_all_pods_and_a_rollout(objects: list[Any], expected: list[Any]) -> None:
     """All fixes set one amount, in which every pod of the namespace counts with what a LimitRange gives it."""
     assert amounts(*objects) == expected
 
 
+@pytest.mark.slow
 def test_the_fixes_of_all_applications_fit_one_quota() -> None:
     """A quota for two applications is raised for a second pod of both, and for those of two rollouts."""
     objects = *(workload(name, requests(cpu="100m")) for name in ("web", "api")), quota({"pods": 2, "cpu": "250m"})
@@ -359,6 +385,7 @@ def test_the_fixes_of_all_applications_fit_one_quota() -> None:
 # ---------------------------------------------------------------- all fixes together
 
 
+@pytest.mark.slow
 def test_second_pods_that_take_the_capacity_of_a_neighbour() -> None:
     """Second pods that each fit, but together leave no capacity for a neighbour, become questions; a probe does not."""
     nginx = {"image": "nginx", **requests(cpu=1)}
@@ -371,6 +398,7 @@ def test_second_pods_that_take_the_capacity_of_a_neighbour() -> None:
     assert "together, db gets worse (worker lost)" in found.said
 
 
+@pytest.mark.slow
 def test_no_outage_ends_while_the_database_is_down() -> None:
     """A second pod ends no outage of an address whose Service needs a database that stays down."""
     found = drill(
@@ -386,6 +414,7 @@ def test_no_outage_ends_while_the_database_is_down() -> None:
     assert {effect["after"]["outcome"] for effect in fix["effects"]} == {"down"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cpu", "is_cautioned"), [(1, True), (1.5, False)])
 def test_pods_that_only_scores_keep_apart(cpu: float, is_cautioned: bool) -> None:
     """Where capacity is short, surviving a lost worker gets a caution, unless the pods cannot share a worker."""
@@ -394,6 +423,7 @@ def test_pods_that_only_scores_keep_apart(cpu: float, is_cautioned: bool) -> Non
     assert ("may push all pods of web onto one worker" in found.said) == is_cautioned
 
 
+@pytest.mark.slow
 @needs_kustomize
 @pytest.mark.parametrize(
     ("events", "objects"),
@@ -409,6 +439,7 @@ def test_written_fixes_work(events: str, objects: list[Any]) -> None:
     assert "all changes work" in drill(events, *objects, options=f"{workers(3)} --write-fixes=fixes").err
 
 
+@pytest.mark.slow
 def test_a_fix_names_the_line_of_its_field() -> None:
     """The place is in the Deployment or in the PodDisruptionBudget, and -v has that of each workload."""
     objects = workload(replicas=1), workload("cart", replicas=1), budget(maxUnavailable=0)

@@ -33,6 +33,7 @@ def outages(found: Drill) -> dict[str, int | None]:
     return {name: cell["seconds"] for name, cell in shown.items() if cell["outcome"] in ("down", "never")}
 
 
+@pytest.mark.slow
 def test_one_pod() -> None:
     """A Service with one pod is down whenever this pod is, for as long as its replacement takes."""
     assert outages(drill_cells("", app(), options="--placements=3")) == {
@@ -45,6 +46,7 @@ def test_one_pod() -> None:
     }
 
 
+@pytest.mark.slow
 def test_outages_after_one_another_are_two() -> None:
     """A worker that is lost after an upgrade causes an outage as long as one that is lost at any other time."""
     late = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 90}}
@@ -56,6 +58,7 @@ def test_outages_after_one_another_are_two() -> None:
     assert last == "a readiness probe succeeds for the first time, web answers again"
 
 
+@pytest.mark.slow
 def test_no_readiness_probe() -> None:
     """Without a readiness probe, a rollout replaces all pods before a new one listens, and a bad release stays."""
     found = drill_cells("rollout bad-release", app("web", NO_PROBE, replicas=3))
@@ -63,6 +66,7 @@ def test_no_readiness_probe() -> None:
     assert outages(found) == {"bad-release": None, "rollout": 10}
 
 
+@pytest.mark.slow
 def test_volume_of_one_node() -> None:
     """A rollout with a local disk ends only if the old pod is stopped first, because the new one needs its disk."""
     found = drill("rollout bad-release", *WITH_DISK)
@@ -76,6 +80,7 @@ PINNED = app("web", pod={"nodeSelector": {HOSTNAME: "worker-1"}})
 ORDERED, PARALLEL = (app("web", kind="StatefulSet", podManagementPolicy=each) for each in ("OrderedReady", "Parallel"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("event", "count", "objects", "action"),
     [
@@ -112,6 +117,7 @@ def test_startup_is_what_the_user_says() -> None:
     assert drill_cells(CRASH, app(), options="--startup 40s").outage() == ("down", 40)
 
 
+@pytest.mark.slow
 def test_a_local_traffic_policy_keeps_no_request_from_a_lost_worker() -> None:
     """With externalTrafficPolicy Local, requests from the cluster still reach a lost worker until it is noticed."""
     web = app("web", replicas=2, service={"type": "LoadBalancer", "externalTrafficPolicy": "Local"})
@@ -156,6 +162,7 @@ def test_a_probe_on_an_undeclared_port_is_a_question() -> None:
     assert "Question: all.yaml:1: Does web listen on port 81?" in drill(CRASH, web).said
 
 
+@pytest.mark.slow
 def test_a_broken_service_is_named_first() -> None:
     """A Service whose named port no container has is reported first, as one that never answers."""
     found = drill("worker-lost", app("web", service={"ports": [{"port": 80, "targetPort": "admin"}]}))
@@ -166,6 +173,7 @@ def test_a_broken_service_is_named_first() -> None:
 # ---------------------------------------------------------------- options
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("accepted", "code"),
     [
@@ -184,6 +192,7 @@ def test_exit_code_says_whether_an_outage_is_accepted(accepted: str, code: int) 
     assert drill_cells("worker-lost worker-reboot", app(), options=options).code == code
 
 
+@pytest.mark.slow
 def test_an_accepted_finding_names_something_that_exists() -> None:
     """A name that no Service or workload has is a warning, because it may be a typing error."""
     said = drill(CRASH, app(), options="--accept wep:any<=1h --accept web:any<=1h").said
@@ -191,6 +200,7 @@ def test_an_accepted_finding_names_something_that_exists() -> None:
     assert "Warning: Accepted findings name wep, and there is no such Service or workload." in said
 
 
+@pytest.mark.slow
 def test_fixes_are_written_for_kustomize() -> None:
     """The written component contains each fix as a patch, and nothing else."""
     found = drill(f"bad-release {CRASH}", app("web", ports(80) | NO_PROBE), options="--twice web --write-fixes fixes")
@@ -203,6 +213,7 @@ def test_fixes_are_written_for_kustomize() -> None:
     assert {"replicas": 2} in [patch["spec"] for patch in files.values()]
 
 
+@pytest.mark.slow
 def test_no_component_without_fixes() -> None:
     """If the only fix is a label of nodes, no component is written, because kustomize refuses an empty one."""
     nodes = [{"role": "control-plane"}, {"role": "worker", "labels": {"gpu": "a"}}, {"role": "worker"}]

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from support.kubernetes.builder import app, budget, said
 from support.kubernetes.drills import Drill, drill, workers
+
+pytestmark = pytest.mark.slow
 
 
 def frames(found: Drill) -> list[Any]:

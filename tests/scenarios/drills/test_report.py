@@ -53,6 +53,7 @@ def test_the_default_report_fits_one_screen(folders: int) -> None:
     assert folders or " ..." not in text  # only paragraphs that would fill the screen are cut
 
 
+@pytest.mark.slow
 def test_findings_are_ranked_by_what_they_take_down() -> None:
     """The database behind the address comes before a longer outage that nobody else notices."""
     objects = app("batch"), app("web", needs="db", replicas=2), app("db", kind="StatefulSet"), ingress()
@@ -63,6 +64,7 @@ def test_findings_are_ranked_by_what_they_take_down() -> None:
     assert "2. batch has one pod." in said
 
 
+@pytest.mark.slow
 def test_the_headline_is_about_the_first_finding() -> None:
     """A database that is only guessed to take three addresses down comes after what certainly takes one down."""
     callers = [
@@ -76,6 +78,7 @@ def test_the_headline_is_about_the_first_finding() -> None:
     assert ("1. web has one pod." in said, "2. db has one pod." in said) == (True, True)
 
 
+@pytest.mark.slow
 def test_only_equal_outages_are_one_finding() -> None:
     """The workload behind an address stands for another with the same outage, but not for one with a longer one."""
     said = drill(CRASH, *map(app, ("a", "b", "web")), ingress(), options="--set deployment/a.startup=5m").said
@@ -84,6 +87,7 @@ def test_only_equal_outages_are_one_finding() -> None:
     assert "The same outage hits b." in said
 
 
+@pytest.mark.slow
 def test_the_surprise_comes_first() -> None:
     """A stuck drain comes before two pods that go down, and single pods come last, whatever they take down."""
     objects = app("web"), ingress(), app("pair", replicas=2, strategy=RECREATE), app("held", replicas=2)
@@ -96,6 +100,7 @@ def test_the_surprise_comes_first() -> None:
     assert re.findall(r"(?m)^(web|shop.example.com)  ", found.out) == ["shop.example.com"]  # one line in the table
 
 
+@pytest.mark.slow
 def test_an_unread_kind_that_names_a_service() -> None:
     """The first screen names it, but neither an IngressRoute nor an object that names a ServiceAccount."""
     head = "{{apiVersion: {}/v1, kind: {}, metadata: {{name: edge}}, spec: {}}}".format
@@ -108,6 +113,7 @@ def test_an_unread_kind_that_names_a_service() -> None:
     assert "Not checked: Tunnel/edge, which names a Service but was not read." in found.said
 
 
+@pytest.mark.slow
 def test_a_webhook_says_what_it_blocks() -> None:
     """The finding about its Service names the writes that the API server refuses."""
     said = drill(CRASH, app("web"), webhook(resources="secrets")).said
@@ -115,6 +121,7 @@ def test_a_webhook_says_what_it_blocks() -> None:
     assert re.search(r"1\. web has one pod\..* the API server refuses \S+ of secrets\.", said)
 
 
+@pytest.mark.slow
 def test_explain_tells_the_story_of_one_service() -> None:
     """A larger input gets its stories only on request, and then those of the Services that it needs, too."""
     objects = app("web", env(DB_HOST="db"), replicas=2), app("db", kind="StatefulSet"), *map(app, "abc")
@@ -146,6 +153,7 @@ def test_a_rule_has_one_name_everywhere() -> None:
     assert "The pods of web are killed" in found.said
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("budgets", [[], [budget()]])
 def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[object]) -> None:
     """The warning is given only for pods that no budget protects."""
@@ -157,6 +165,7 @@ def test_an_upgrade_without_a_budget_rests_on_its_pace(budgets: list[object]) ->
 # ---------------------------------------------------------------- guesses are questions
 
 
+@pytest.mark.slow
 def test_an_outage_that_rests_on_an_assumed_access_mode_is_a_question() -> None:
     """Its cell is marked, but it makes no headline, no exit code 1 and no fix until the claim is in the manifests."""
     web = app("web", pod=mounts("data"))
@@ -171,6 +180,7 @@ def test_an_outage_that_rests_on_an_assumed_access_mode_is_a_question() -> None:
     assert drill("rollout", web, disk()).code == 1
 
 
+@pytest.mark.slow
 def test_an_outage_that_rests_on_invented_labels_is_a_question() -> None:
     """Three values on four assumed workers leave one worker for the preferred value, which nobody has said."""
     pod = on_nodes({"pool": ["a", "b", "c"]})
@@ -190,6 +200,7 @@ def test_a_port_beside_the_variable_is_a_question() -> None:
     assert (found.code, "Does anything in web listen on port 80?" in found.said) == (0, True)
 
 
+@pytest.mark.slow
 def test_a_selector_for_the_pods_of_an_operator_is_a_question() -> None:
     """The operator may set a label that its entry in the table does not list."""
     own = service("db", {"cnpg.io/cluster": "db", "tier": "own"}, ports=[{"port": 5432}])

@@ -30,6 +30,7 @@ from support.kubernetes.drills import drill, drill_cells, workers
 CRASH = "container-crash"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "others",
     [[app("db"), quota({"pods": 3})], [app("db", kind="StatefulSet")]],
@@ -49,6 +50,7 @@ def test_what_is_left_out() -> None:
     assert [*found.rows] == ["Deployment/upload-generator"]
 
 
+@pytest.mark.slow
 def test_small_nodes_beside_ample_capacity() -> None:
     """Pods that keep apart cannot use the capacity of the large nodes, so their rollout never ends."""
     nodes = [node(name, size={"cpu": cpu}) for name, cpu in {"a1": "32", "a2": "1", "b1": "32", "b2": "1"}.items()]
@@ -61,6 +63,7 @@ def test_small_nodes_beside_ample_capacity() -> None:
 # ---------------------------------------------------------------- volumes and quorums
 
 
+@pytest.mark.slow
 def test_a_zone_is_lost_during_a_stuck_rollout() -> None:
     """A lost zone replaces the old and the new pod of a stuck rollout, and other Services still get an answer."""
     found = drill_cells("zone-lost", disk(), app("wiki", pod=mounts("data")), app("web"), options=workers(2, zones=2))
@@ -68,6 +71,7 @@ def test_a_zone_is_lost_during_a_stuck_rollout() -> None:
     assert [found.cell(name)["outcome"] for name in ("wiki", "web")] == ["never", "down"]
 
 
+@pytest.mark.slow
 def test_pods_that_share_a_disk() -> None:
     """If only one node can use a volume, the second pod is said never to start."""
     row = drill_cells("rollout", disk(), app("web", replicas=2, pod=mounts("data")), options=workers(2)).rows["web"]
@@ -75,6 +79,7 @@ def test_pods_that_share_a_disk() -> None:
     assert (row["broken"], "Multi-Attach error" in row["lacks"]) == (None, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("claims", "action"),
     [
@@ -89,6 +94,7 @@ def test_pods_of_a_stateful_set_that_tolerate_everything(claims: list[Any], acti
     assert drill_cells("zone-lost", web, options=workers(2, zones=2)).cell()["action"].startswith(action)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("zones", "code"), [(2, 1), (3, 0)])
 def test_a_quorum_needs_three_zones(zones: int, code: int) -> None:
     """Three members lose their majority with one of two zones, even without a Service, and three are recommended."""
@@ -106,6 +112,7 @@ SIZES = {"large": 2, "little": "500m"}
 TWO_SIZES = [workload(name, requests(cpu=cpu), labels={"tier": "web"}) for name, cpu in SIZES.items()]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("limits", [{"max": {"cpu": 1}}, {"default": {"cpu": 1}}])
 def test_only_the_workload_with_too_large_requests_is_refused(limits: Any) -> None:
     """A workload whose pods are refused never runs, and one like it with smaller requests does."""
@@ -159,6 +166,7 @@ def test_annotations_without_effect() -> None:
 # ---------------------------------------------------------------- leaders and operators
 
 
+@pytest.mark.slow
 def test_a_service_for_the_leader() -> None:
     """It is down until its pod is back or another one leads, which is quick if the leader is stopped in order."""
     objects = workload("x", kind="StatefulSet", replicas=3), service("x", {"app": "x", "x-active": "true"})
@@ -168,6 +176,7 @@ def test_a_service_for_the_leader() -> None:
     assert {name: each["seconds"] for name, each in cells.items()} == {CRASH: 10, "rollout": 5, "worker-lost": 30}
 
 
+@pytest.mark.slow
 def test_the_fix_changes_the_custom_object() -> None:
     """One instance of CloudNativePG blocks an upgrade, and the one finding has a patch for the Cluster."""
     found = drill("upgrade rollout", postgres(1))
@@ -178,6 +187,7 @@ def test_the_fix_changes_the_custom_object() -> None:
     assert ("instances: 2" in found.out, "No fix" in found.out) == (True, False)
 
 
+@pytest.mark.slow
 def test_the_only_master() -> None:
     """Elasticsearch stops with its only master although data nodes still run, and its budget lets no pod go."""
     sets = [{"name": "m", "count": 1}, {"name": "d", "count": 2, "config": {"node.roles": ["data"]}}]
@@ -195,6 +205,7 @@ def test_a_workload_with_the_name_of_an_operators() -> None:
     assert (found.outage("db"), found.data["coverage"]["complete"]) == (("down", 10), False)
 
 
+@pytest.mark.slow
 def test_a_budget_may_be_for_the_pods_of_an_operator() -> None:
     """A budget that selects nothing is called idle only if all pods are known."""
     objects = budget("db", {"cluster": "db"}), bare_pod()

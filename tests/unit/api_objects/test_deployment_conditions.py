@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from support.kubernetes.clusters import (
     FOREGROUND,
     ORPHAN,
@@ -55,6 +56,7 @@ def exceeded() -> Run:
     return run.take(deployment_status_controller.update_status, WEB)
 
 
+@pytest.mark.slow
 def test_a_deployment_says_how_its_rollout_gets_on() -> None:
     """The condition Progressing has its reason, its message and its times."""
     _, progressing = only(deployments(exceeded().now))["status"]["conditions"]
@@ -74,6 +76,7 @@ def test_a_deadline_that_is_not_in_the_manifest_is_not_followed() -> None:
     assert [each["type"] for each in found["status"]["conditions"]] == ["Available"]
 
 
+@pytest.mark.slow
 def test_rollout_status_gives_up_after_the_deadline() -> None:
     """`kubectl rollout status` ends with an error after the progress deadline."""
     said = rollout_status(exceeded().now, ["deploy/web"], namespace="default")
@@ -106,6 +109,7 @@ def test_what_is_deleted_in_the_foreground_has_a_finalizer() -> None:
         assert "deletionTimestamp" in metadata
 
 
+@pytest.mark.slow
 def test_an_orphan_has_no_owner() -> None:
     """A Deployment that is deleted with `--cascade=orphan` has the finalizer orphan, and its ReplicaSet loses its
     owner.
@@ -127,6 +131,7 @@ def undone(c: Cluster, *words: str, to_revision: int = 0) -> tuple[str, int]:
     return said.out + said.err, said.code
 
 
+@pytest.mark.slow
 def test_rollout_undo_says_what_it_would_do() -> None:
     """`rollout undo` restores an existing revision, skips the current one, and refuses one that does not exist."""
     c = after(running_cluster(deployment(), rollouts=1), kubectl.rollout, WEB)

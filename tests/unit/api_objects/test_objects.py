@@ -128,6 +128,7 @@ def only(found: Any) -> Any:
 # ---------------------------------------------------------------- reading it back
 
 
+@pytest.mark.slow
 def test_what_is_printed_can_be_applied_again() -> None:
     """Every kind that the model reads can be printed with `get -o yaml` and read again with the same meaning."""
     start = small_system(*EVERYTHING, start="apply").initial_states[0]
@@ -218,6 +219,7 @@ def test_every_state_can_be_shown(data: st.DataObject, steps: int) -> None:
 # ---------------------------------------------------------------- kind by kind
 
 
+@pytest.mark.slow
 def test_deployments_say_how_far_they_are() -> None:
     """The status of a Deployment has the counters and conditions that its controller has written, and not the newest
     ones.
@@ -246,6 +248,7 @@ def test_deployments_say_how_far_they_are() -> None:
     }
 
 
+@pytest.mark.slow
 def test_replica_sets_belong_to_their_deployment() -> None:
     """A ReplicaSet has its Deployment as owner, selects its own hash, and has no toleration that only pods get."""
     found = only(replica_sets(Instant(cluster=calm())))
@@ -262,6 +265,7 @@ def test_replica_sets_belong_to_their_deployment() -> None:
     }
 
 
+@pytest.mark.slow
 def test_stateful_sets_say_how_far_they_are() -> None:
     """The update revision of a StatefulSet is that of its observed template, and each pod has the label of its own
     revision.
@@ -369,6 +373,7 @@ def test_a_named_port_is_looked_up() -> None:
     assert only(endpoint_slices(Instant(cluster=c)))["ports"][0]["port"] == 8080
 
 
+@pytest.mark.slow
 def test_budgets_remember_whom_they_let_go() -> None:
     """The status of a budget lists each pod with a granted eviction, and the time of the grant."""
     run = Run(running_cluster(deployment(2), disruption_budget(), drains=[WORKER], actions={"drain": 1}))
@@ -404,6 +409,7 @@ def test_a_new_pod_is_told_step_by_step() -> None:
     assert (last["lastTimestamp"], last["source"]) == ("2026-01-01T00:00:02Z", {"component": "kubelet", "host": WORKER})
 
 
+@pytest.mark.slow
 def test_pods_of_sets_are_told() -> None:
     """StatefulSets and DaemonSets have their own messages in events."""
     run = Run(changed(running_cluster(stateful_set()), "stateful_sets", DB, replicas=1))
@@ -429,6 +435,7 @@ def test_a_pod_that_fits_nowhere_is_told() -> None:
     )
 
 
+@pytest.mark.slow
 def test_scaling_is_told() -> None:
     """The Deployment controller reports each new size of a ReplicaSet as an event."""
     c = running_cluster(deployment(2), scales=(1,), actions={"scale": 1})

@@ -183,6 +183,7 @@ COMPARISONS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after", "code", "says"), COMPARISONS.values(), ids=COMPARISONS)
 def test_a_comparison(change: Callable[..., Any], before: list[Any], after: list[Any], code: int, says: str) -> None:
     """Each difference gets its exit code, and the report names it."""
@@ -211,6 +212,7 @@ PLAYS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("after", "code", "outcome"), PLAYS.values(), ids=PLAYS)
 def test_the_event(change: Callable[..., Any], after: list[Any], code: int, outcome: str) -> None:
     """The change is played from the running old version, as its tool applies it."""
@@ -219,6 +221,7 @@ def test_the_event(change: Callable[..., Any], after: list[Any], code: int, outc
     assert (ran.code, cell(data)) == (code, outcome)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["PruneLast=true", "Prune=false"])
 def test_a_workload_that_is_pruned_later(change: Callable[..., Any], option: str) -> None:
     """The old pods answer until the new ones do."""
@@ -236,6 +239,7 @@ DEPLOYERS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kind", "api", "spec", "code"), DEPLOYERS)
 def test_the_deployer_says_whether_it_prunes(
     here: Path, command: Callable[..., Any], kind: str, api: str, spec: Any, code: int
@@ -250,6 +254,7 @@ def test_the_deployer_says_whether_it_prunes(
     assert (ran.code, "not pruned" in " ".join(ran.out.split())) == (code, code == 0)
 
 
+@pytest.mark.slow
 def test_the_outage_of_every_rollout_is_known(change: Callable[..., Any]) -> None:
     """A new image for a pod that is always down during its rollout does not fail, and neither does a new Service."""
     single: dict[str, Any] = {"replicas": 1, "strategy": {"type": "Recreate"}}
@@ -259,6 +264,7 @@ def test_the_outage_of_every_rollout_is_known(change: Callable[..., Any]) -> Non
     assert (ran.code, cell(data), cell(data, "Service/other")) == (0, "down", "ok")
 
 
+@pytest.mark.slow
 def test_the_old_version_begins_where_its_pods_run(change: Callable[..., Any]) -> None:
     """A random placement in which two workloads could never share their disk is no outage of the change."""
     disk, pod = claim("a", accessModes=["ReadWriteOnce"]), mounting("a")["spec"]["template"]["spec"]["volumes"]
@@ -269,6 +275,7 @@ def test_the_old_version_begins_where_its_pods_run(change: Callable[..., Any]) -
     assert (ran.code, cell(data)) == (0, "ok")
 
 
+@pytest.mark.slow
 def test_running_pods_do_not_need_a_new_service(change: Callable[..., Any]) -> None:
     """A dependency that comes together with its Service is no outage."""
     after = [workload(marks={"clusterproof/needs": "db"}, container=NEW_IMAGE), SERVICE, workload("db"), service("db")]
@@ -277,6 +284,7 @@ def test_running_pods_do_not_need_a_new_service(change: Callable[..., Any]) -> N
     assert (ran.code, cell(data), cell(data, "Service/db")) == (0, "ok", "ok")
 
 
+@pytest.mark.slow
 def test_a_new_outage_in_another_event_fails(change: Callable[..., Any]) -> None:
     """The old version is the baseline, and the finding comes with its fix."""
     ran, _ = change([WEB, SERVICE], [workload(replicas=1), SERVICE], "--event", "container-crash", *QUICK)
@@ -285,6 +293,7 @@ def test_a_new_outage_in_another_event_fails(change: Callable[..., Any]) -> None
     assert "  new     One pod: web is down" in ran.out
 
 
+@pytest.mark.slow
 def test_later_events_know_what_is_missing(change: Callable[..., Any]) -> None:
     """Pods go on without a deleted Secret until a drain replaces them, unless the user accepts the lost name."""
     versions, words = ([WITH_KEY, SERVICE, SECRET], [WITH_KEY, SERVICE]), ("--event", "upgrade", *QUICK)
@@ -294,6 +303,7 @@ def test_later_events_know_what_is_missing(change: Callable[..., Any]) -> None:
     assert (cell(data), cell(data, event="upgrade"), accepted.code) == ("ok", "never", 0)
 
 
+@pytest.mark.slow
 def test_a_new_policy_takes_effect_at_once(change: Callable[..., Any]) -> None:
     """No pod has to restart for an address to be cut off."""
     policy = thing("NetworkPolicy", "deny", "networking.k8s.io/v1", spec={"podSelector": {}})
@@ -312,6 +322,7 @@ def test_a_chart_for_another_namespace_is_refused(here: Path, command: Callable[
     assert (ran.code, "in shop, not in default; add -n NAME" in ran.err) == (2, True)
 
 
+@pytest.mark.slow
 def test_many_findings_fit_the_screen(change: Callable[..., Any]) -> None:
     """The last line counts the others."""
     names = [f"key-{number}" for number in range(15)]
@@ -323,6 +334,7 @@ def test_many_findings_fit_the_screen(change: Callable[..., Any]) -> None:
     assert "more; -v shows all" in ran.out
 
 
+@pytest.mark.slow
 def test_a_dump_has_more_than_the_files(change: Callable[..., Any]) -> None:
     """Defaults are no change, nothing else is deleted, and a manifest without replicas keeps those of the cluster."""
     stored = [
@@ -334,6 +346,7 @@ def test_a_dump_has_more_than_the_files(change: Callable[..., Any]) -> None:
     assert (ran.code, data["change"]["updated"], data["change"]["deleted"], refused.code) == (0, [], [], 2)
 
 
+@pytest.mark.slow
 def test_every_file_and_the_long_report(change: Callable[..., Any], here: Path) -> None:
     """The page, the other files and -v also show rows that only the event `change` has."""
     files = ("--html", "a.html", "--sarif", "a.sarif", "--junit", "a.xml", "--write-fixes", "fixes")
@@ -345,6 +358,7 @@ def test_every_file_and_the_long_report(change: Callable[..., Any], here: Path) 
     assert all("shop.example.com" in (here / name).read_text() for name in ("a.html", "a.sarif", "a.xml"))
 
 
+@pytest.mark.slow
 def test_the_comment(change: Callable[..., Any], here: Path) -> None:
     """It has one line without findings and at most 20 with them, and users' text stays text."""
     hostile = "<img src=x> @team [a](http://b)\n/close"
@@ -391,6 +405,7 @@ def test_the_reach_changes_no_finding(db: list[Any]) -> None:
     assert cells[0] == {each for each in cells[1] if each[0] != "Service/other"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("marks", "before", "is_asked"),
     [

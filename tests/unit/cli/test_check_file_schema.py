@@ -51,6 +51,7 @@ def check_files() -> Iterator[dict[str, Any]]:
             yield from ({"actions": [{command.name: "x", each.name: value}]} for each in command.parameters)
 
 
+@pytest.mark.slow
 def test_the_schema_agrees_with_the_parser(here: Path, schema: Draft7Validator) -> None:
     """The schema accepts exactly the values that the parser accepts, in every field."""
     different = []

@@ -24,6 +24,7 @@ RUN_KEYS = {
 }  # fmt: skip
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("words", "states", "outcomes"),
     [
@@ -41,6 +42,7 @@ def test_classics_have_their_known_counts(command: Command, words: list[str], st
     assert (data["states"], data["transitions"] + data["stuttering"]) == (states, outcomes)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_a_proof_without_any_action_has_a_warning(command: Command, here: Path) -> None:
     """A component that is created again has no actions, and the report says so beside the proof."""
@@ -74,6 +76,7 @@ def test_json_has_the_keys_that_were_promised(command: Command, here: Path) -> N
     assert not any(word in json.dumps(data) for word in ("PROVED", "REFUTED", "UNDETERMINED", "ERROR"))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_json_to_standard_output_is_alone(command: Command) -> None:
     """With `--json -`, only JSON is printed."""
@@ -83,6 +86,7 @@ def test_json_to_standard_output_is_alone(command: Command) -> None:
     assert ran.err == ""
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_every_trace_replays(command: Command, here: Path) -> None:
     """Every trace that `check --out` writes can be replayed: safety, liveness and witnesses."""
@@ -97,6 +101,7 @@ def test_every_trace_replays(command: Command, here: Path) -> None:
     assert {path.suffix for path in (here / "traces").iterdir()} >= {".json", ".md", ".dot"}
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_a_trace_replays_from_elsewhere(command: Command, here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """A trace of a system in Python replays from any directory."""
@@ -141,6 +146,7 @@ def _no_request(data: Any) -> None:
     del data["#meta"]["run"]["request"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "says"),
     [
@@ -180,6 +186,7 @@ def test_a_specification_that_was_mended_refutes_its_old_trace(command: Command,
     assert "step 2, traffic.enter(c1), is not enabled" in ran.err
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_graphs_of_a_trace_and_of_a_state_space(command: Command, here: Path) -> None:
     """`graph` draws a trace with the steps that were not taken, and the whole state space of a small system."""
@@ -254,6 +261,7 @@ def test_ctrl_c_keeps_what_was_found(here: Path) -> None:
     assert "UNDETERMINED" in out.splitlines()[-1]
 
 
+@pytest.mark.slow
 def test_verify(command, bridge):
     """`--verify N` adds a line to the report, and N must be a number of states."""
     told = command("check", "bridge.py:system", "--verify", "50")
@@ -266,6 +274,7 @@ def test_verify(command, bridge):
     assert wrong[2].err.startswith("clusterproof: --verify many: 'many' is not a number of states")
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_a_trace_of_an_older_model_replays(command: Command, here: Path) -> None:
     """A trace replays even if the model has gained or lost fields since it was written."""
@@ -285,6 +294,7 @@ def test_a_trace_of_an_older_model_replays(command: Command, here: Path) -> None
     assert command("replay", str(path), "--target", "bridge.py:system").code == 0
 
 
+@pytest.mark.slow
 def test_the_bounds_of_a_system_count(command, bridge):
     """A system's own bounds apply unless the command line changes them, and the advice says how to remove them."""
     with bridge.open("a") as file:
@@ -324,6 +334,7 @@ system = System(name="counts", initial=Counter(), components=[counter], properti
 """
 
 
+@pytest.mark.slow
 def test_a_time_limit_is_used_up_after_a_refutation(
     here: Path, command: Command, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -88,6 +88,7 @@ def test_a_wrong_place_is_refused(project: dict[Path, bytes], command: Command, 
     assert contents() == project
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("project")
 def test_an_earlier_result_is_replaced(command: Command) -> None:
     """Folders are made, and a second run replaces the result of the first one, also among the inputs."""
@@ -98,6 +99,7 @@ def test_an_earlier_result_is_replaced(command: Command) -> None:
     assert json.loads(Path("k8s/reports/drill.json").read_text())["exit_code"] == 0
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_a_trace_leaves_its_name_to_another_result(command: Command) -> None:
     """If --json names the file that a trace would get, the trace gets another one."""
@@ -136,6 +138,7 @@ def test_files_that_belong_together_appear_together() -> None:
     assert contents() == before
 
 
+@pytest.mark.slow
 def test_a_file_name_need_not_be_utf_8(command: Command, monkeypatch: pytest.MonkeyPatch) -> None:
     """A manifest with a Latin-1 name appears in every kind of result."""
     name = os.fsdecode(b"caf\xe9.yaml")
@@ -152,6 +155,7 @@ def test_a_file_name_need_not_be_utf_8(command: Command, monkeypatch: pytest.Mon
     assert all("udce9.yaml" in Path(file).read_text("utf-8") for file in ("r.xml", "r.html", "summary.md"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("more", "options", "code", "case"),
     [
@@ -178,6 +182,7 @@ def test_an_incomplete_drill_says_so_in_every_file(
     assert "the result is incomplete" in Path("summary.md").read_text()
 
 
+@pytest.mark.slow
 def test_what_was_not_drilled_is_not_gone(command: Command) -> None:
     """A finding of the baseline does not count as gone when its workload is refused."""
     Path("app.yaml").write_text(application("web", 1) + application("db", 1))
@@ -197,6 +202,7 @@ def assert_marked_as_interrupted() -> None:
     assert '"headline":"Interrupted. ' in Path("r.html").read_text("utf-8")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sent", [signal.SIGINT, signal.SIGTERM])
 def test_an_interrupted_drill_says_so_in_every_file(
     sent: signal.Signals, command: Command, monkeypatch: pytest.MonkeyPatch
@@ -218,6 +224,7 @@ def test_an_interrupted_drill_says_so_in_every_file(
     assert_marked_as_interrupted()
 
 
+@pytest.mark.slow
 def test_an_interrupted_check_says_so_in_every_file(bridge: Path, command: Command) -> None:
     """After Ctrl-C a check fails and marks its files, even if UNDETERMINED is allowed."""
     bridge.write_text(bridge.read_text() + STOPPED)

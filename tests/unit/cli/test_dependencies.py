@@ -218,6 +218,7 @@ def test_a_service_graph_replaces_the_guesses(command: Callable[..., Any], graph
     ]
 
 
+@pytest.mark.slow
 @settings(max_examples=100, derandomize=True)
 @given(st.lists(st.sampled_from([*"./:@=$(){}\"' \n;|-", "db", "svc", "nc", "80", "peers-0", "//"])).map("".join))
 def test_only_a_service_that_is_written_is_found(text: str) -> None:

@@ -95,6 +95,7 @@ SORTED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after", "simulated", "not_checked"), SORTED.values(), ids=SORTED)
 def test_each_difference_is_sorted(
     change: Callable[..., Any], before: Files, after: Files, simulated: list[str] | None, not_checked: Any
@@ -117,6 +118,7 @@ def test_the_values_file_of_a_remote_chart(change: Callable[..., Any]) -> None:
     assert text == "Not checked: 1 of 1 difference. unread application/db: config/db.yaml"
 
 
+@pytest.mark.slow
 def test_a_new_image_gets_one_line(change: Callable[..., Any]) -> None:
     """It says what was simulated, and what was not."""
     _, text, _ = change([WEB, SERVICE], [workload(container={"image": "main:2"}), SERVICE])
@@ -124,6 +126,7 @@ def test_a_new_image_gets_one_line(change: Callable[..., Any]) -> None:
     assert text == "The rollout of web was simulated, and brings no new finding. The new image was not checked."
 
 
+@pytest.mark.slow
 def test_the_image_of_a_job_shares_that_line(change: Callable[..., Any]) -> None:
     """A release often sets one image everywhere."""
     pods = ({"spec": {"restartPolicy": "Never", "containers": [{"name": "a", "image": each}]}} for each in "ab")
@@ -137,6 +140,7 @@ def test_the_image_of_a_job_shares_that_line(change: Callable[..., Any]) -> None
     assert text.endswith("brings no new finding. The new images were not checked.")
 
 
+@pytest.mark.slow
 def test_a_finding_names_the_assumed_nodes(change: Callable[..., Any]) -> None:
     """On a single node, this rollout would not get stuck."""
     disk, pod = (
@@ -155,6 +159,7 @@ def custom(**spec: object) -> Any:
     return thing("Door", "front", "example.com/v1", spec=spec)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("user", "asks"),
     [
@@ -230,6 +235,7 @@ BREAKS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("before", "after", "code", "says"), BREAKS.values(), ids=BREAKS)
 def test_a_certain_break(change: Callable[..., Any], before: Files, after: Files, code: int, says: str) -> None:
     """Each fails the run, and its harmless twin does not."""

@@ -122,6 +122,7 @@ def test_a_python_target_that_is_no_system_is_refused(command: Command, target: 
     assert (ran.code, ran.out, ran.err) == (2, "", f"clusterproof: {line}\n")
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_proved_is_0_and_refuted_is_1(command: Command) -> None:
     """The exit code is 0 if everything is proved, and 1 if something is refuted."""
@@ -159,6 +160,7 @@ def test_a_file_with_a_syntax_error_is_2(command: Command, here: Path) -> None:
     assert (ran.code, ran.err.endswith("odd.py:2: invalid syntax\n")) == (2, True)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_strict_turns_a_warning_into_3(command: Command, here: Path) -> None:
     """An action that never fires is a warning, which --strict turns into exit code 3."""

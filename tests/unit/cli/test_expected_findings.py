@@ -41,6 +41,7 @@ def cart(here: Path) -> None:
     write()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("accepted", "code"),
     [
@@ -58,6 +59,7 @@ def test_an_accepted_outage_fails_nothing(cart: None, command: Callable[..., Any
     assert command(*CRASH, "--accept", accepted).code == code
 
 
+@pytest.mark.slow
 def test_an_accepted_outage_is_listed(cart: None, command: Callable[..., Any]) -> None:
     """The report and the JSON list an accepted outage with its last day and its reason."""
     words = "container-crash<=10s until 9999-12-31 because it is a cache"
@@ -68,6 +70,7 @@ def test_an_accepted_outage_is_listed(cart: None, command: Callable[..., Any]) -
     assert found["accepted"] == "accepted until 9999-12-31: it is a cache"
 
 
+@pytest.mark.slow
 def test_an_expired_acceptance_is_told(cart: None, command: Callable[..., Any]) -> None:
     """An outage whose acceptance has expired fails, and the report says when and why it was accepted."""
     ran = command(*CRASH, "--accept", "container-crash<=10s until 2020-01-01 because we look")
@@ -89,6 +92,7 @@ def test_a_check_file_accepts_findings(cart: None, command: Callable[..., Any]) 
     assert command("drill", "shop.yaml", "--event", "container-crash").code == 0
 
 
+@pytest.mark.slow
 def test_a_refuted_property_may_be_accepted(bridge: Path, command: Callable[..., Any]) -> None:
     """A check that finds only accepted violations ends with 0, and lists them."""
     words = ("check", "bridge.py:system", "--property", "one-at-a-time")
@@ -105,6 +109,7 @@ def test_accepted_outages_accept_no_property(bridge: Path, command: Callable[...
     assert command("check", "bridge.py:system", "--accept", "any<=10s").code == 1
 
 
+@pytest.mark.slow
 def test_an_annotation_stays_in_its_namespace(here: Path, command: Callable[..., Any]) -> None:
     """A check neither accepts nor locates a finding by a workload with the same name in another namespace."""
     workload = DEPLOYMENT.partition("---")[0].replace("containers:", "nodeSelector: {{disk: none}}, containers:")
@@ -140,6 +145,7 @@ def test_wrong_words_are_refused(here: Path, command: Callable[..., Any], annota
     assert says in ran.err
 
 
+@pytest.mark.slow
 def test_only_new_findings_fail(here: Path, command: Callable[..., Any]) -> None:
     """With a baseline, known findings end with 0 and new ones with 1, and the report says what changed."""
     write(replicas=2)
@@ -167,6 +173,7 @@ ROUTE = """---
 INVALID = "---\n{apiVersion: v1, kind: Service, metadata: {name: debug}, spec: {ports: [{port: -1}]}}\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("more", "code"), [(ROUTE, 1), (INVALID, 2)])
 def test_only_new_mistakes_and_refusals_fail(cart: None, command: Callable[..., Any], more: str, code: int) -> None:
     """They fail once, and the output has only the differences."""
@@ -180,6 +187,7 @@ def test_only_new_mistakes_and_refusals_fail(cart: None, command: Callable[..., 
     assert again.out.startswith("Nothing changed since next.json")
 
 
+@pytest.mark.slow
 def test_a_baseline_of_an_earlier_release_has_no_warnings(cart: None, command: Callable[..., Any]) -> None:
     """Old mistakes do not count as new because of that."""
     Path("cart.yaml").write_text(Path("cart.yaml").read_text() + ROUTE)
@@ -190,6 +198,7 @@ def test_a_baseline_of_an_earlier_release_has_no_warnings(cart: None, command: C
     assert (ran.code, "write it again" in ran.out) == (0, True)
 
 
+@pytest.mark.slow
 def test_an_empty_baseline_knows_no_findings(cart: None, command: Callable[..., Any]) -> None:
     """With the empty baseline of a run without findings, every finding is new."""
     Path("old.json").write_text("")
@@ -199,6 +208,7 @@ def test_an_empty_baseline_knows_no_findings(cart: None, command: Callable[..., 
     assert "  new     One pod: " in ran.out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-16", "utf-8-sig"])
 def test_files_from_powershell_are_read(bridge: Path, command: Callable[..., Any], encoding: str) -> None:
     """A baseline and a trace may be UTF-16 or have a byte order mark, and end their lines as on Windows."""
@@ -211,6 +221,7 @@ def test_files_from_powershell_are_read(bridge: Path, command: Callable[..., Any
     assert command("replay", "one-at-a-time.json", "--target", "bridge.py:system").err == ""
 
 
+@pytest.mark.slow
 def test_a_longer_outage_is_new(cart: None, command: Callable[..., Any]) -> None:
     """An outage that lasts only a little longer than in the baseline fails, and the report shows both durations."""
     command(*CRASH, "--startup", "50s", "--json", "old.json")
@@ -220,6 +231,7 @@ def test_a_longer_outage_is_new(cart: None, command: Callable[..., Any]) -> None
     assert "longer  cart-service is down for 1m when a container crashes; before:" in ran.out
 
 
+@pytest.mark.slow
 def test_a_check_has_a_baseline_too(bridge: Path, command: Callable[..., Any]) -> None:
     """Violations in the baseline do not fail a check."""
     words = ("check", "bridge.py:system")
@@ -274,6 +286,7 @@ system = System(Stairs(), components=[walker], properties=[stays, is_low])
 """
 
 
+@pytest.mark.slow
 def test_an_accepted_finding_does_not_end_a_random_search(here: Path, command: Callable[..., Any]) -> None:
     """The search goes on, and finds the counterexample that is not accepted."""
     (here / "stairs.py").write_text(STAIRS)

@@ -91,6 +91,7 @@ def chosen(view: Any, action: str, argument: str) -> int:
     return next(s["number"] for s in view["steps"] if s["action"] == action and argument in s["arguments"])
 
 
+@pytest.mark.slow
 def test_what_if_this_worker_fails_now(cluster: Page, command: Callable[..., Any]) -> None:
     """A user can crash a worker, let the cluster run, and save the violated property for replay and pin."""
     start = cluster.ask("/view", choices=[0], at=0)
@@ -112,6 +113,7 @@ def test_what_if_this_worker_fails_now(cluster: Page, command: Callable[..., Any
     assert "assert_fixed" in Path("tests/test_service_available_service_web.py").read_text()
 
 
+@pytest.mark.slow
 def test_an_exploration_goes_on_where_a_trace_ends(bridge: Path, command: Callable[..., Any]) -> None:
     """A trace opens with its steps already taken, and other steps can follow."""
     command("check", "bridge.py:system", "--property", "one-at-a-time", "--out", "found")
@@ -127,6 +129,7 @@ def test_an_exploration_goes_on_where_a_trace_ends(bridge: Path, command: Callab
     assert {step["action"] for step in view["steps"]} == {"leave", "collapse"}
 
 
+@pytest.mark.slow
 def test_a_trace_of_a_cluster_may_go_on_with_more_faults(here: Path, command: Callable[..., Any]) -> None:
     """In a trace of a cluster, more faults can follow than the check allowed."""
     (here / "web.yaml").write_text(CLUSTER)
@@ -143,6 +146,7 @@ def test_a_trace_of_a_cluster_may_go_on_with_more_faults(here: Path, command: Ca
     assert "crash-node" in {step["action"] for step in view["steps"]}
 
 
+@pytest.mark.slow
 def test_a_path_that_breaks_nothing_can_be_saved(cluster: Page, command: Callable[..., Any]) -> None:
     """A path without a violation can be saved and replayed, but not pinned."""
     saved = cluster.ask("/save", choices=[0], property=None)
@@ -197,6 +201,7 @@ def test_wrong_questions_are_refused(cars: Page, path: str, asked: dict[str, Any
     assert cars.ask("/view", choices=[0], at=0)["status"] == 200
 
 
+@pytest.mark.slow
 def test_the_command_serves_until_ctrl_c(here: Path) -> None:
     """The command prints its address, and Ctrl-C ends it without further output."""
     command = [sys.executable, "-m", "clusterproof", "explorer", "philosophers"]

@@ -36,6 +36,7 @@ def test_a_check_file_runs_no_python(command: Command, here: Path, bridge: Path,
     assert not (here / "it-ran").exists()
 
 
+@pytest.mark.slow
 def test_a_trace_runs_no_python(command: Command, here: Path, trace: Path) -> None:
     """`replay` refuses a trace whose target is Python, and `graph` draws it without running its code."""
     replayed, drawn = command("replay", str(trace)), command("graph", str(trace), "--out", "pictures")
@@ -46,6 +47,7 @@ def test_a_trace_runs_no_python(command: Command, here: Path, trace: Path) -> No
     assert not (here / "it-ran").exists()
 
 
+@pytest.mark.slow
 def test_a_trace_that_names_a_check_file_runs_no_python(command: Command, here: Path, trace: Path) -> None:
     """A trace that names a check file with a Python target does not run its code either."""
     (here / "check.yaml").write_text("target: bridge.py:system\n")
@@ -58,6 +60,7 @@ def test_a_trace_that_names_a_check_file_runs_no_python(command: Command, here: 
     assert not (here / "it-ran").exists()
 
 
+@pytest.mark.slow
 def test_the_target_that_was_typed_runs(command: Command, here: Path, bridge: Path, trace: Path) -> None:
     """With `--target`, a check file or a trace is used with the named system, whatever target the file has."""
     (here / "check.yaml").write_text("target: elsewhere.py:system\nproperties: [one-at-a-time]\n")

@@ -209,6 +209,7 @@ def test_more_time_is_no_advice_where_a_field_grows() -> None:
     assert not any("search for up to an hour" in line for line in lines)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("bridge")
 def test_the_rest_needs_verbose(command: Callable[..., Any]) -> None:
     """Counts, fired actions and details of the scope are shown only with -v."""

@@ -60,6 +60,7 @@ def repository(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
+@pytest.mark.slow
 def test_a_finding_is_shown_on_its_line(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """An annotation has the path from the root of the repository, and the line of the field to change."""
     (repository / "summary.md").write_text("from another step\n")
@@ -78,6 +79,7 @@ def test_a_finding_is_shown_on_its_line(repository: Path, capsys: pytest.Capture
     assert "When a container crashes, cart is down for 10s." in text
 
 
+@pytest.mark.slow
 def test_json_for_a_program_is_no_report(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """With `--json -`, no annotations and no summary are written, because another program reads the findings."""
     assert main(["drill", "-f", "cart.yaml", "--event", "container-crash", "--json", "-"]) == 1
@@ -85,6 +87,7 @@ def test_json_for_a_program_is_no_report(repository: Path, capsys: pytest.Captur
     assert not (repository / "summary.md").exists()
 
 
+@pytest.mark.slow
 def test_elsewhere_github_is_told_nothing(
     repository: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -154,6 +157,7 @@ def test_what_is_missing_is_told() -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", [(), ("--json", "-"), ("--junit", "-"), ("--nodes", "##[error]")])
 def test_users_text_is_no_command(repository: Path, capsys: pytest.CaptureFixture[str], more: tuple[str, ...]) -> None:
     """Users' text reaches the log in no form that the runner obeys, and JSON keeps its value."""

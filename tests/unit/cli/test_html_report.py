@@ -11,6 +11,8 @@ from typing import Any
 import pytest
 from support.kubernetes import builder
 
+pytestmark = pytest.mark.slow
+
 WEB = builder.app("web", builder.NO_PROBE, namespace="shop")
 LOST_WORKER = ("-f", "web.yaml", "--workers", "1", "--fault", "crash-node=1", "--property", "service-available")
 

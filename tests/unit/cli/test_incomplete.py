@@ -46,6 +46,7 @@ def test_only_what_was_found_counts(made: dict[str, Any], left: Verdict | None) 
     assert not found.exhaustive
 
 
+@pytest.mark.slow
 def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
     """If a bound stops the search before the first deployed state, nothing is proved or refuted."""
     ran = command("check", "--bound", "states=5", "--json", "-")
@@ -57,6 +58,7 @@ def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
     assert "drain-is-not-blocked" in {one["name"] for one in data["not_checked"]}
 
 
+@pytest.mark.slow
 def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None:
     """If only a refutation has ended the check of a cluster, the first screen says how to get the other answers."""
     ran = command("check", "--fault", "crash-node=1", "--stop-at-first")
@@ -65,6 +67,7 @@ def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None
     assert "clusterproof drill" not in ran.out
 
 
+@pytest.mark.slow
 def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
     """Where a complete search takes too long, the report names the drill of the same cluster, with its size."""
     ran = command("check", "--workers", "3", "--slicing", "off", "--bound", "states=50")
@@ -72,6 +75,7 @@ def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
     assert "see in seconds which Services go down, and when: clusterproof drill hello-server --workers 3" in ran.out
 
 
+@pytest.mark.slow
 def test_no_time_for_a_random_run_is_the_reason(command: Any) -> None:
     """If the time ends before the first random run, the last line says so."""
     ran = command("explore", "hello-server", "--bound", "seconds=0.001")
@@ -80,6 +84,7 @@ def test_no_time_for_a_random_run_is_the_reason(command: Any) -> None:
     assert ran.out.endswith("exit code 2: the time was over before the first random run\n")
 
 
+@pytest.mark.slow
 def test_no_picture_without_an_initial_state(command: Any) -> None:
     """A state space without a known initial state is not drawn."""
     ran = command("graph", "hello-server", "--bound", "states=20")

@@ -58,12 +58,14 @@ def test_workers_and_zones_need_no_file(spread):
     ]
 
 
+@pytest.mark.slow
 def test_spread_constraints_do_not_count_a_managed_control_plane(command, spread):
     """A managed control plane is not a topology domain, so three pods with a skew of 1 fit on two workers."""
     assert command("check", "-f", spread, "--workers", "2", *QUICK).code == 0
     assert command("check", "-f", spread, *QUICK).code == 1
 
 
+@pytest.mark.slow
 def test_workers_that_nobody_describes_have_the_wanted_labels(command, here, spread):
     """Without a description of the nodes, the workers have the labels that pods ask for, and the report names them."""
     (here / "web.yaml").write_text(SPREAD.replace("containers:", "nodeSelector: {pool: web}\n      containers:"))
@@ -81,6 +83,7 @@ APART = """\
 """
 
 
+@pytest.mark.slow
 def test_enough_workers_for_pods_that_keep_apart(command, here):
     """With -f there is a worker for each pod that keeps apart, and traces keep their number; a check file has two."""
     text = SPREAD.partition("      topologySpreadConstraints")[0] + APART
@@ -97,6 +100,7 @@ def test_enough_workers_for_pods_that_keep_apart(command, here):
     assert command("replay", str(trace)).code == 0
 
 
+@pytest.mark.slow
 def test_pods_that_need_more_workers(command, here, spread):
     """If more workers would help, and nobody has said how many there are, the next step is to say it."""
     (here / "apart.yaml").write_text(SPREAD.partition("      topologySpreadConstraints")[0] + APART)
@@ -107,6 +111,7 @@ def test_pods_that_need_more_workers(command, here, spread):
     assert more not in command("check", "-f", spread, *QUICK).out
 
 
+@pytest.mark.slow
 def test_a_managed_control_plane_can_be_stopped(command, spread):
     """The fault stop-control-plane also works for a managed control plane, and the workloads keep running."""
     ran = command("check", "-f", spread, "--workers", "2", "--property", "replicas-converge", "--strict", "-v")
@@ -115,6 +120,7 @@ def test_a_managed_control_plane_can_be_stopped(command, spread):
     assert "stop-control-plane once" in " ".join(ran.out.split())
 
 
+@pytest.mark.slow
 def test_cordoned_nodes_of_a_list_take_no_pods(command, spread, here):
     """No pod is placed on a node that the list of kubectl shows as cordoned."""
     nodes = [
@@ -152,6 +158,7 @@ def test_a_namespace_selects_its_objects_and_those_without_one(here):
     ]
 
 
+@pytest.mark.slow
 def test_standard_input_holds_manifests():
     """`-f -` reads manifests from standard input."""
     code = "import sys; from clusterproof.checker.cli import main; sys.exit(main(sys.argv[1:]))"

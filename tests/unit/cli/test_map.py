@@ -87,6 +87,7 @@ def made_of(*links: tuple[str, str, Fate]) -> ServiceMap:
     )
 
 
+@pytest.mark.slow
 def test_the_map_follows_a_request(shop: DrillResult) -> None:
     """Links lead from the address to all that it needs, and what falls with a Service is what the drill says."""
     drawn = service_map(shop)
@@ -105,6 +106,7 @@ def test_the_map_follows_a_request(shop: DrillResult) -> None:
     assert fates["Service/cart"] == {"Service/web": "fails", "shop.example.com": "fails"}
 
 
+@pytest.mark.slow
 def test_accepted_outages_are_not_red(shop: DrillResult) -> None:
     """An accepted outage says so, also at the address that shows it again, and equal rows share a line."""
     levels = {box.label: [each.level for each in box.statuses] for box in service_map(shop).boxes}
@@ -116,6 +118,7 @@ def test_accepted_outages_are_not_red(shop: DrillResult) -> None:
     assert rows["prices and mail"].grade == "bad"
 
 
+@pytest.mark.slow
 def test_each_workload_has_its_own_yaml(tmp_path: Path) -> None:
     """Where a change names the container, the page has the YAML of every workload under its name."""
     file = tmp_path / "all.yaml"

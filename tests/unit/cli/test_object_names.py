@@ -39,6 +39,7 @@ def test_a_name_of_two_objects_is_refused() -> None:
         the_object("workload", "db", KNOWN, "--once")
 
 
+@pytest.mark.slow
 def test_the_options_of_a_drill_need_no_namespace(command: Callable[..., Any]) -> None:
     """With -n, the options --set, --once and --accept all find the workload by its short name."""
     Path("queue.yaml").write_text(QUEUE)
@@ -49,6 +50,7 @@ def test_the_options_of_a_drill_need_no_namespace(command: Callable[..., Any]) -
     assert (ran.code, [each["seconds"] for each in data["findings"]], data["changes"]) == (0, [30], [])
 
 
+@pytest.mark.slow
 def test_the_actions_of_a_check_need_no_namespace(command: Callable[..., Any]) -> None:
     """An action finds its workload in the namespace of the check file."""
     Path("queue.yaml").write_text(QUEUE)

@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.setup.initial import equal_pods
 LOST = ("--fault", "crash-node=1", "--fault", "crash-container=0", "--fault", "stop-control-plane=0")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "manifests",
     [

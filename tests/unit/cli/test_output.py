@@ -18,6 +18,7 @@ FULL = Path("/dev/full")
 needs_full = pytest.mark.skipif(not FULL.exists(), reason="this system has no /dev/full")
 
 
+@pytest.mark.slow
 @needs_full
 def test_a_full_disk_does_not_hide_the_verdict(bridge: Path) -> None:
     """If standard output cannot be written, the report goes to standard error
@@ -33,6 +34,7 @@ def test_a_full_disk_does_not_hide_the_verdict(bridge: Path) -> None:
     assert ran.stderr.endswith("clusterproof: standard output cannot be written: No space left on device\n")
 
 
+@pytest.mark.slow
 def test_a_closed_output_does_not_hide_the_verdict(bridge: Path) -> None:
     """If standard output is closed, the report goes to standard error; if both are closed, the exit code is still
     right.
@@ -46,6 +48,7 @@ def test_a_closed_output_does_not_hide_the_verdict(bridge: Path) -> None:
     assert out.stderr.endswith("clusterproof: standard output is closed\n")
 
 
+@pytest.mark.slow
 def test_a_closed_pipe_costs_no_file(bridge: Path) -> None:
     """If nobody reads the report, the files are still written."""
     reading, writing = os.pipe()
@@ -105,6 +108,7 @@ sys.exit(main([]))
 """
 
 
+@pytest.mark.slow
 def test_an_interrupt_in_a_callback_is_not_lost() -> None:
     """Ctrl-C ends a command even if it arrives where Python ignores exceptions."""
     ran = subprocess.run([sys.executable, "-c", IN_A_CALLBACK], capture_output=True, text=True, check=False)
@@ -112,6 +116,7 @@ def test_an_interrupt_in_a_callback_is_not_lost() -> None:
     assert (ran.returncode, ran.stderr) == (3, "clusterproof: interrupted\n")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seconds", [0.15, 0.4])
 def test_an_interrupt_at_the_start_is_one_line(here: Path, seconds: float) -> None:
     """Ctrl-C while the program is loading prints no traceback."""
@@ -129,6 +134,7 @@ def test_an_interrupt_at_the_start_is_one_line(here: Path, seconds: float) -> No
     assert "Traceback" not in err
 
 
+@pytest.mark.slow
 def test_too_little_memory_is_one_line(here: Path) -> None:
     """If `ulimit -v` leaves too little memory, one line says so and nothing is proved."""
     resource = pytest.importorskip("resource")
@@ -144,6 +150,7 @@ def test_too_little_memory_is_one_line(here: Path) -> None:
     assert len(ran.stderr.splitlines()) == 1
 
 
+@pytest.mark.slow
 def test_a_search_that_cannot_end_names_what_makes_the_states_many(command):
     """The fields with the most values are named on the first screen and with -v, but not after a complete search."""
     stopped = [command("check", "raft", "--bound", "states=200", *more).out for more in ((), ("-v",))]

@@ -97,6 +97,7 @@ def test_traces_need_no_program(here: Path, programs: Any) -> None:
     assert len(read_inputs(kept).applied[0].deployments) == 1
 
 
+@pytest.mark.slow
 def test_nodes_may_be_drained(command: Any, programs: Any) -> None:
     """`--drain` adds a drain of a node, and refuses a node that does not exist."""
     programs()
@@ -117,6 +118,7 @@ def test_a_context_needs_a_cluster() -> None:
         asked("--context", "prod")
 
 
+@pytest.mark.slow
 def test_a_drill_takes_the_same_inputs(command: Any, here: Path, programs: Any) -> None:
     """`clusterproof drill` reads the output of kustomize, and lists the files that it skipped in a folder."""
     programs("kustomize")

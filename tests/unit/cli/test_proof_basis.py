@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import json
 
+import pytest
 from support.kubernetes.group_manifests import service, workload
+
+pytestmark = pytest.mark.slow
 
 NO_FAULTS = "--fault", "stop-control-plane=0", "--fault", "crash-container=0"
 

@@ -22,6 +22,7 @@ def test_no_states_are_merged(command):
     assert [one["states"] for one in json.loads(shown.out)["explorations"]] == [288]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("word", "states"), [("off", 288), ('"off"', 288), ("on", 80)])
 def test_a_check_file_has_the_key(command, here, word, states):
     """A check file says the same with or without quotes."""
@@ -31,6 +32,7 @@ def test_a_check_file_has_the_key(command, here, word, states):
     assert [one["states"] for one in json.loads(shown.out)["explorations"]] == [states]
 
 
+@pytest.mark.slow
 def test_independent_workloads_are_searched_together(command, here):
     """Two workloads that share nothing are one search."""
     (here / "two.yaml").write_text(f"{workload('a')}---{workload('b')}")

@@ -71,6 +71,7 @@ def sarif_schema() -> Any:
     return json.JSONDecoder().raw_decode(text[text.index(b"{") :].decode(errors="replace"))[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("report", [REPORT, INCOMPLETE])
 def test_sarif_is_valid(sarif_schema: Any, report: Report) -> None:
     """The SARIF file is valid by its schema, whatever names it contains."""

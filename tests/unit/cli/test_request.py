@@ -32,6 +32,7 @@ REQUESTS = st.builds(
 )
 
 
+@pytest.mark.slow
 @given(REQUESTS)
 def test_the_command_line_says_the_same_again(request: Request) -> None:
     """The command that a report prints gives the same request."""
@@ -57,6 +58,7 @@ def test_a_described_cluster_is_asked_for_again(words: list[str]) -> None:
     assert request_of(parse(shlex.split(command_of(request))[1:])) == request
 
 
+@pytest.mark.slow
 @given(REQUESTS)
 def test_json_and_back(request: Request) -> None:
     """A request is the same after writing it to JSON and reading it."""

@@ -47,6 +47,7 @@ def root(here: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return here / "repo"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("where", "path"), [(".", "."), ("k8s", "."), ("..", "repo/k8s"), (".", "{root}/k8s")])
 def test_a_revision_is_compared_with_the_work_tree(
     root: Path, command: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, where: str, path: str
@@ -61,6 +62,7 @@ def test_a_revision_is_compared_with_the_work_tree(
     assert {each: each.read_bytes() for each in root.rglob("*") if each.is_file()} == files
 
 
+@pytest.mark.slow
 def test_newer_commits_of_the_base_are_not_taken_back(root: Path, command: Callable[..., Any]) -> None:
     """A branch that is behind is compared with the common ancestor."""
     git("branch", "topic")
@@ -71,6 +73,7 @@ def test_newer_commits_of_the_base_are_not_taken_back(root: Path, command: Calla
     assert "No object that was read differs" in command("drill", "-f", ".", "--from", "main", *QUICK).out
 
 
+@pytest.mark.slow
 def test_a_new_folder_is_all_added(root: Path, command: Callable[..., Any]) -> None:
     """The revision need not have the path."""
     commit({"new/web.yaml": READER})
@@ -124,6 +127,7 @@ def test_a_revision_gets_the_subcharts_of_its_versions(root: Path, here: Path) -
     assert [each.name for each in (here / "copy/charts").iterdir()] == ["a-1.2.3.tgz"]
 
 
+@pytest.mark.slow
 def test_a_file_that_cannot_be_read_is_not_deleted(root: Path, command: Callable[..., Any]) -> None:
     """Its objects are unknown, both when it breaks and when it is repaired."""
     commit({"k8s/env.yaml": SETTINGS + "---\napiVersion: v1\nkind: [\n"})
@@ -149,6 +153,7 @@ def test_a_chart_that_renders_at_random_or_not_at_all(root: Path, command: Calla
     assert (failing.code, "eleted" in failing.out) == (3, False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("old", "new"), [("k8s", "deploy/web"), ("k8s/web.yaml", "k8s/app.yaml")])
 def test_a_renamed_input_is_compared(root: Path, command: Callable[..., Any], old: str, new: str) -> None:
     """Its objects are not new, also before git knows of the move."""
@@ -159,6 +164,7 @@ def test_a_renamed_input_is_compared(root: Path, command: Callable[..., Any], ol
     assert (ran.code, "No object that was read differs" in ran.out) == (0, True)
 
 
+@pytest.mark.slow
 def test_a_revision_that_cannot_be_read_gives_no_answer(root: Path, command: Callable[..., Any]) -> None:
     """Nothing shows that the findings are old."""
     commit({"k8s/web.yaml": "apiVersion: v1\nkind: [\n"})
@@ -190,6 +196,7 @@ def clone(root: Path, monkeypatch: pytest.MonkeyPatch, *options: str) -> None:
     monkeypatch.chdir(root.parent / "clone")
 
 
+@pytest.mark.slow
 def test_a_shallow_clone_is_not_blamed(
     root: Path, compared: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -206,6 +213,7 @@ def test_a_shallow_clone_is_not_blamed(
     assert compared("origin/main") == (0, [])
 
 
+@pytest.mark.slow
 def test_a_shallow_clone_knows_its_parents(
     root: Path, compared: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -217,6 +225,7 @@ def test_a_shallow_clone_knows_its_parents(
     assert compared("origin/main") == (0, ["ConfigMap/more"])
 
 
+@pytest.mark.slow
 def test_a_branch_that_lags_is_no_rollback(root: Path, compared: Callable[..., Any]) -> None:
     """A newer tag is compared as it is, and so is a branch if an old commit is checked out."""
     git("branch", "topic")
@@ -228,6 +237,7 @@ def test_a_branch_that_lags_is_no_rollback(root: Path, compared: Callable[..., A
     assert compared("main")[1] == ["ConfigMap/more"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [(), ("--filter=blob:none",)])
 def test_a_sparse_checkout(
     root: Path, compared: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, options: tuple[str, ...]
@@ -245,6 +255,7 @@ def test_a_sparse_checkout(
     assert compared("HEAD~", ".") == (0, ["PersistentVolumeClaim/a"])
 
 
+@pytest.mark.slow
 def test_line_ends_of_windows_are_no_change(root: Path, here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The copy has the line ends that git has given the work tree, but not those that a commit has changed."""
     commit({"same.txt": "a\nb\n", "other.txt": "a\nb\n"})
@@ -255,6 +266,7 @@ def test_line_ends_of_windows_are_no_change(root: Path, here: Path, monkeypatch:
     assert [(here / "copy" / each).read_bytes() for each in ("same.txt", "other.txt")] == [b"a\r\nb\r\n", b"a\nb\n"]
 
 
+@pytest.mark.slow
 def test_a_further_work_tree_has_the_remotes(
     root: Path, compared: Callable[..., Any], command: Callable[..., Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -275,6 +287,7 @@ def test_a_further_work_tree_has_the_remotes(
     assert compared("HEAD", "apps") == (0, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["origin/main", "main", "HEAD"])
 def test_a_committed_folder_does_not_replace_the_base(root: Path, compared: Callable[..., Any], name: str) -> None:
     """The user's own folder does, and so does one that is written as a path."""
@@ -288,6 +301,7 @@ def test_a_committed_folder_does_not_replace_the_base(root: Path, compared: Call
     assert compared(f"./{name}") == (0, [])
 
 
+@pytest.mark.slow
 def test_head_is_empty_before_the_first_commit(root: Path, compared: Callable[..., Any]) -> None:
     """The pre-commit hook works from the start."""
     git("checkout", "-q", "--orphan", "first")
@@ -306,6 +320,7 @@ def test_a_named_version_without_objects(root: Path, compared: Callable[..., Any
     assert (code, f"--from {name} has no objects" in said) == (2, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("environments", "changed"),
     [

@@ -123,6 +123,7 @@ def test_clients_discover_what_there_is(client: Client) -> None:
         assert (status, answer["kind"], answer["reason"]) == (404, "Status", "NotFound")
 
 
+@pytest.mark.slow
 def test_objects_change_from_step_to_step(client: Client) -> None:
     """Each step has its own state, and its own resourceVersion."""
     assert client.names(CRASHED, PODS) == ["web-a", "web-b"]
@@ -135,6 +136,7 @@ def test_objects_change_from_step_to_step(client: Client) -> None:
     assert (status, answer["message"], answer["details"]["kind"]) == (404, 'pods "nope" not found', "pods")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("query", "names"),
     [
@@ -153,6 +155,7 @@ def test_objects_are_selected(client: Client, query: str, names: list[str]) -> N
     assert client.names(START, f"{PODS}?{query}") == names
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("query", "message"),
     [
@@ -168,6 +171,7 @@ def test_wrong_selectors_are_refused(client: Client, query: str, message: str) -
     assert (status, answer["reason"], answer["message"]) == (400, "BadRequest", message)
 
 
+@pytest.mark.slow
 def test_events_name_their_object(client: Client) -> None:
     """`kubectl describe` finds the events of an object by its uid."""
     uid = client.ask(MARKED, f"/api/v1/nodes/{WORKER}")[1]["metadata"]["uid"]
@@ -175,6 +179,7 @@ def test_events_name_their_object(client: Client) -> None:
     assert [event["reason"] for event in found] == ["NodeNotReady"]
 
 
+@pytest.mark.slow
 def test_tables_are_those_of_the_own_kubectl(client: Client) -> None:
     """A client that requests a table gets the same cells that `clusterproof kubectl` prints."""
     table = client.ask(DELETED, PODS, **TABLE)[1]
@@ -185,6 +190,7 @@ def test_tables_are_those_of_the_own_kubectl(client: Client) -> None:
     assert [" ".join(row["cells"]) for row in table["rows"]] == [" ".join(line.split()) for line in own[1:]]
 
 
+@pytest.mark.slow
 def test_nothing_can_be_changed(client: Client) -> None:
     """Requests that would change something are answered with status 405, and change nothing."""
     for method in ("POST", "PUT", "PATCH", "DELETE"):
@@ -193,6 +199,7 @@ def test_nothing_can_be_changed(client: Client) -> None:
     assert client.names(START, PODS) == ["web-a", "web-b"]
 
 
+@pytest.mark.slow
 def test_an_error_does_not_end_the_connection(client: Client) -> None:
     """After an error, the connection stays open for the next request, even if the failed one had a body."""
     address = urlsplit(client.server.cluster_address(START))
@@ -213,6 +220,7 @@ def quick(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("clusterproof.models.kubernetes.kubectl.api_server.server.STEP_SECONDS", 0.001)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("quick")
 def test_a_watch_plays_the_story(client: Client) -> None:
     """A watch sends the objects of the step, unless the client has them already, and then all later changes."""
@@ -227,6 +235,7 @@ def test_a_watch_plays_the_story(client: Client) -> None:
     assert only[1]["metadata"]["deletionTimestamp"]
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("quick")
 def test_clients_that_keep_a_list_stay_at_the_step(client: Client) -> None:
     """A client that requests bookmarks, such as k9s, gets the objects of the step and no later changes."""
@@ -238,6 +247,7 @@ def test_clients_that_keep_a_list_stay_at_the_step(client: Client) -> None:
     assert found[3][1]["metadata"]["resourceVersion"] == str(CRASHED + 1)
 
 
+@pytest.mark.slow
 def test_a_watch_ends_in_time(client: Client) -> None:
     """A watch ends after timeoutSeconds, with a complete answer."""
     address = urlsplit(client.server.cluster_address(MARKED))
@@ -251,6 +261,7 @@ def test_a_watch_ends_in_time(client: Client) -> None:
 # ---------------------------------------------------------------- who is answered
 
 
+@pytest.mark.slow
 def test_outages_are_as_in_life(client: Client) -> None:
     """Without etcd the server answers with errors, and without a control plane it refuses connections."""
     status, answer = client.ask(NO_STORE, PODS)
@@ -259,6 +270,7 @@ def test_outages_are_as_in_life(client: Client) -> None:
         client.ask(STOPPED, PODS)
 
 
+@pytest.mark.slow
 def test_only_clients_with_the_kubeconfig_are_answered(client: Client) -> None:
     """A request with a wrong token or another host name is answered with status 401."""
     path = urlsplit(client.server.cluster_address(START)).path
@@ -283,6 +295,7 @@ def trace(here: Path, command: Callable[..., Any]) -> str:
     return "out/replicas-converge-Deployment-web.json"
 
 
+@pytest.mark.slow
 def test_the_command_serves_until_ctrl_c(here: Path, trace: str) -> None:
     """The command writes a kubeconfig file with a context for each step, and Ctrl-C removes it without a message."""
     words = [sys.executable, "-m", "clusterproof", "serve", f"{trace}@3", "--kubeconfig", "kubeconfig"]
@@ -301,6 +314,7 @@ def test_the_command_serves_until_ctrl_c(here: Path, trace: str) -> None:
     assert (running.returncode, out, err, (here / "kubeconfig").exists()) == (0, "", "", False)
 
 
+@pytest.mark.slow
 def test_wrong_arguments(here: Path, trace: str, command: Callable[..., Any]) -> None:
     """A wrong trace, step or port is refused with one line, and so is an existing kubeconfig file."""
     (here / "mine").write_text("precious")
@@ -317,6 +331,7 @@ def test_wrong_arguments(here: Path, trace: str, command: Callable[..., Any]) ->
     assert (here / "mine").read_text() == "precious"
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(KUBECTL is None, reason="kubectl is not installed")
 def test_the_real_kubectl(client: Client, tmp_path: Path) -> None:
     """The real kubectl can read every step, and prints the same tables and errors as `clusterproof kubectl`."""

@@ -44,6 +44,7 @@ def shared(command: Any, here: Path) -> Path:
     return folder
 
 
+@pytest.mark.slow
 def test_no_file_names_a_place_of_this_machine(shared: Path, here: Path) -> None:
     """No output file contains the path of the working folder or of the package, or the text of a manifest."""
     files = [here / "run.json", *(shared / "traces").iterdir()]
@@ -57,6 +58,7 @@ def test_no_file_names_a_place_of_this_machine(shared: Path, here: Path) -> None
         assert "hunter2" not in text
 
 
+@pytest.mark.slow
 def test_a_shared_folder_replays(command: Any, shared: Path, tmp_path_factory: pytest.TempPathFactory) -> None:
     """Manifests and trace replay after moving them together, from any working folder."""
     elsewhere = tmp_path_factory.mktemp("elsewhere") / "folder"
@@ -69,6 +71,7 @@ def test_a_shared_folder_replays(command: Any, shared: Path, tmp_path_factory: p
     assert "have changed" not in ran.out
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "code", "says"),
     [
@@ -93,6 +96,7 @@ def test_replay_says_what_changed(command: Any, shared: Path, old: str, new: str
     assert f"the manifests have changed{' since' * (code == 0)}: {says}" in ran.out + ran.err
 
 
+@pytest.mark.slow
 def test_replay_names_an_object_that_is_gone(command: Any, here: Path) -> None:
     """`replay` names objects and files that no longer exist, also for a trace of a part of the manifests."""
     other = WEB.replace("web", "shop").replace("disk: fast", "disk: slow")
@@ -108,6 +112,7 @@ def test_replay_names_an_object_that_is_gone(command: Any, here: Path) -> None:
     assert said.startswith(("clusterproof: both.yaml:", f"clusterproof: {here / 'both.yaml'}:"))
 
 
+@pytest.mark.slow
 def test_a_trace_with_an_absolute_folder_replays(command: Any, shared: Path, here: Path) -> None:
     """Traces of earlier releases, which have an absolute folder and no record of the manifests, still replay."""
     (trace,) = shared.glob("traces/*.json")
@@ -155,6 +160,7 @@ system = System(Basket(), components=[shop], properties=[no_apple])
 """
 
 
+@pytest.mark.slow
 def test_sets_of_text_replay_in_another_process(here: Path) -> None:
     """Sets of text have the same order in every process, and a trace that contains them replays there."""
     (here / "basket.py").write_text(SETS)

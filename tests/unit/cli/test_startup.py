@@ -40,6 +40,7 @@ def seconds_of(scope: Any) -> int:
     return seconds
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("settings", "seconds"),
     [
@@ -71,6 +72,7 @@ def test_what_is_no_startup_is_refused(settings: dict[str, str], says: str) -> N
     assert str(caught.value).startswith(says)
 
 
+@pytest.mark.slow
 def test_a_trace_from_before_the_setting_replays(tmp_path: Path) -> None:
     """A trace from before this setting replays, with containers that listen as soon as they are ready."""
     (tmp_path / "web.yaml").write_text(PROBED.replace("replicas: 2", "replicas: 1"))
@@ -86,6 +88,7 @@ def test_a_trace_from_before_the_setting_replays(tmp_path: Path) -> None:
     assert main(["replay", str(path)]) == 0
 
 
+@pytest.mark.slow
 def test_a_test_that_was_pinned_before_the_setting_means_the_same() -> None:
     """A pinned test from before this setting keeps its meaning: containers listen as soon as they are ready."""
     before = system_from(manifests=["web.yaml"])

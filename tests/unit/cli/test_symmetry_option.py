@@ -7,6 +7,7 @@ import json
 import pytest
 
 
+@pytest.mark.slow
 def test_the_report_names_the_ids_and_the_whole(command):
     """The report names the interchangeable ids, and the number of states without merging."""
     shown = command("check", "two-phase-commit", "--engine", "learned", "--symmetry", "on", "-v")
@@ -17,6 +18,7 @@ def test_the_report_names_the_ids_and_the_whole(command):
     assert "without merging: up to 288 states" in " ".join(shown.out.split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("words", [(), ("--symmetry", "off"), ("--symmetry", "on", "--engine", "reference")])
 def test_nothing_is_merged(command, words):
     """If symmetry is off or the engine does not support it, all states are counted."""
@@ -28,6 +30,7 @@ def test_nothing_is_merged(command, words):
     assert "by symmetry" not in command("check", "two-phase-commit", *engine, *words).out
 
 
+@pytest.mark.slow
 def test_the_first_screen_says_if_declared_symmetry_is_not_used(command):
     """Who asks for symmetry and gets none reads why; who turns it off or gets it reads nothing."""
     unused, used, off = (

@@ -85,6 +85,7 @@ def validate(command):
     return run
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("log", "words", "code", "said"),
     [
@@ -124,6 +125,7 @@ def test_answers(validate, log: list[Any], words: str, code: int, said: str) -> 
     assert (found, said in text) == (code, True), text
 
 
+@pytest.mark.slow
 def test_checks_have_bounds_that_logs_do_not(validate) -> None:
     """Neither a budget nor the constraint ends a log, and endless hidden steps give UNDETERMINED."""
     assert validate([{"action": "steal"}] * 5, system="free")[0] == 0
@@ -182,6 +184,7 @@ def test_mistakes_are_refused(validate, log: list[Any], words: str, said: str) -
     assert (code, said in text) == (2, True), text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-16-le"])
 def test_encodings_and_standard_input(validate, command, monkeypatch, encoding: str) -> None:
     """Byte order marks, CRLF and blank lines are read from a file and from standard input, and lines are counted."""
@@ -192,6 +195,7 @@ def test_encodings_and_standard_input(validate, command, monkeypatch, encoding: 
     assert "standard input:3:" in command("validate", "shop.py:system", "-").out
 
 
+@pytest.mark.slow
 def test_parse_reads_logs_as_they_are(validate) -> None:
     """A function turns lines into events or skips them, and its exception names the line."""
     assert validate(b"# hello\nsell tea\nsell tea", "--parse", "shop.py:event")[1].startswith("UNEXPLAINED log:3:")
@@ -209,6 +213,7 @@ def test_json_and_the_explained_beginning(validate, command) -> None:
     assert (replayed.code, "2 steps repeated" in replayed.out) == (0, True)
 
 
+@pytest.mark.slow
 def test_beginning_beyond_the_budgets(validate) -> None:
     """A beginning that no check could take is saved too, with a note that it does not replay."""
     _, text = validate([*[{"action": "steal"}] * 3, TEA, TEA], "--out", "out", system="free")

@@ -245,6 +245,7 @@ def test_a_pod_where_none_should_be_goes_when_enough_others_are_available() -> N
     assert surging_rolling_update({"n1": [new("a")], "n2": [unavailable(old("b"))]}, 1, wanted).delete == ("b",)
 
 
+@pytest.mark.slow
 @given(st.lists(st.sampled_from(["old", "old unavailable", "new", "new unavailable", "missing"])), st.integers(1, 5))
 def test_an_update_never_takes_more_available_pods_than_allowed(states: list[str], limit: int) -> None:
     """An update leaves no more nodes without an available pod than maxUnavailable allows, or than there were before."""

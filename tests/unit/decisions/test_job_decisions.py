@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import Any
 
+import pytest
 from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
@@ -57,6 +58,7 @@ def refuse(_: str) -> bool:
 # ---------------------------------------------------------------- indexes
 
 
+@pytest.mark.slow
 @given(st.sets(st.integers(0, 30)), st.sets(st.integers(0, 30)))
 def test_intervals_hold_exactly_what_was_put_in(before: set[int], new: set[int]) -> None:
     """Intervals contain exactly the added indexes in any order, do not touch, and can be read back from their text."""
@@ -80,6 +82,7 @@ def test_what_is_no_index_is_left_out() -> None:
     assert [parse_completion_index(text) for text in ("3", "-1", "x", "")] == [3, None, None, None]
 
 
+@pytest.mark.slow
 @given(st.sets(st.integers(0, 9)), st.sets(st.integers(0, 9)), st.integers(0, 12), st.integers(0, 10))
 def test_the_lowest_free_indexes_come_first(active: set[int], done: set[int], count: int, completions: int) -> None:
     """New pods get the lowest indexes that have not succeeded or failed, and have no running pod."""
@@ -285,6 +288,7 @@ JOBS = st.builds(
 )
 
 
+@pytest.mark.slow
 @given(JOBS, PODS)
 def test_no_sync_runs_more_than_is_wanted(job: JobView, pods: list[JobPod]) -> None:
     """After a sync, at most `parallelism` and no more than the needed pods run, and a sync does not both create and

@@ -63,6 +63,7 @@ def test_what_is_counted_is_known(resource: str, known: bool) -> None:
     assert is_counted(resource) is known
 
 
+@pytest.mark.slow
 @given(AMOUNTS, AMOUNTS, AMOUNTS)
 def test_only_what_is_asked_for_can_be_too_much(
     hard: dict[str, int], used: dict[str, int], usage: dict[str, int]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
@@ -207,6 +208,7 @@ def clusters(draw: st.DrawFn) -> list[NodeInfo]:
     ]
 
 
+@pytest.mark.slow
 @given(pods(), clusters())
 def test_what_is_refused_ahead_is_refused_always(incoming: PlacedPod, nodes: list[NodeInfo]) -> None:
     """A node that is refused in advance is refused in every state of the cluster."""
@@ -215,6 +217,7 @@ def test_what_is_refused_ahead_is_refused_always(incoming: PlacedPod, nodes: lis
             assert feasible(incoming, node, nodes) is not None
 
 
+@pytest.mark.slow
 @given(pods(), clusters())
 def test_independence_of_other_pods_is_what_it_says(incoming: PlacedPod, nodes: list[NodeInfo]) -> None:
     """If no other pod can affect a pod, a node accepts it exactly when the empty node does."""
@@ -226,6 +229,7 @@ def test_independence_of_other_pods_is_what_it_says(incoming: PlacedPod, nodes: 
         assert (feasible(incoming, node, nodes) is None) == (feasible(incoming, bare, empty) is None)
 
 
+@pytest.mark.slow
 @given(pods(), clusters())
 def test_without_dynamic_reasons_the_static_answer_is_the_answer(incoming: PlacedPod, nodes: list[NodeInfo]) -> None:
     """On an empty cluster without cordons, a pod fits exactly on the nodes that are not refused in advance."""
@@ -236,6 +240,7 @@ def test_without_dynamic_reasons_the_static_answer_is_the_answer(incoming: Place
         assert (feasible(incoming, node, empty) is None) == (static_feasible(incoming.spec, node.spec) is None)
 
 
+@pytest.mark.slow
 @given(pods(), clusters())
 def test_only_pods_that_are_felt_change_where_a_pod_may_go(incoming: PlacedPod, nodes: list[NodeInfo]) -> None:
     """If there is enough room, only pods that are known to affect a pod change where it may run."""
@@ -247,6 +252,7 @@ def test_only_pods_that_are_felt_change_where_a_pod_may_go(incoming: PlacedPod, 
         assert feasible(incoming, node, roomy) == feasible(incoming, less, felt)
 
 
+@pytest.mark.slow
 @given(pods(), clusters())
 def test_every_reason_leads_to_a_field(incoming: PlacedPod, nodes: list[NodeInfo]) -> None:
     """Each reason names a field of the manifest, unless other pods or their number are the reason."""

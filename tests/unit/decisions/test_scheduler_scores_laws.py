@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from attrs import evolve
 from hypothesis import given
 from hypothesis import strategies as st
@@ -22,6 +23,8 @@ from clusterproof.models.kubernetes.api import (
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import MAX_NODE_SCORE, NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, score_plugins, select_host
+
+pytestmark = pytest.mark.slow
 
 KEYS = st.sampled_from((HOSTNAME, ZONE))
 SELECTORS = st.sampled_from((LabelSelector(match_labels={"app": "web"}), LabelSelector(), None))

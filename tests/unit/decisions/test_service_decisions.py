@@ -93,6 +93,7 @@ def test_only_pods_reach_the_cluster_address_with_their_own_address(origin: Orig
 states = st.lists(st.tuples(st.sampled_from(["ready", "terminating", "dead"]), st.booleans()), max_size=5)
 
 
+@pytest.mark.slow
 @given(rows=states, internal=st.booleans(), external=st.booleans(), accessible=st.booleans())
 def test_no_dead_endpoint_is_ever_used(
     rows: list[tuple[str, bool]], internal: bool, external: bool, accessible: bool

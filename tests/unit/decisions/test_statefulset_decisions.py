@@ -209,6 +209,7 @@ VIEWS = st.builds(
 )
 
 
+@pytest.mark.slow
 @given(VIEWS, PODS)
 def test_no_sync_touches_a_name_twice_or_one_in_use(view: StatefulSetView, pods: list[StatefulPod]) -> None:
     """A sync creates only missing wanted pods, and deletes only existing ones, each at most once."""
@@ -226,6 +227,7 @@ def test_no_sync_touches_a_name_twice_or_one_in_use(view: StatefulSetView, pods:
         assert len(writes) <= 1
 
 
+@pytest.mark.slow
 @given(VIEWS, PODS)
 def test_ordered_ready_creates_and_deletes_only_beside_pods_that_are_well(
     view: StatefulSetView, pods: list[StatefulPod]

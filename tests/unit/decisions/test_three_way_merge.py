@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -102,6 +103,7 @@ json_objects = st.recursive(
 objects = st.dictionaries(st.sampled_from("abc"), json_objects, max_size=3)
 
 
+@pytest.mark.slow
 @given(last=objects, live=objects, new=objects)
 def test_applying_twice_changes_nothing_more(last: Any, live: Any, new: Any) -> None:
     """Applying a manifest twice changes nothing the second time, and the object has every value of the manifest."""

@@ -99,6 +99,7 @@ def test_an_application_gets_only_its_own_settings_and_volumes():
     assert [each.metadata.name for each in found.persistent_volumes] == ["data-web-0", "data-web-1"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("replicas", "missing"), [(98, None), (99, 1)])
 def test_room_is_counted_on_all_nodes(replicas, missing):
     """Fifty usable workers hold two pods each, so one that is lost leaves room for 98."""

@@ -61,6 +61,7 @@ def limit_runs(monkeypatch, where):
     monkeypatch.setattr(World, "play", limited)
 
 
+@pytest.mark.slow
 def test_three_pods_survive_a_lost_worker(drill) -> None:
     """Without a limit in the way, the input of these tests has an answer."""
     code, cell = drill()
@@ -68,6 +69,7 @@ def test_three_pods_survive_a_lost_worker(drill) -> None:
     assert (code, cell["outcome"]) == (0, "some")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("names", [2, 3], ids=["while deploying", "during the event"])
 def test_too_few_pod_names_give_no_answer(drill, monkeypatch, names) -> None:
     """If the model has no name left for a pod that Kubernetes would create, the cell says so and the exit code is 3."""
@@ -78,6 +80,7 @@ def test_too_few_pod_names_give_no_answer(drill, monkeypatch, names) -> None:
     assert "more pods at once" in cell["action"]
 
 
+@pytest.mark.slow
 def test_a_run_is_repeated_with_more_pod_names(drill, monkeypatch, tmp_path) -> None:
     """A run that is out of names gets more, and its trace is replayed with as many."""
     size = pod_templates.pool_size
@@ -106,6 +109,7 @@ def test_a_limit_while_the_new_nodes_are_prepared(drill, monkeypatch) -> None:
     assert (code, cell["outcome"]) == (3, "no answer")
 
 
+@pytest.mark.slow
 def test_a_limit_in_the_rollout_before_an_event(drill, monkeypatch) -> None:
     """A worker is also lost after a rollout, so the cell has no answer if that rollout has none."""
     limit_runs(monkeypatch, lambda _, event: event.name == "rollout")
@@ -114,6 +118,7 @@ def test_a_limit_in_the_rollout_before_an_event(drill, monkeypatch) -> None:
     assert (code, cell["outcome"]) == (3, "no answer")
 
 
+@pytest.mark.slow
 def test_a_further_event_without_an_answer_is_shown(report, monkeypatch) -> None:
     """An event that is hidden when it adds no harm is shown if only it has no answer."""
     limit_runs(monkeypatch, lambda _, event: event.name == "scale-down")
@@ -122,6 +127,7 @@ def test_a_further_event_without_an_answer_is_shown(report, monkeypatch) -> None
     assert (found["exit_code"], found["shown_events"][-1]) == (3, "scale-down")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("limited", [None, "container-crash", "bad-release"])
 def test_a_fix_needs_an_answer_for_every_event(report, monkeypatch, limited) -> None:
     """A second pod is not proposed if it leaves an event without an answer, even one that was an endless outage."""
@@ -134,6 +140,7 @@ def test_a_fix_needs_an_answer_for_every_event(report, monkeypatch, limited) -> 
     assert [each["kind"] for each in (*found["changes"], *found["questions"])] == ["second-pod"] * (not limited)
 
 
+@pytest.mark.slow
 def test_a_fix_without_an_answer_in_the_whole_cluster(report, monkeypatch) -> None:
     """Fixes that help alone become questions if the cluster with all of them has no answer."""
     limit_runs(monkeypatch, lambda world, _: world.cluster.pods == 4)
@@ -145,6 +152,7 @@ def test_a_fix_without_an_answer_in_the_whole_cluster(report, monkeypatch) -> No
     }
 
 
+@pytest.mark.slow
 def test_no_fix_is_tried_among_neighbours_that_cannot_be_deployed(report, monkeypatch) -> None:
     """If room is short and the deployment reaches a limit, a known outage is still reported, without fixes."""
     monkeypatch.setattr(pod_templates, "pool_size", lambda *_: 2)
@@ -154,6 +162,7 @@ def test_no_fix_is_tried_among_neighbours_that_cannot_be_deployed(report, monkey
     assert (found["exit_code"], found["changes"]) == (1, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_deploying", [True, False], ids=["while deploying", "during the event"])
 def test_a_limit_while_a_trace_is_replayed(report, tmp_path, monkeypatch, capsys, is_deploying) -> None:
     """`replay` says in one line that the run of a drill does not end."""
@@ -167,6 +176,7 @@ def test_a_limit_while_a_trace_is_replayed(report, tmp_path, monkeypatch, capsys
     assert line.endswith("the run cannot be simulated to its end: the cluster does not converge")
 
 
+@pytest.mark.slow
 def test_a_limit_at_the_fault_of_a_story(monkeypatch, capsys) -> None:
     """`story` says in one line that its fault finds no free id."""
     do = Simulator.do
@@ -182,6 +192,7 @@ def test_a_limit_at_the_fault_of_a_story(monkeypatch, capsys) -> None:
     assert capsys.readouterr().err.endswith("no id is left, so there is no story to tell\n")
 
 
+@pytest.mark.slow
 def test_an_interrupted_drill_counts_workloads_with_some_answers(monkeypatch) -> None:
     """The headline and the number of drilled workloads agree after Ctrl-C."""
 

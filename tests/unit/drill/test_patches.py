@@ -26,6 +26,7 @@ def test_every_kind_of_fix_is_tried() -> None:
     assert {*HELPED} == {*" ".join(NOT_HELPED).split()} == {each.name for each in FIX_RULES} - elsewhere
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize")
 @pytest.mark.parametrize("name", HELPED)
 def test_kustomize_makes_what_was_tried(name: str, tmp_path: Path) -> None:

@@ -64,6 +64,7 @@ def test_skipped_strikes_change_no_answer(events: str, objects: Any, monkeypatch
     ]
 
 
+@pytest.mark.slow
 def test_a_strike_that_is_skipped_wrongly_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     """If no Service counts as exposed, the outage after a rollout is missed, and the comparison shows it."""
     monkeypatch.setattr(strikes, "_groups", lambda *_: {})
@@ -73,6 +74,7 @@ def test_a_strike_that_is_skipped_wrongly_is_noticed(monkeypatch: pytest.MonkeyP
     assert cells(quick) != cells(drill_cells("zone-lost", SPREAD))
 
 
+@pytest.mark.slow
 def test_one_placement_keeps_the_sizes_of_the_workers() -> None:
     """A DaemonSet fills the small workers of one zone, so both pods go to the other, however crowded the cluster is."""
     agent = workload("agent", requests(cpu=1, memory="2Gi"), kind="DaemonSet")

@@ -159,6 +159,7 @@ CELLS = [FINE, SIX_MINUTES, FOR_GOOD, STUCK, attrs.evolve(UNLUCKY, stuck=STUCK.s
 NAMES = st.builds(str.__mul__, st.sampled_from("abc"), st.sampled_from([1, 2, 20, 35, 63, 253]))
 
 
+@pytest.mark.slow
 @settings(max_examples=scaled(20), deadline=None)
 @given(st.dictionaries(NAMES, st.fixed_dictionaries({e.name: st.sampled_from(CELLS) for e in EVENTS}), min_size=1))
 def test_any_table_fits_one_screen(cells: dict[str, dict[str, Outcome]]) -> None:

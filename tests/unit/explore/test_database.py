@@ -29,6 +29,7 @@ def remembered(draw: st.DrawFn) -> StoredCounterexample:
     )
 
 
+@pytest.mark.slow
 @given(remembered())
 def test_what_is_kept_is_read(kept):
     """A stored counterexample is read without a change."""
@@ -41,6 +42,7 @@ json_values = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(st.binary() | json_values.map(lambda value: json.dumps(value).encode()))
 def test_garbage_is_no_memory(data):
     """Unrelated data in the database is ignored without an error."""

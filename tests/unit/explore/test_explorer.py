@@ -52,6 +52,7 @@ def verdicts(result):
 # ---------------------------------------------------------------- bounds and seeds
 
 
+@pytest.mark.slow
 def test_a_seed_repeats_a_run():
     """The same seed gives the same result except for the time, and another seed a different one."""
     runs = [
@@ -107,6 +108,7 @@ def test_depth_bounds_the_steps_of_a_walk():
     assert 0 < result.coverage.steps <= result.coverage.walks
 
 
+@pytest.mark.slow
 def test_it_ends_by_itself_when_all_is_decided():
     """An exploration ends as soon as every claim is refuted."""
     result = explore_system(shop(nothing_is_lost, something_is_lost), seed=1, bounds=Bounds(seconds=20))
@@ -116,6 +118,7 @@ def test_it_ends_by_itself_when_all_is_decided():
     assert result.seconds < 10
 
 
+@pytest.mark.slow
 def test_ctrl_c_gives_a_result():
     """The first Ctrl-C ends the walks, and returns the shortened counterexamples that were found so far."""
 
@@ -135,6 +138,7 @@ def test_ctrl_c_gives_a_result():
 # ---------------------------------------------------------------- verdicts
 
 
+@pytest.mark.slow
 def test_each_broken_claim_has_its_own_trace():
     """Two violated claims of one property are both found, each with a shortest trace."""
     (result,) = explore_system(shop(two_claims), **SHORT).properties
@@ -145,6 +149,7 @@ def test_each_broken_claim_has_its_own_trace():
     ]
 
 
+@pytest.mark.slow
 def test_only_a_witness_proves_anything():
     """Only a property with a witness is proved; everything else without a counterexample is undetermined."""
     result = explore_system(shop(a_job_may_be_lost, lost_and_up_at_the_start, all_is_done), **SHORT)
@@ -158,6 +163,7 @@ def test_only_a_witness_proves_anything():
     assert not result.exhaustive
 
 
+@pytest.mark.slow
 def test_stop_at_first():
     """With stop_at_first, the search ends at the first refutation, but not at a witness."""
     result = explore_system(
@@ -168,6 +174,7 @@ def test_stop_at_first():
     assert "stopped at the first refutation" in str(result.explorations[0].cut)
 
 
+@pytest.mark.slow
 def test_a_forbidden_deadlock_is_found():
     """A state without steps is reported if the system forbids deadlocks."""
     result = explore_system(shop(all_is_done, crashes=0, deadlock="forbidden"), **SHORT)
@@ -208,6 +215,7 @@ def test_an_action_that_raises():
     assert "(after chaos.count(), chaos.count(), chaos.count())" in other.reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("raising", [inverse_is_small, inverse_settles], ids=lambda one: one.name)
 def test_a_property_that_raises(raising):
     """A property that raises is an ERROR with the steps, and the others keep their verdicts."""
@@ -218,6 +226,7 @@ def test_a_property_that_raises(raising):
     assert "raised ZeroDivisionError: division by zero (after chaos.walk(), chaos.arrive())" in error.reason
 
 
+@pytest.mark.slow
 def test_a_property_that_raises_is_no_refutation():
     """A property that raises does not count as the first refutation, so the walks continue for the others."""
     result = explore_system(
@@ -230,6 +239,7 @@ def test_a_property_that_raises_is_no_refutation():
 # ---------------------------------------------------------------- memory
 
 
+@pytest.mark.slow
 def test_what_was_found_is_tried_first():
     """A second run with the same database shows the stored counterexample without a walk."""
     database = InMemoryExampleDatabase()
@@ -241,6 +251,7 @@ def test_what_was_found_is_tried_first():
     assert steps(second.traces[0]) == steps(first.traces[0]) == ["worker[j0].start()", "FAULT crash()"]
 
 
+@pytest.mark.slow
 def test_nothing_is_lost_when_a_run_is_killed(monkeypatch):
     """A counterexample is stored before it is shortened, so that the next run finds it even if this one is killed."""
 
@@ -259,6 +270,7 @@ def test_nothing_is_lost_when_a_run_is_killed(monkeypatch):
     assert [len(kept) for kept in database.data.values()] == [1]
 
 
+@pytest.mark.slow
 def test_what_is_fixed_is_forgotten(monkeypatch):
     """A stored counterexample that no longer violates anything is deleted."""
     database = InMemoryExampleDatabase()
@@ -274,6 +286,7 @@ def test_what_is_fixed_is_forgotten(monkeypatch):
     assert not any(database.data.values())
 
 
+@pytest.mark.slow
 def test_what_needs_a_fault_that_is_not_in_scope_is_kept():
     """A stored counterexample that needs a fault outside of the scope is kept for other scopes."""
     database = InMemoryExampleDatabase()
@@ -301,6 +314,7 @@ def test_what_was_fixed_into_an_exception_is_an_error(monkeypatch):
     assert "arrive() raised KeyError: 'mistyped' (after chaos.walk())" in result.reason
 
 
+@pytest.mark.slow
 def test_garbage_in_the_database_is_harmless():
     """Invalid entries in the database are deleted, except those with unknown
     names, which may belong to another scope.
@@ -325,6 +339,7 @@ def scopes(*sizes: int, judged: Any = nothing_is_lost) -> list[ScopeChoice]:
     return [ScopeChoice(make=lambda size=size: shop(judged, jobs=size), settings={"jobs": str(size)}) for size in sizes]
 
 
+@pytest.mark.slow
 def test_a_smaller_scope_is_preferred():
     """A counterexample from a large scope is shown in the smallest scope in which it is possible, and the trace names
     this scope.
@@ -341,6 +356,7 @@ def test_a_smaller_scope_is_preferred():
     assert result.coverage.walks == 0
 
 
+@pytest.mark.slow
 def test_every_scope_is_drawn():
     """A few dozen walks include every scope."""
     result = explore_scopes(scopes(1, 2, 3, judged=all_is_done), **{**SHORT, "examples": 30})
@@ -348,6 +364,7 @@ def test_every_scope_is_drawn():
     assert result.coverage.scopes == ("jobs=1", "jobs=2", "jobs=3")
 
 
+@pytest.mark.slow
 def test_runs_that_break_nothing_are_shown():
     """As many different runs without a violation are shown as requested, and by default none."""
     shown = explore_system(shop(all_is_done, jobs=2), show=3, **SHORT).coverage.runs
@@ -357,6 +374,7 @@ def test_runs_that_break_nothing_are_shown():
     assert len({tuple(sorted({str(step) for step in run.steps})) for run in shown}) == 3
 
 
+@pytest.mark.slow
 def test_coverage_counts_what_happened():
     """The coverage counts actions that fired, faults that struck, and claims, and names properties without a claim."""
     result = explore_system(shop(two_claims, all_is_done, without=[crash], crashes=0), **SHORT)
@@ -367,6 +385,7 @@ def test_coverage_counts_what_happened():
     assert set(result.never_fired) == {"worker.retry", "machine.recover", "machine.explode"}
 
 
+@pytest.mark.slow
 def test_actions_and_marks_are_counted():
     """The result says how often each action was taken and each mark was recorded, also if never."""
     stairs = Component("stairs")

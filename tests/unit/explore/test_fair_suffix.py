@@ -52,6 +52,7 @@ def test_a_rest_breaks_a_promise():
     assert result.traces[0].stutters
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("judged", [all_is_done, the_machine_is_up, the_lost_are_done], ids=lambda one: one.name)
 def test_a_rest_that_keeps_the_promise_is_fine(judged):
     """A run that ends in a good state does not refute a liveness property."""
@@ -66,6 +67,7 @@ def test_a_loop_breaks_a_promise():
     assert steps(result)[1] is not None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("promise", "verdict"), [(weak, Verdict.REFUTED), (strong, Verdict.UNDETERMINED)])
 def test_a_loop_must_be_fair(monkeypatch, promise, verdict):
     """An action that is enabled only now and then may never be taken with weak fairness, but is taken with strong
@@ -90,6 +92,7 @@ def one_leads_to_two(n: Number) -> Whenever:
     return Whenever(given=n.value == 1, then=n.value == 2)
 
 
+@pytest.mark.slow
 def test_what_was_given_before_the_end_is_still_owed():
     """A leads_to whose premise held only once must still be answered later."""
     result = explored(numbers(one_leads_to_five, only=[walk, arrive]))
@@ -99,16 +102,19 @@ def test_what_was_given_before_the_end_is_still_owed():
     assert explored(numbers(one_leads_to_two, only=[walk, arrive])).verdict is Verdict.REFUTED  # no action is fair
 
 
+@pytest.mark.slow
 def test_nothing_is_owed_where_nothing_was_given():
     """A leads_to whose premise never holds is not refuted."""
     assert explored(shop(the_lost_are_done, without=[retry, crash])).verdict is not Verdict.REFUTED
 
 
+@pytest.mark.slow
 def test_a_pool_that_is_exhausted_is_no_rest():
     """A run that needs another id from an empty pool does not count as finished."""
     assert explored(box(never_full)).verdict is Verdict.UNDETERMINED
 
 
+@pytest.mark.slow
 def test_faults_without_a_budget_are_not_taken_for_ever():
     """Known limit: a run that violates a property only with endless faults is not found by random walks."""
     assert explored(shop(the_machine_is_up, crashes=unbounded)).verdict is Verdict.UNDETERMINED

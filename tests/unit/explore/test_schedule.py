@@ -41,6 +41,7 @@ def walked(system: Any, config: SwarmConfig, length: int = 30) -> list[StepName]
     return [step for number in range(20) for step in walker.walk(config, random.Random(number), length).steps]
 
 
+@pytest.mark.slow
 @settings(max_examples=25, deadline=None)
 @given(st.sampled_from(["worker.start", "worker.finish", "machine.crash", "machine.recover"]), st.data())
 def test_what_is_off_is_never_taken(name, data):
@@ -111,6 +112,7 @@ def test_a_disturbance_is_what_nobody_promised():
     assert [str(i) for i in context.instances if is_disturbance(i)] == ["holder.let_go()"]
 
 
+@pytest.mark.slow
 @given(swarm_configs([NAMES, NAMES[:1], ()]))
 def test_manners_are_drawn_within_bounds(config):
     """A drawn mix uses only actions of its scope, and switches off at most half of them."""
@@ -151,6 +153,7 @@ def weighted(often: float, fault: float = 1) -> System[Number]:
     return System(Number(), components=[counter], budgets={jump: 1000})
 
 
+@pytest.mark.slow
 def test_declared_weights_count():
     """An action with weight 9 is taken nine times as often as one without, and a fault with a small weight seldom."""
     config = SwarmConfig(disturbance_rate=0.5, restart_rate=0.0)

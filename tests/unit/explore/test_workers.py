@@ -34,6 +34,7 @@ def timeless(result: CheckResult) -> CheckResult:
     return attrs.evolve(result, seconds=0.0, peak_mib=0.0, coverage=attrs.evolve(result.coverage, seconds=0.0))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("make", "options"),
     [
@@ -51,6 +52,7 @@ def test_the_number_of_cores_changes_nothing(make, options):
     assert one == three
 
 
+@pytest.mark.slow
 def test_other_processes_take_their_rounds(monkeypatch):
     """With two processes, the first one takes only every second round."""
     taken, take = [], workers.Rounds.take
@@ -60,6 +62,7 @@ def test_other_processes_take_their_rounds(monkeypatch):
     assert (taken, result.coverage.examples) == ([0, 2], 14)
 
 
+@pytest.mark.slow
 def test_the_rounds_of_a_dead_process_are_repeated(monkeypatch):
     """If a process dies within a round, the first one does the rest, with the same result."""
     share = Workers._share
@@ -76,6 +79,7 @@ def test_the_rounds_of_a_dead_process_are_repeated(monkeypatch):
     assert timeless(explore_system(shop(all_is_done, jobs=3), workers=2, **SHORT)) == expected
 
 
+@pytest.mark.slow
 def test_reports_do_not_pile_up(monkeypatch):
     """If the first process is slow, it accepts few reports beyond the next round of another, with the same result."""
     options, queue, leads = {**SHORT, "examples": 40, "steps": 5}, Workers._queue, []
@@ -95,6 +99,7 @@ def test_reports_do_not_pile_up(monkeypatch):
     assert max(leads) <= 5  # of 9
 
 
+@pytest.mark.slow
 def test_no_process_is_left(monkeypatch):
     """The other processes end with the search, also if it stops early."""
     children, close = [], Workers.close
@@ -105,6 +110,7 @@ def test_no_process_is_left(monkeypatch):
         os.kill(*children, 0)
 
 
+@pytest.mark.slow
 def test_forgotten_values_change_nothing(monkeypatch):
     """A search that begins each round with empty caches has the same result."""
     expected = timeless(explore_system(shop(two_claims, all_is_done, jobs=3), **SHORT))

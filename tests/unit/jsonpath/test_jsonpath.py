@@ -152,6 +152,7 @@ def test_text_is_printed_as_it_is(text: str) -> None:
     assert printed(text) == text
 
 
+@pytest.mark.slow
 @given(st.dictionaries(st.text(min_size=1, max_size=5), st.integers(), max_size=5), st.data())
 def test_any_key_can_be_escaped(fields: dict[str, int], data: st.DataObject) -> None:
     """Every field can be selected by its name, with a backslash before each character."""

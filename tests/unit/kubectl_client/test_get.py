@@ -253,6 +253,7 @@ def test_tables_without_headings() -> None:
     ]
 
 
+@pytest.mark.slow
 @given(st.recursive(st.none() | st.booleans() | st.integers() | st.text(), st.lists, max_leaves=9))
 @example("\x85")
 @example("a\u2028\nb")
@@ -342,6 +343,7 @@ def told(c: Cluster, *words: str) -> KubectlOutput:
     return rollout_status(Instant(cluster=c), words, namespace="default")
 
 
+@pytest.mark.slow
 def test_a_rollout_is_followed() -> None:
     """`rollout status` describes every phase of a rollout, from a new spec to the last replica."""
     c = running_cluster(deployment(2), rollouts=1)

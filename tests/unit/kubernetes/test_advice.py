@@ -29,6 +29,8 @@ from support.kubernetes.clusters import (
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 
+pytestmark = pytest.mark.slow
+
 PROPERTIES = ("service-available", "replicas-converge", "drain-terminates")
 
 

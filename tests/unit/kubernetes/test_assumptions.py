@@ -11,6 +11,7 @@ def assumptions(*documents, second=()):
     return "\n".join(small_system(*documents, second=second, properties=()).assumptions)
 
 
+@pytest.mark.slow
 def test_a_budget_that_changes_later_is_named():
     """If a later manifest changes a budget, an assumption says that the model uses only one version."""
     first, later = disruption_budget("maxUnavailable: 1"), disruption_budget("maxUnavailable: 0")
@@ -19,6 +20,7 @@ def test_a_budget_that_changes_later_is_named():
     assert "changes in a later manifest" not in assumptions(deployment(1), first, second=[first])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "says"),
     [
@@ -45,6 +47,7 @@ def test_local_traffic(kind, says):
     assert says in assumptions(deployment(1), f"{{apiVersion: v1, kind: Service, metadata: {{name: s}}, spec: {spec}}}")
 
 
+@pytest.mark.slow
 def test_what_scores_rest_on_is_named():
     """The first assumption says whether scores decide, and for which size of nodes they were computed."""
     by_score = small_system(deployment(1), scheduler="highest-score", properties=()).assumptions
@@ -61,6 +64,7 @@ HOSTS = "topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app:
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "said"),
     [
@@ -117,6 +121,7 @@ def test_a_probe_on_an_undeclared_port_is_named(container, said):
     assert ("something is assumed to listen on port 81, which its probes ask" in lines) is said
 
 
+@pytest.mark.slow
 def test_what_is_not_known_of_jobs_is_named():
     """Assumptions say when Jobs start, how long they take, and how they fail."""
     policy = "podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [42]}}]}"

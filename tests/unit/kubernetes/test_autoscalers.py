@@ -64,6 +64,7 @@ def remembering(c: Cluster, **fields: Any) -> Cluster:
 # ---------------------------------------------------------------- rounds
 
 
+@pytest.mark.slow
 def test_the_demand_begins_at_what_the_manifest_is_right_for() -> None:
     """At the start, the demand fits the replicas in the manifest, so the autoscaler changes nothing."""
     c = calm(2)
@@ -74,6 +75,7 @@ def test_the_demand_begins_at_what_the_manifest_is_right_for() -> None:
     assert not is_enabled(c, autoscaler_controller.update_status, HPA)
 
 
+@pytest.mark.slow
 def test_the_size_follows_the_demand() -> None:
     """Three times the demand gives three pods, which the autoscaler writes to the Deployment in one step."""
     c = scaled(demanded(calm(), 300))
@@ -83,6 +85,7 @@ def test_the_size_follows_the_demand() -> None:
     assert (status.current_replicas, status.desired_replicas, status.current) == (3, 3, 150)
 
 
+@pytest.mark.slow
 def test_no_more_than_max_replicas_are_asked_for() -> None:
     """The autoscaler asks for at most maxReplicas, and the pool has enough ids for them."""
     c = scaled(demanded(calm(), 900))
@@ -91,11 +94,13 @@ def test_no_more_than_max_replicas_are_asked_for() -> None:
     assert len(c.scope.pods_of_deployment[WEB]) == 6
 
 
+@pytest.mark.slow
 def test_a_deployment_below_min_replicas_grows_when_it_is_deployed() -> None:
     """A Deployment with fewer replicas than minReplicas is scaled up when it is deployed."""
     assert calm(1, minimum=2).deployments[WEB].replicas == 2
 
 
+@pytest.mark.slow
 def test_an_autoscaler_is_off_at_size_zero() -> None:
     """With 0 replicas, the autoscaler is off."""
     c = changed(calm(), "deployments", WEB, replicas=0)
@@ -103,6 +108,7 @@ def test_an_autoscaler_is_off_at_size_zero() -> None:
     assert not is_enabled(c, autoscaler_controller.scale, HPA)
 
 
+@pytest.mark.slow
 def test_pods_that_are_not_ready_use_nothing_and_move_nothing() -> None:
     """If one of two pods is not ready, the other has the whole demand, but the replicas stay."""
     c = changed(calm(2), "pods", A, ready=False)
@@ -110,6 +116,7 @@ def test_pods_that_are_not_ready_use_nothing_and_move_nothing() -> None:
     assert autoscaler_controller.wanted_size(c, HPA) == 2
 
 
+@pytest.mark.slow
 def test_without_a_ready_pod_nobody_knows_anything() -> None:
     """Without a ready pod there is no metric, and the replicas stay."""
     c = changed(demanded(calm(), 300), "pods", A, ready=False)
@@ -118,6 +125,7 @@ def test_without_a_ready_pod_nobody_knows_anything() -> None:
     assert after(c, autoscaler_controller.update_status, HPA).autoscalers[HPA].current is None
 
 
+@pytest.mark.slow
 def test_without_requests_there_is_no_utilization() -> None:
     """Without CPU requests there is no utilization, so the replicas stay, and an assumption says so."""
     system = small_system(deployment(container="args: []"), autoscaler(), demands={("Deployment", "web"): LEVELS})
@@ -145,6 +153,7 @@ def test_an_autoscaler_without_target_is_named() -> None:
     assert any("scales nothing, because Job/web does not exist" in line for line in system.assumptions)
 
 
+@pytest.mark.slow
 def test_other_kinds_are_scaled_too() -> None:
     """StatefulSets and ReplicaSets are scaled, too."""
     solo = autoscaler(2, target="ReplicaSet", name="solo")
@@ -169,6 +178,7 @@ def test_a_lower_demand_waits_for_the_window() -> None:
     assert scaled(c).deployments[WEB].replicas == 1
 
 
+@pytest.mark.slow
 def test_a_higher_recommendation_takes_the_place_of_lower_ones() -> None:
     """A higher recommendation removes earlier lower ones, which no longer matter."""
     c = scaled(demanded(scaled(demanded(calm(3), 200)), 100))
@@ -187,6 +197,7 @@ def test_a_window_for_scaling_up_keeps_the_size_down() -> None:
     assert c.autoscaler_memories[HPA].keeps_down[Size(1)] == Timer(120)
 
 
+@pytest.mark.slow
 def test_the_next_round_is_fifteen_seconds_away() -> None:
     """The next round starts 15 seconds after a change of the replicas."""
     c = demanded(scaled(demanded(calm(1, maximum=9), 300)), 900)
@@ -196,6 +207,7 @@ def test_the_next_round_is_fifteen_seconds_away() -> None:
     assert is_enabled(c, autoscaler_controller.scale, HPA)
 
 
+@pytest.mark.slow
 def test_a_policy_with_a_long_period_counts_what_was_changed() -> None:
     """With a policy of one pod per minute, the second pod has to wait."""
     c = scaled(demanded(calm(1, spec=SLOWLY), 300))
@@ -208,6 +220,7 @@ def test_a_policy_with_a_long_period_counts_what_was_changed() -> None:
     assert autoscaler_controller.wanted_size(forgotten, HPA) == 3
 
 
+@pytest.mark.slow
 def test_a_controller_manager_that_stops_forgets() -> None:
     """A restarted controller manager treats the current replicas as recommended, so nothing is scaled down for five
     minutes.
@@ -222,6 +235,7 @@ def test_a_controller_manager_that_stops_forgets() -> None:
 # ---------------------------------------------------------------- what users meet
 
 
+@pytest.mark.slow
 def test_a_manifest_without_replicas_leaves_the_size_alone() -> None:
     """Applying a manifest without replicas keeps the autoscaler's number, and one with replicas resets it."""
     silent = deployment(container=CPU).replace("  replicas: 1\n", "")
@@ -248,6 +262,7 @@ def test_the_size_settles_whatever_the_demand() -> None:
         assert {each.verdict for each in found} == {Verdict.PROVED}
 
 
+@pytest.mark.slow
 def test_nodes_that_are_full_break_the_promise() -> None:
     """If the nodes have no room for the pods that the autoscaler asks for, replicas-converge is refuted."""
     system = small_system(
@@ -264,6 +279,7 @@ def test_nodes_that_are_full_break_the_promise() -> None:
     assert any("fits no node" in line for line in found.traces[0].why.notes)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("given", "expected"), [("replicas: 1", Verdict.REFUTED), ("paused: false", Verdict.PROVED)])
 def test_a_size_in_the_manifest_overrules_the_autoscaler(given: str, expected: Verdict) -> None:
     """Applying a manifest with `replicas` may scale a workload below the minReplicas of its autoscaler."""

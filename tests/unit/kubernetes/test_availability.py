@@ -34,6 +34,7 @@ def calm(further: str = "") -> Cluster:
     return running_cluster(deployment(replicas=2), HEADLESS if further == HEADLESS else service(further))
 
 
+@pytest.mark.slow
 def test_a_service_answers_while_one_of_its_pods_does() -> None:
     """If one of two pods does not listen, some connections fail, and if both do not, all fail."""
     one = after(calm(), faults.crash_container, A)
@@ -61,6 +62,7 @@ def test_a_node_that_has_just_booted_does_not_count() -> None:
     assert availability(down, WEB) is availability(booted, WEB) is Availability.ANSWERED
 
 
+@pytest.mark.slow
 def test_clients_on_a_node_need_its_own_pod() -> None:
     """With internalTrafficPolicy Local, some connections fail as soon as the pod of one node does not answer."""
     spec = "{internalTrafficPolicy: Local, selector: {app: agent}, ports: [{port: 80}]}"

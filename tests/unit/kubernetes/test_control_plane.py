@@ -39,6 +39,7 @@ def startable(c: Cluster) -> list[StaticPodId]:
     return [s for s in c.scope.static_pods if is_enabled(c, control_plane.start_static_pod, s)]
 
 
+@pytest.mark.slow
 def test_static_pods_come_back_in_the_order_of_their_needs() -> None:
     """etcd starts first, then the API server, and then the other static pods."""
     c = booted()

@@ -124,6 +124,7 @@ def test_fewer_pods_than_none_are_refused():
         otofu_system(made)
 
 
+@pytest.mark.slow
 def test_a_run_that_never_ends_is_not_waited_for(monkeypatch):
     """If a controller never stops writing, there is no deployed state, and an error says so."""
     monkeypatch.setattr("clusterproof.models.kubernetes.custom.system.MAX_STATES", 50)
@@ -139,6 +140,7 @@ def test_a_run_that_never_ends_is_not_waited_for(monkeypatch):
     assert len(otofu_system(made).initial_states) == 1
 
 
+@pytest.mark.slow
 def test_a_template_may_refer_to_a_config_map():
     """A ConfigMap that is missing in the manifests is assumed to exist, an assumption says so, and the pods start."""
     container = Container(name="tofu", image="tofu:1", config_map_env_from=("recipe",))
@@ -177,6 +179,7 @@ def pods_are_heard_of(before: Cluster, after: Cluster, by: StepInfo, o: CustomOb
             yield claim(after.work_items[o].queued, "who owns a pod hears of it", o, p)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("owns", [("Pod",), ()], ids=["owned", "not owned"])
 def test_every_write_to_an_owned_pod_is_heard(owns):
     """Every write to an owned pod queues its owner, whoever writes it."""

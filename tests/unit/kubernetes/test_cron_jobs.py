@@ -49,6 +49,7 @@ def started(spec: str = "") -> Cluster:
     return after(after(due(spec), create, TICK), cronjob_controller.update_status, TICK)
 
 
+@pytest.mark.slow
 def test_a_time_that_has_passed_gets_a_job() -> None:
     """At its scheduled time, a CronJob creates a Job that is named after the minute, and then writes its status."""
     c = due()
@@ -61,11 +62,13 @@ def test_a_time_that_has_passed_gets_a_job() -> None:
     assert started().cron_jobs[TICK].next == Timer(300)
 
 
+@pytest.mark.slow
 def test_of_several_missed_times_only_the_last_one_gets_a_job() -> None:
     """After several missed times, only the last one gets a Job."""
     assert list(after(again(due()), create, TICK).jobs) == [SECOND]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("policy", "creates", "replaces"), [("Allow", True, False), ("Forbid", False, False), ("Replace", False, True)]
 )
@@ -78,6 +81,7 @@ def test_what_a_running_job_means_to_the_next_one(policy: str, creates: bool, re
         assert list(after(after(c, replace, TICK), create, TICK).jobs) == [SECOND]
 
 
+@pytest.mark.slow
 def test_nothing_starts_too_late_or_suspended() -> None:
     """No Job starts while the CronJob is suspended, or more than startingDeadlineSeconds after its time."""
     late = due("startingDeadlineSeconds: 60")
@@ -87,6 +91,7 @@ def test_nothing_starts_too_late_or_suspended() -> None:
     assert not is_enabled(due("suspend: true"), create, TICK)
 
 
+@pytest.mark.slow
 def test_old_jobs_go() -> None:
     """Old Jobs are deleted with separate limits for successful and failed ones,
     but not before they are in the status.
@@ -100,6 +105,7 @@ def test_old_jobs_go() -> None:
     assert not is_enabled(unrecorded_pods, cronjob_controller.delete_old_job, TICK)
 
 
+@pytest.mark.slow
 def test_what_kubectl_shows() -> None:
     """kubectl shows the active Jobs and the last time of a CronJob, and the owner of its Jobs."""
     now = Instant(cluster=started(), at_seconds=400)

@@ -71,6 +71,7 @@ def outcomes(c: Cluster, action: object) -> set[str]:
 # ---------------------------------------------------------------- nodes
 
 
+@pytest.mark.slow
 def test_every_node_that_fits_runs_one_pod() -> None:
     """Every worker runs one pod, and so does the control plane if the pods tolerate its taint."""
     assert {pod.node for pod in calm().pods.values()} == {WORKER, WORKER2}
@@ -85,6 +86,7 @@ def test_a_start_is_told_in_a_line() -> None:
     assert line == f"DaemonSet/agent 2/2: {A} runs on kind-worker; {OTHER} runs on kind-worker2"
 
 
+@pytest.mark.slow
 def test_a_pod_is_replaced_when_its_object_is_gone() -> None:
     """A terminating pod is replaced when its object is gone, or at once with a surge."""
     leaving = changed(calm(), "pods", A, deleting=True)
@@ -116,6 +118,7 @@ def test_a_lost_node_is_not_desired_and_keeps_its_pod() -> None:
     assert not is_enabled(without(c, "pods", A), create, AGENT, WORKER)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tolerations", ["", EVERYWHERE])
 def test_a_lost_node_needs_no_pod(tolerations: str) -> None:
     """A DaemonSet converges after a node is lost for good, also if its pods tolerate every taint."""
@@ -126,6 +129,7 @@ def test_a_lost_node_needs_no_pod(tolerations: str) -> None:
     assert [each.verdict for each in check_system(system).properties] == [Verdict.PROVED]
 
 
+@pytest.mark.slow
 def test_a_template_that_fits_no_more_takes_its_pods_away() -> None:
     """After a node selector was added, the pods on other nodes are deleted."""
     second = daemon_set(image="agent:2", pod="nodeSelector: {kubernetes.io/hostname: kind-worker2}")
@@ -140,6 +144,7 @@ def test_a_template_that_fits_no_more_takes_its_pods_away() -> None:
 # ---------------------------------------------------------------- updates
 
 
+@pytest.mark.slow
 def test_one_node_after_the_other_is_updated() -> None:
     """By default an update takes one node at a time, in any order."""
     c = rolled_out(calm())
@@ -150,6 +155,7 @@ def test_one_node_after_the_other_is_updated() -> None:
     assert outcomes(changed(c, "pods", A, deleting=True), daemonset_controller.delete_old_pod) == set()
 
 
+@pytest.mark.slow
 def test_the_main_loop_comes_before_the_update() -> None:
     """No old pod is deleted while a node still needs a pod."""
     c = without(rolled_out(calm("updateStrategy: {rollingUpdate: {maxUnavailable: 2}}")), "pods", A)
@@ -158,6 +164,7 @@ def test_the_main_loop_comes_before_the_update() -> None:
     assert outcomes(c, daemonset_controller.delete_old_pod) == set()
 
 
+@pytest.mark.slow
 def test_a_surge_makes_new_pods_first() -> None:
     """With a surge, one new pod runs beside an old one at a time, and the old one is deleted when the new one is
     available.
@@ -172,6 +179,7 @@ def test_a_surge_makes_new_pods_first() -> None:
     assert after(c, delete, AGENT, WORKER).pods[A].deleting
 
 
+@pytest.mark.slow
 def test_on_delete_leaves_the_old_pods() -> None:
     """With OnDelete, only the user deletes old pods, and their replacements are new."""
     c = rolled_out(calm("updateStrategy: {type: OnDelete}"))
@@ -181,6 +189,7 @@ def test_on_delete_leaves_the_old_pods() -> None:
     assert [pod.owner for p, pod in c.pods.items() if pod.node is None] == [SECOND]
 
 
+@pytest.mark.slow
 def test_an_undo_gives_the_old_revision_the_highest_number() -> None:
     """After an undo, the old revision has the highest number, and with a limit of 0 the other one is deleted with its
     last pod.
@@ -192,6 +201,7 @@ def test_an_undo_gives_the_old_revision_the_highest_number() -> None:
     assert set(after(c, daemonset_controller.delete_revision, AGENT).controller_revisions) == {FIRST}
 
 
+@pytest.mark.slow
 def test_a_surge_cannot_share_a_host_port() -> None:
     """With a surge and a host port, an update never ends, because each pod waits for the other."""
     ports = "image: 'agent:1', ports: [{containerPort: 80, hostPort: 80}]"
@@ -216,6 +226,7 @@ def test_a_drain_ignores_daemon_pods() -> None:
     assert after(c, kubectl.finish_drain, WORKER).drains[WORKER] is DrainState.DONE
 
 
+@pytest.mark.slow
 def test_a_drain_without_the_flag_is_refused() -> None:
     """Without --ignore-daemonsets, a drain cordons the node, evicts no pod, and never ends."""
     c = after(calm(ignore_daemonsets=False), kubectl.drain, WORKER)
@@ -224,6 +235,7 @@ def test_a_drain_without_the_flag_is_refused() -> None:
     assert not is_enabled(c, kubectl.finish_drain, WORKER)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("ignoring", "expected"), [(True, Verdict.PROVED), (False, Verdict.REFUTED)])
 def test_a_drain_ends_with_the_flag_only(ignoring: bool, expected: Verdict) -> None:
     """A drain of a node with a daemon pod ends only with --ignore-daemonsets."""
@@ -242,6 +254,7 @@ def test_a_drain_ends_with_the_flag_only(ignoring: bool, expected: Verdict) -> N
     assert found["Node/kind-worker"] is expected
 
 
+@pytest.mark.slow
 def test_a_budget_cannot_count_what_a_daemon_set_wants() -> None:
     """For pods of a DaemonSet, a budget with maxUnavailable allows no eviction, and one with an integer minAvailable
     works.

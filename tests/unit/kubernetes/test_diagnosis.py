@@ -40,6 +40,7 @@ def why(system: System[Any]) -> Why:
     return found[-1]
 
 
+@pytest.mark.slow
 def test_a_blocked_drain_names_its_budget() -> None:
     """A blocked drain is explained by its budget with its line, and the proposed
     change allows one eviction at a time.
@@ -54,6 +55,7 @@ def test_a_blocked_drain_names_its_budget() -> None:
     assert "PodDisruptionBudget/web: may its only pod stop during a drain? If so, let one pod go at a time" in change
 
 
+@pytest.mark.slow
 def test_a_rollout_is_told_what_is_missing() -> None:
     """If a rollout leaves no pod that answers, the advice is a strategy, and not the probe that it has."""
     probe = "readinessProbe: {tcpSocket: {port: 80}}"
@@ -65,6 +67,7 @@ def test_a_rollout_is_told_what_is_missing() -> None:
     assert found.change[0].endswith("rollingUpdate: {maxSurge: 1, maxUnavailable: 0}})")
 
 
+@pytest.mark.slow
 def test_two_budgets_for_a_pod_are_named() -> None:
     """A drain fails if two budgets select a pod, although both allow its eviction, and the advice is to delete one."""
     drained = {"drains": [WORKER], "actions": {"drain": 1}, "properties": ["drain-terminates"]}
@@ -76,6 +79,7 @@ def test_two_budgets_for_a_pod_are_named() -> None:
     assert "PodDisruptionBudget/second: delete it" in change
 
 
+@pytest.mark.slow
 def test_a_lost_worker_says_where_the_pods_ran() -> None:
     """If a lost worker had all pods of a Service, the advice is a second replica, or a spread if there are several.
 
@@ -95,6 +99,7 @@ def test_a_lost_worker_says_where_the_pods_ran() -> None:
     assert "spec.template.spec.topologySpreadConstraints: " in together.change[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("tolerations", "stays"),
     [("[]", "stays Terminating"), ("[{operator: Exists}]", "tolerates lost nodes permanently and stays")],
@@ -108,6 +113,7 @@ def test_a_job_waits_for_its_pod_on_a_lost_worker(tolerations: str, stays: str) 
     assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("budget", "advice"),
     [
@@ -125,6 +131,7 @@ def test_the_advice_against_a_drain_is_something_new(budget: list[str], advice: 
     assert advice in found.change[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("manifests", "happened", "change"),
     [
@@ -161,6 +168,7 @@ def test_pods_that_are_missing_say_why(manifests: list[str], happened: str, chan
     assert [line.endswith(change) for line in found.change] == [True]
 
 
+@pytest.mark.slow
 def test_a_pod_that_stays_terminating_waits_for_its_node() -> None:
     """A StatefulSet with a pod on a lost worker is incomplete until somebody deletes the Node."""
     found = why(small_system(stateful_set(1), faults={"crash-node": 1}, **CONVERGE))
@@ -169,6 +177,7 @@ def test_a_pod_that_stays_terminating_waits_for_its_node() -> None:
     assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
 
 
+@pytest.mark.slow
 def test_a_pod_with_a_name_of_its_own_that_tolerates_lost_nodes_waits_for_its_node() -> None:
     """No toleration brings the pod of a StatefulSet back from a lost worker: somebody has to delete the Node."""
     found = why(
@@ -188,6 +197,7 @@ def test_a_paused_deployment_gets_no_pods() -> None:
     assert found.change[0].endswith("Deployment/web: remove spec.paused")
 
 
+@pytest.mark.slow
 def test_a_new_release_that_fits_nowhere() -> None:
     """A rollout is told to stop old pods first only if the new pods would fit in their place."""
     large = deployment(2, image="web:2", container="resources: {requests: {cpu: 100}}")

@@ -43,6 +43,7 @@ def draining(budget: str = "maxUnavailable: 1") -> Cluster:
     return after(calm(budget), kubectl.drain, WORKER)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("budget", "replicas", "desired", "allowed"),
     [
@@ -61,6 +62,7 @@ def test_a_budget_spares_what_it_says(budget: str, replicas: int, desired: int, 
     assert (status.desired_healthy, status.disruptions_allowed) == (desired, allowed)
 
 
+@pytest.mark.slow
 def test_an_eviction_is_charged_before_the_pod_goes() -> None:
     """An eviction first charges the budget and then deletes the pod, in two steps."""
     c = after(draining(), kubectl.evict, WORKER, A)
@@ -71,6 +73,7 @@ def test_an_eviction_is_charged_before_the_pod_goes() -> None:
     assert c.pods[A].deleting
 
 
+@pytest.mark.slow
 def test_a_budget_without_anything_to_spare_refuses() -> None:
     """If the budget allows no disruption, an eviction is refused (429) and tried again."""
     c = after(draining(), kubectl.evict, WORKER, A)
@@ -79,6 +82,7 @@ def test_a_budget_without_anything_to_spare_refuses() -> None:
     assert not is_enabled(draining("maxUnavailable: 0"), kubectl.evict, WORKER, A)
 
 
+@pytest.mark.slow
 def test_an_eviction_asks_only_the_budgets_that_select_the_pod() -> None:
     """A budget for the labels of an earlier template does not protect a pod of the new one."""
     first, second = (deployment().replace("{labels: {app: web", f"{{labels: {{v: {v}, app: web") for v in ("a", "b"))
@@ -91,6 +95,7 @@ def test_an_eviction_asks_only_the_budgets_that_select_the_pod() -> None:
     assert [len([*drains_blocked(c)]) for c in (old, new)] == [1, 0]
 
 
+@pytest.mark.slow
 def test_a_pod_that_is_not_running_is_deleted_at_once() -> None:
     """The eviction of a pending pod needs no budget.
 
@@ -102,6 +107,7 @@ def test_a_pod_that_is_not_running_is_deleted_at_once() -> None:
     assert c.pods[A].deleting
 
 
+@pytest.mark.slow
 def test_an_evicted_pod_counts_as_disrupted() -> None:
     """An evicted pod does not count as healthy while it terminates, so that its budget is not used twice."""
     charged = after(draining(), kubectl.evict, WORKER, A)
@@ -109,6 +115,7 @@ def test_an_evicted_pod_counts_as_disrupted() -> None:
     assert after(charged, disruption_controller.sync, WEB).budgets[WEB].current_healthy == 1
 
 
+@pytest.mark.slow
 def test_an_entry_ends_after_two_minutes() -> None:
     """A granted eviction is forgotten after two minutes if its pod still exists."""
     c = changed(after(draining(), kubectl.evict, WORKER, A), "pods", A, disrupted=Timer(0), evicting=False)
@@ -117,12 +124,14 @@ def test_an_entry_ends_after_two_minutes() -> None:
     assert (c.pods[A].disrupted, c.budgets[WEB].current_healthy) == (Timer(), 2)
 
 
+@pytest.mark.slow
 def test_a_drain_cordons_first() -> None:
     """A drain cordons the node before the first eviction."""
     assert draining().nodes[WORKER].unschedulable
     assert draining().drains[WORKER] is DrainState.DRAINING
 
 
+@pytest.mark.slow
 def test_a_drain_ends_when_no_pod_is_left() -> None:
     """A drain ends when none of its pods is left."""
     assert not is_enabled(draining(), kubectl.finish_drain, WORKER)
@@ -131,6 +140,7 @@ def test_a_drain_ends_when_no_pod_is_left() -> None:
     assert after(empty, kubectl.finish_drain, WORKER).drains[WORKER] is DrainState.DONE
 
 
+@pytest.mark.slow
 def test_a_drain_lists_the_pods_once() -> None:
     """A pod that arrives during a drain is neither evicted nor awaited."""
     late = changed(draining(), "pods", B, awaited=False)
@@ -139,6 +149,7 @@ def test_a_drain_lists_the_pods_once() -> None:
     assert after(without(late, "pods", A), kubectl.finish_drain, WORKER).drains[WORKER] is DrainState.DONE
 
 
+@pytest.mark.slow
 def test_a_drain_is_given_up_without_an_answer() -> None:
     """A drain without an answer from the API server stops; the node stays cordoned, and can be drained again."""
     assert not is_enabled(draining(), kubectl.abort_drain, WORKER)
@@ -150,6 +161,7 @@ def test_a_drain_is_given_up_without_an_answer() -> None:
     assert is_enabled(after(c, kubectl.drain, WORKER), kubectl.evict, WORKER, A)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("document", "flag"),
     [(pod(), "force"), (deployment(spec="volumes: [{name: cache, emptyDir: {}}]"), "delete_emptydir_data")],
@@ -185,6 +197,7 @@ def test_a_finished_pod_needs_no_flag() -> None:
     assert after(ended, kubectl.drain, WORKER).drains[WORKER] is DrainState.DRAINING
 
 
+@pytest.mark.slow
 def test_nothing_is_evicted_from_a_node_that_is_not_drained() -> None:
     """A cordon alone evicts no pod."""
     c = after(calm(), kubectl.cordon, WORKER)
@@ -192,6 +205,7 @@ def test_nothing_is_evicted_from_a_node_that_is_not_drained() -> None:
     assert not is_enabled(c, kubectl.evict, WORKER, A)
 
 
+@pytest.mark.slow
 def test_an_uncordoned_node_may_be_drained_again() -> None:
     """An uncordoned node can be drained again."""
     c = changed(draining(), "nodes", WORKER)

@@ -129,6 +129,7 @@ def test_every_placement_on_three_workers_is_there() -> None:
     assert found == set(product(["w1", "w2", "w3"], repeat=2))
 
 
+@pytest.mark.slow
 def test_a_hundred_workers_are_no_more_than_three() -> None:
     """Three pods have five different placements on eight workers, as on four: together, two of them, or all apart."""
     three = [pod(name=f"p{k}") for k in range(3)]
@@ -136,6 +137,7 @@ def test_a_hundred_workers_are_no_more_than_three() -> None:
     assert len(placements(workers(8), *three)) == len(placements(workers(4), *three)) == 1 + 3 + 1
 
 
+@pytest.mark.slow
 def test_required_anti_affinity_takes_a_worker_each() -> None:
     """Pods that exclude each other go to different workers, always the first free ones."""
     apart = (
@@ -157,6 +159,7 @@ NODE_PREFERENCE = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("specs", [("", "", ""), ("", PREFERS, ""), ("overhead: {cpu: 2}", "", PREFERS)])
 def test_scores_do_not_tell_alike_workers_apart(specs: tuple[str, ...], monkeypatch: pytest.MonkeyPatch) -> None:
     """With scores, exchanging equal workers gives the same placements as a search that does not use their equality."""
@@ -179,6 +182,7 @@ def test_a_preferred_node_is_not_alike() -> None:
     assert alike(workers(5), pod(NODE_PREFERENCE)) == [("w1", "w3", "w4", "w5")]
 
 
+@pytest.mark.slow
 def test_the_check_says_so() -> None:
     """The assumptions of a check name the equal workers."""
     system, _ = cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))
@@ -200,6 +204,7 @@ def never_anywhere(c: Cluster, p: PodId) -> Claims:
         yield claim(c.pods[p].node is not None, "every pod runs", p)
 
 
+@pytest.mark.slow
 def test_a_property_that_names_one_of_many_workers_gets_every_placement() -> None:
     """A property of the user is also judged in the placements that only exchange workers."""
     system, _ = cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))
@@ -229,6 +234,7 @@ def stays_on_the_first(_before: Cluster, after: Cluster) -> Claims:
         yield claim(one.node in list(after.nodes)[:2], "no step leads to another worker")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "options",
     [{"engine": "reference"}, {"engine": "learned"}],
@@ -260,6 +266,7 @@ def with_maintenance(system: System[Cluster]) -> System[Cluster]:
     return attrs.evolve(system, components=components, budgets=budgets, properties=CATALOGUE["no-double-binding"])
 
 
+@pytest.mark.slow
 def test_an_action_of_the_user_gets_every_placement() -> None:
     """An action that treats one of the equal workers differently meets a pod there, and its trace can be replayed."""
     system = with_maintenance(cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))[0])
@@ -281,6 +288,7 @@ def test_a_wrapper_of_a_built_in_function_is_the_users() -> None:
     assert (is_all_built_in(bind), is_declared_to_ignore_names(bind)) == (False, False)
 
 
+@pytest.mark.slow
 def test_nothing_of_the_user_is_proved_if_placements_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
     """If the exchanged placements cannot be added, neither a user's property nor one with a user's action is proved."""
     monkeypatch.setattr(exchanged, "MAX_STATES", 3)
@@ -293,6 +301,7 @@ def test_nothing_of_the_user_is_proved_if_placements_are_too_many(monkeypatch: p
     assert built_in.verdict is not Verdict.UNDETERMINED
 
 
+@pytest.mark.slow
 def test_a_worker_is_not_proved_if_an_equal_one_is_refuted() -> None:
     """Pods take the first worker, so what is refuted for it is not proved for the others."""
     system, _ = cluster_system([manifests(pod())], workers(4), Scope(default_faults=False))

@@ -68,6 +68,7 @@ def told_apart(monkeypatch: pytest.MonkeyPatch) -> Any:
     return make
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("documents", CLUSTERS.values(), ids=CLUSTERS)
 def test_every_placement_is_there_under_other_names(documents, told_apart):
     """Every way to place so many pods is found, and exactly once."""
@@ -78,6 +79,7 @@ def test_every_placement_is_there_under_other_names(documents, told_apart):
     assert len(found) == len(set(found)) < len(every)
 
 
+@pytest.mark.slow
 def test_a_pod_that_the_user_may_delete_is_not_equal(told_apart):
     """If the user may delete one certain pod, it matters which of the pods it is, so every placement is checked."""
     deleted = {"actions": {"delete-pod": 1}, "targets": {"delete_pod": ("web-b",)}}
@@ -94,6 +96,7 @@ def the_first_worker_works(c: Cluster) -> Claims:
     yield claim(all(container.state is ContainerState.RUNNING for container in here), "its containers run")
 
 
+@pytest.mark.slow
 def test_own_properties_are_judged_in_every_placement(told_apart):
     """A property of a user may name a certain pod, so every placement is checked."""
     own = {"properties": [the_first_worker_works]}
@@ -103,6 +106,7 @@ def test_own_properties_are_judged_in_every_placement(told_apart):
     assert len(found) == len(every)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["web-a", "web-b"])
 def test_a_pinned_test_finds_the_placement_of_its_pods(name, told_apart):
     """Steps that break a property in an exchanged placement still break it, whichever placement is checked."""
@@ -114,6 +118,7 @@ def test_a_pinned_test_finds_the_placement_of_its_pods(name, told_apart):
         assert_fixed(system, [f"fault.crash_container({name})"], property_name="the-first-worker-works")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "options",
     [
@@ -152,6 +157,7 @@ def test_a_pod_that_a_value_mentions_has_its_name():
     assert len(set(keys)) == len(keys) - 1
 
 
+@pytest.mark.slow
 def test_the_check_says_so():
     """The assumptions of a check name the equal pods."""
     small, large = (small_system(deployment(replicas), workers=2).assumptions for replicas in (4, 5))

@@ -8,6 +8,8 @@ from support.kubernetes.clusters import deployment, service, small_system
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("fewer", [False, True])
 def test_a_crash_needs_no_stopped_control_plane(fewer: bool) -> None:

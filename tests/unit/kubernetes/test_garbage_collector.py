@@ -85,6 +85,7 @@ def test_a_policy_that_nobody_asked_for_is_not_tried() -> None:
 # ---------------------------------------------------------------- foreground
 
 
+@pytest.mark.slow
 def test_in_the_foreground_each_waits_for_what_it_owns() -> None:
     """In a foreground deletion, Deployment, ReplicaSet and pod are marked in this order, and deleted in the reverse
     one.
@@ -134,6 +135,7 @@ def orphaned() -> Cluster:
     return after(c, garbage_collector.finish_orphaning, WEB)
 
 
+@pytest.mark.slow
 def test_orphans_lose_their_reference_before_their_owner_goes() -> None:
     """The finalizer orphan keeps the Deployment until no ReplicaSet refers to it, and no ReplicaSet is deleted."""
     c = deleted(ORPHAN)
@@ -165,6 +167,7 @@ def applied_again() -> Cluster:
     return after(c, kubectl.apply_document)
 
 
+@pytest.mark.slow
 def test_a_deployment_adopts_orphans_of_its_selector() -> None:
     """A Deployment that is applied again adopts the orphaned ReplicaSet first, and then scales it."""
     c = applied_again()
@@ -198,6 +201,7 @@ def test_the_replicas_of_orphans_converge(cascade: PropagationPolicy) -> None:
     assert verdicts.get("ReplicaSet/web-1") is (Verdict.PROVED if cascade is ORPHAN else None)
 
 
+@pytest.mark.slow
 def test_a_deployment_may_go_with_its_store() -> None:
     """A Deployment with a finalizer is deleted if the whole store is lost."""
     system = small_system(
@@ -211,6 +215,7 @@ def test_a_deployment_may_go_with_its_store() -> None:
     assert {result.verdict for result in check_system(system).properties} <= {Verdict.PROVED, None}
 
 
+@pytest.mark.slow
 def test_a_lost_pod_keeps_its_deployment() -> None:
     """In a foreground deletion, a pod on a lost machine keeps its owners, and the explanation says so; with orphan, the
     deletion ends.

@@ -179,6 +179,7 @@ def test_who_does_not_lead_is_not_missed(n: NodeId) -> None:
     assert c.leases == calm().leases
 
 
+@pytest.mark.slow
 def test_nobody_leads_until_the_lease_counts_as_abandoned() -> None:
     """After the leader is lost, no process works for 15 seconds; then exactly one of the others takes over."""
     c = killed(calm(), (SCHEDULER, CONTROL_PLANE))

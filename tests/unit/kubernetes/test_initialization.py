@@ -199,6 +199,7 @@ def test_containers_wait_for_sidecars_that_have_exited() -> None:
     assert is_enabled(after(c, kubelet.restart_sidecars, WORKER, POD), kubelet.restart_container, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_sidecars_of_a_pod_that_is_over_stay_down() -> None:
     """Sidecars are not restarted after the pod has finished."""
     c = with_sidecar(f"{ALONE}, restartPolicy: Never")
@@ -232,6 +233,7 @@ def stopping(spec: str, *, container: str = "") -> Cluster:
     return c
 
 
+@pytest.mark.slow
 def test_sidecars_stop_after_the_containers() -> None:
     """All preStop hooks start together, and the sidecar stops after the application."""
     c = stopping(LINGERING, container=PRE_STOP)
@@ -248,6 +250,7 @@ def test_sidecars_stop_after_the_containers() -> None:
     assert WEB_A not in c.containers
 
 
+@pytest.mark.slow
 def test_a_sidecar_does_not_keep_the_containers() -> None:
     """A sidecar stops together with the application if its hook is shorter, or if it had to wait until SIGKILL."""
     short = stopping(LINGERING.replace("seconds: 10", "seconds: 1"), container=PRE_STOP)
@@ -270,6 +273,7 @@ def test_sidecars_of_a_pod_that_runs_to_completion_stop_with_it() -> None:
     assert the(c).stopping == Timer(10)
 
 
+@pytest.mark.slow
 def test_a_sidecar_costs_no_state() -> None:
     """A sidecar without startup probe and crashes does not increase the number of states."""
     systems = [

@@ -86,6 +86,7 @@ def synced(c: Cluster) -> Cluster:
 # ---------------------------------------------------------------- pods that end
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("policy", "phase"), [("Never", PodPhase.SUCCEEDED), ("OnFailure", PodPhase.SUCCEEDED)])
 def test_a_pod_that_has_done_its_work_has_succeeded(policy: str, phase: PodPhase) -> None:
     """A pod that completes has succeeded: its container is not restarted, and it is not ready any more."""
@@ -95,6 +96,7 @@ def test_a_pod_that_has_done_its_work_has_succeeded(policy: str, phase: PodPhase
     assert not is_enabled(c, kubelet.restart_container, WORKER, A)
 
 
+@pytest.mark.slow
 def test_a_pod_fails_for_good_where_it_is_not_restarted() -> None:
     """A failed pod stays failed with restartPolicy Never, and with OnFailure its container restarts."""
     assert crashed(busy()).pods[A].phase is PodPhase.FAILED
@@ -126,6 +128,7 @@ def test_what_a_reboot_takes_has_failed_where_it_is_not_restarted() -> None:
     assert not after(after(busy(), application.complete, A), faults.crash_node, WORKER).containers
 
 
+@pytest.mark.slow
 def test_an_ended_pod_frees_its_place() -> None:
     """A finished pod frees its place on the node for the next one."""
     system = small_system(job("completions: 2"), pods=1, properties=["jobs-finish"])
@@ -160,6 +163,7 @@ def test_a_finalizer_is_removed_only_once_the_end_is_noted() -> None:
     assert not is_enabled(busy(), job_controller.remove_finalizer, A)
 
 
+@pytest.mark.slow
 def test_completed_indexes_are_noted_by_their_numbers() -> None:
     """An Indexed Job notes the numbers of completed indexes, and needs no list of uncounted pods."""
     c = synced(completed(busy_cluster(indexed_job()), SECOND))
@@ -168,6 +172,7 @@ def test_completed_indexes_are_noted_by_their_numbers() -> None:
     assert synced(completed(c, FIRST)).jobs[PI].completed_indexes == "0,1"
 
 
+@pytest.mark.slow
 def test_a_job_is_complete_before_1_31_though_a_pod_still_terminates() -> None:
     """Before 1.31 a Job is complete while a pod still terminates; from 1.31 on it waits."""
     for version, finished in (("1.30", True), ("1.35", False)):
@@ -180,6 +185,7 @@ def test_a_job_is_complete_before_1_31_though_a_pod_still_terminates() -> None:
 # ---------------------------------------------------------------- failures
 
 
+@pytest.mark.slow
 def test_a_failed_pod_is_replaced_after_a_while() -> None:
     """A failed pod is replaced after ten seconds; a restarted controller forgets this wait."""
     c = synced(crashed(busy()))
@@ -193,6 +199,7 @@ def test_a_failed_pod_is_replaced_after_a_while() -> None:
     assert forgotten.jobs[PI].back_off == Timer()
 
 
+@pytest.mark.slow
 def test_one_failure_too_many_ends_the_job() -> None:
     """With backoffLimit 0 the first failure ends the Job: its running pods are deleted, and then it is Failed."""
     c = synced(crashed(busy("backoffLimit: 0\nparallelism: 2\ncompletions: 2")))
@@ -203,6 +210,7 @@ def test_one_failure_too_many_ends_the_job() -> None:
     assert not is_enabled(c, job_controller.create_pod, PI)
 
 
+@pytest.mark.slow
 def test_the_deadline_ends_the_job() -> None:
     """activeDeadlineSeconds ends a Job, counted from its startTime."""
     c = busy("activeDeadlineSeconds: 60")
@@ -213,6 +221,7 @@ def test_the_deadline_ends_the_job() -> None:
     assert over.pods[A].deleting
 
 
+@pytest.mark.slow
 def test_an_index_fails_by_itself() -> None:
     """With backoffLimitPerIndex 0, one failure ends only its own index."""
     c = crashed(busy_cluster(indexed_job("backoffLimitPerIndex: 0")), FIRST)
@@ -222,6 +231,7 @@ def test_an_index_fails_by_itself() -> None:
     assert synced(completed(c, SECOND)).jobs[PI].reason == "FailedIndexes"
 
 
+@pytest.mark.slow
 def test_an_index_that_may_fail_again_waits_and_carries_its_count_on() -> None:
     """A failed pod keeps its finalizer until the next pod of its index has taken over the number of failures."""
     c = crashed(busy_cluster(indexed_job("backoffLimitPerIndex: 1")), FIRST)
@@ -236,6 +246,7 @@ def test_an_index_that_may_fail_again_waits_and_carries_its_count_on() -> None:
     assert is_enabled(replaced, job_controller.remove_finalizer, FIRST)
 
 
+@pytest.mark.slow
 def test_what_a_failure_means_depends_on_the_exit_code() -> None:
     """Both an exit code that podFailurePolicy names and one that it does not name are tried."""
     c = crashed(busy(FAIL_ON_42))
@@ -246,6 +257,7 @@ def test_what_a_failure_means_depends_on_the_exit_code() -> None:
     assert outcomes["exit code=1"].jobs[PI].target is JobEnd.OPEN
 
 
+@pytest.mark.slow
 def test_a_failure_that_is_ignored_does_not_count() -> None:
     """A pod with an ignored failure is replaced at once, and does not count."""
     ignore = (
@@ -260,6 +272,7 @@ def test_a_failure_that_is_ignored_does_not_count() -> None:
 # ---------------------------------------------------------------- deletion
 
 
+@pytest.mark.slow
 def test_a_deleted_pod_is_replaced_at_once_or_when_it_has_ended() -> None:
     """podReplacementPolicy decides whether a deleted pod is replaced at once, or after it has ended."""
     at_once = changed(busy("podReplacementPolicy: TerminatingOrFailed"), "pods", A, deleting=True)
@@ -270,6 +283,7 @@ def test_a_deleted_pod_is_replaced_at_once_or_when_it_has_ended() -> None:
     assert not is_enabled(later, job_controller.create_pod, PI)
 
 
+@pytest.mark.slow
 def test_the_finalizer_keeps_an_object_that_is_deleted() -> None:
     """A deleted pod with a finalizer stays until the finalizer is removed."""
     c = changed(busy("podReplacementPolicy: Failed"), "pods", A, deleting=True)
@@ -283,6 +297,7 @@ def test_the_finalizer_keeps_an_object_that_is_deleted() -> None:
     assert A not in synced(ended).pods
 
 
+@pytest.mark.slow
 def test_the_pod_collector_fails_what_no_kubelet_takes_leave_of() -> None:
     """The pod garbage collector marks a deleted pod without a node as Failed, because its finalizer would keep it
     forever.
@@ -302,6 +317,7 @@ def test_the_pods_of_a_deleted_job_go() -> None:
     assert after(c, garbage_collector.delete_pod, A).pods[A].deleting
 
 
+@pytest.mark.slow
 def test_a_job_goes_after_its_time_with_its_pods() -> None:
     """ttlSecondsAfterFinished after its end, a Job is deleted in the foreground with its pods."""
     c = synced(completed(busy("ttlSecondsAfterFinished: 60")))
@@ -317,6 +333,7 @@ def test_a_job_goes_after_its_time_with_its_pods() -> None:
 # ---------------------------------------------------------------- suspension, parallelism
 
 
+@pytest.mark.slow
 def test_a_suspended_job_lets_its_pods_go() -> None:
     """When a Job is suspended, its pods lose their finalizers before they are deleted, so that they do not count as
     failed.
@@ -330,6 +347,7 @@ def test_a_suspended_job_lets_its_pods_go() -> None:
     assert suspended.jobs[PI].failed == 0
 
 
+@pytest.mark.slow
 def test_a_resumed_job_says_so() -> None:
     """After a Job is resumed, its condition Suspended is False; a Job that was
     never suspended has no such condition.
@@ -408,6 +426,7 @@ def test_a_percentage_of_a_jobs_pods_cannot_be_told() -> None:
     assert disruption_controller.wanted_status(c, BudgetId("web")) is None
 
 
+@pytest.mark.slow
 def test_a_job_on_a_lost_machine_does_not_finish() -> None:
     """A Job with a pod on a lost machine does not finish from 1.31 on; before, it did."""
     options: Any = {"workers": 2, "faults": {"crash-node": 1}, "properties": ["jobs-finish"]}

@@ -67,6 +67,7 @@ def test_a_changed_field_is_sent() -> None:
     assert (web.replicas, web.template, web.observed) == (2, "revision 2", False)
 
 
+@pytest.mark.slow
 def test_another_command_is_another_template() -> None:
     """A change of a field that the model does not know also gives a new template and a rollout."""
     again = deployment(container="args: [--verbose], imagePullPolicy: IfNotPresent")
@@ -86,6 +87,7 @@ def test_a_replica_set_is_resized(given: str, size: int) -> None:
     assert (solo.replicas, solo.observed) == (size, False)
 
 
+@pytest.mark.slow
 def test_each_document_is_sent_once() -> None:
     """Each document is sent once: a request without an answer is lost, and the next document is sent."""
     c = after(
@@ -98,6 +100,7 @@ def test_each_document_is_sent_once() -> None:
     assert (c.config_maps[ConfigMapId("settings")].version, c.deployments[WEB].replicas) == (1, 2)
 
 
+@pytest.mark.slow
 def test_a_scale_sends_no_resource_version() -> None:
     """`kubectl scale` sends a PATCH without a resourceVersion, which is written even if the object has changed."""
     c = after(running_cluster(deployment(), scales=(2,)), kubectl.scale, WEB, kubectl.Replicas(2))
@@ -107,6 +110,7 @@ def test_a_scale_sends_no_resource_version() -> None:
     assert (c.deployments[WEB].replicas, c.deployments[WEB].observed, c.kubectl.scaling) == (2, False, None)
 
 
+@pytest.mark.slow
 def test_a_scale_without_an_answer_is_given_up() -> None:
     """`kubectl scale` without an answer changes nothing, and is not repeated."""
     c = after(running_cluster(deployment(), scales=(2,)), kubectl.scale, WEB, kubectl.Replicas(2))
@@ -123,6 +127,7 @@ def test_scaling_to_what_is_there_is_nothing() -> None:
     assert not is_enabled(c, kubectl.scale, WEB, kubectl.Replicas(1))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("process", ["etcd", "kube-apiserver"])
 def test_kubectl_is_refused_without_a_control_plane(process: str) -> None:
     """Without a control plane, every request of kubectl is refused and changes nothing."""

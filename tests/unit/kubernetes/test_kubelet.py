@@ -91,6 +91,7 @@ def test_the_second_restart_waits_ten_seconds() -> None:
     assert is_enabled(due, kubelet.restart_container, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_the_back_off_doubles_up_to_five_minutes() -> None:
     """The back-off is 10, 20, 40, 80 and 160 seconds, and then always 300."""
     c, waits = often_crashing(), []
@@ -104,6 +105,7 @@ def test_the_back_off_doubles_up_to_five_minutes() -> None:
     assert waits == [Timer(), *map(Timer, (10, 20, 40, 80, 160, 300, 300))]
 
 
+@pytest.mark.slow
 def test_the_back_off_is_forgotten_after_ten_minutes() -> None:
     """After a container has run for ten minutes, its next restart is immediate, and RESTARTS keeps counting."""
     c = after(crashed(often_crashing()), kubelet.restart_container, WORKER, POD)
@@ -117,6 +119,7 @@ def test_the_back_off_is_forgotten_after_ten_minutes() -> None:
     assert (again.containers[POD].crashes, crashed(again).containers[POD].back_off) == (2, Timer(10))
 
 
+@pytest.mark.slow
 def test_a_restarted_kubelet_has_forgotten_the_back_off() -> None:
     """A restarted kubelet has forgotten the back-off, and restarts an exited container at once."""
     c = crashed(after(crashed(often_crashing()), kubelet.restart_container, WORKER, POD))
@@ -130,6 +133,7 @@ def test_a_container_is_restarted_without_an_apiserver() -> None:
     assert is_enabled(crashed(without_apiserver()), kubelet.restart_container, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_a_restarted_kubelet_knows_no_pod_until_it_has_synced() -> None:
     """A kubelet that restarts without an API server restarts no container of the API until it has listed its pods."""
     c = crashed(kubelet_restarted(without_apiserver()))
@@ -190,6 +194,7 @@ def test_a_container_waits_for_a_missing_config_map() -> None:
     assert not is_enabled(c, kubelet.restart_container, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_a_probe_first_asks_after_its_initial_delay() -> None:
     """A container with a readiness probe is ready only after the initial delay."""
     c = running_cluster(deployment(container=PROBE))
@@ -206,6 +211,7 @@ def test_a_container_without_probe_is_ready_when_it_runs() -> None:
     assert after(crashed(calm()), kubelet.restart_container, WORKER, POD).containers[POD].ready
 
 
+@pytest.mark.slow
 def test_a_pod_becomes_available_after_min_ready_seconds() -> None:
     """A pod becomes available minReadySeconds after it is ready."""
     c = running_cluster(deployment(min_ready_seconds=9))
@@ -234,6 +240,7 @@ def test_a_deleted_pod_goes_step_by_step() -> None:
 PRE_STOP = "lifecycle: {preStop: {sleep: {seconds: 40}}}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("grace", "sigterm", "sigkill"), [(60, 40, 20), (41, 40, 2), (40, 40, 2)])
 def test_the_grace_period_ends_with_sigkill(grace: int, sigterm: int, sigkill: int) -> None:
     """The preStop hook uses a part of the grace period, SIGTERM has at least two seconds, and SIGKILL follows."""
@@ -257,6 +264,7 @@ def test_what_ignores_sigterm_without_a_pod_gets_two_seconds() -> None:
     assert after(c, faults.ignore_sigterm, POD).containers[POD].stopping == Timer(2)
 
 
+@pytest.mark.slow
 def test_a_restarted_kubelet_stops_nothing_before_it_has_listed_its_pods() -> None:
     """A kubelet that restarts without an API server stops no deleted pod until it has listed its pods."""
     c = kubelet_restarted(after(deleted(calm()), kubelet.hear_deletion, WORKER, POD))
@@ -265,6 +273,7 @@ def test_a_restarted_kubelet_stops_nothing_before_it_has_listed_its_pods() -> No
     assert is_enabled(after(c, kubelet.sync, WORKER), kubelet.stop_container, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_a_reboot_ends_what_was_terminating() -> None:
     """After a reboot, a terminating pod starts no container, and its object is removed when the kubelet is back."""
     c = after(after(deleted(calm()), kubelet.hear_deletion, WORKER, POD), faults.reboot_node, WORKER)
@@ -292,6 +301,7 @@ def test_what_a_kubelet_has_heard_it_carries_out_alone() -> None:
     assert not is_enabled(c, kubelet.finish_deletion, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_a_pre_stop_hook_holds_the_container_up() -> None:
     """A container keeps running for the time of its preStop hook."""
     c = running_cluster(deployment(container="lifecycle: {preStop: {sleep: {seconds: 3}}}"))
@@ -301,6 +311,7 @@ def test_a_pre_stop_hook_holds_the_container_up() -> None:
     assert not is_enabled(c, kubelet.stop_container, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_a_pod_on_a_dead_node_stays_terminating() -> None:
     """A deleted pod on a dead node stays Terminating, because only its kubelet can confirm that it has stopped."""
     c = after(deleted(calm()), faults.crash_node, WORKER)
@@ -329,6 +340,7 @@ def test_a_bound_pod_is_started_and_reported() -> None:
     assert (reported.phase, reported.ready) == (PodPhase.RUNNING, True)
 
 
+@pytest.mark.slow
 def test_a_kubelet_starts_only_what_is_bound_to_its_node() -> None:
     """A kubelet does not start pods of other nodes."""
     (c, *_) = small_system(deployment(), workers=2, properties=()).initial_states

@@ -35,6 +35,7 @@ from clusterproof.properties.shares import keeps_to_its_share
 OTHER = deployment().replace("name: web}", "name: other}", 1)
 
 
+@pytest.mark.slow
 def test_an_everyday_cluster():
     """Probes, a preStop hook, a Service and a budget are no obstacles in a drain and a rollout."""
     web = deployment(container=f"{PROBE}, {PRE_STOP}, livenessProbe: {{tcpSocket: {{port: 80}}}}")
@@ -96,6 +97,7 @@ def test_a_taint_that_evicts():
     assert obstacles(attrs.evolve(system, initial=evolve(first, scope=scope))) == ["a node has a NoExecute taint"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("collection", "changes"),
     [
@@ -131,6 +133,7 @@ def tidy(c: Cluster) -> None:
     """Nothing happens."""
 
 
+@pytest.mark.slow
 def test_what_users_change_in_a_system():
     """Components, properties and budgets that a program adds are obstacles, even under a built-in name."""
     system = cluster(deployment(), service())

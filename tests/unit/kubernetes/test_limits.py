@@ -49,6 +49,7 @@ def refused(*texts: str, nodes: int = 2, actions: UserActions | None = None) -> 
     return str(caught.value)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["Deployment", "StatefulSet"])
 def test_many_replicas_are_read_but_not_checked(kind: str) -> None:
     """The error comes when the system is built, and has the line of the field."""
@@ -78,6 +79,7 @@ def test_what_the_user_may_scale_to_counts() -> None:
     assert "there are 700 pods" in refused(deployment("a", 1) + deployment("b", 100), actions=actions)
 
 
+@pytest.mark.slow
 def test_objects_are_counted() -> None:
     """If there are too many objects, the first one beyond the limit is named."""
     services = "".join(SERVICE.replace("NAME", f"s{number}") for number in range(MAX_OBJECTS + 1))

@@ -125,6 +125,7 @@ def test_it_takes_a_kubelet_to_start_it() -> None:
     assert explain(c, "") == []
 
 
+@pytest.mark.slow
 def test_objects_of_every_kind_are_lost() -> None:
     """A lost store loses the objects of every kind, as if no manifest had been applied."""
     documents = (
@@ -165,6 +166,7 @@ def test_every_part_of_the_state_is_stored_or_is_not() -> None:
     assert stored.isdisjoint(rest)
 
 
+@pytest.mark.slow
 def test_a_namespace_that_somebody_made_is_lost() -> None:
     """A namespace of the user is lost with the store, so no object can be created in it."""
     in_shop = deployment().replace("metadata: {name: web}", "metadata: {name: web, namespace: shop}", 1)
@@ -195,6 +197,7 @@ def test_a_kubelet_registers_its_node_when_it_is_restarted() -> None:
     assert node_objects.existing_nodes(c) == [CONTROL_PLANE, WORKER]
 
 
+@pytest.mark.slow
 def test_manifests_may_be_applied_to_the_new_store() -> None:
     """Manifests can be applied to the new store, and create new objects with the old names."""
     c = begun_anew(deployment(), second=(deployment(),), actions={"apply": 1})
@@ -203,6 +206,7 @@ def test_manifests_may_be_applied_to_the_new_store() -> None:
     assert c.deployments[WEB].uid > 0
 
 
+@pytest.mark.slow
 def test_a_scale_under_way_fails() -> None:
     """A running `kubectl scale` fails when the store is lost, because its object is gone."""
     scaling: dict[str, Any] = {"scales": (2,), "actions": {"scale": 1}}
@@ -225,6 +229,7 @@ def test_kubectl_shows_neither_mirror_pods_nor_add_ons() -> None:
 # ---------------------------------------------------------------- several members
 
 
+@pytest.mark.slow
 def test_one_of_three_fails_until_it_is_replaced() -> None:
     """If one of three members loses its disk, the others keep the data, and the replaced member gets a copy."""
     c = lost(calm(control_planes=3), CONTROL_PLANE)
@@ -242,6 +247,7 @@ def test_one_of_three_fails_until_it_is_replaced() -> None:
     assert not is_enabled(c, lost_disks.replace_member, MEMBER)
 
 
+@pytest.mark.slow
 def test_only_members_that_are_named_are_replaced() -> None:
     """Only the members in the scope are replaced, or any if it names none."""
     c = lost(calm(control_planes=5, targets={"replace_member": (CONTROL_PLANE2,)}), CONTROL_PLANE, CONTROL_PLANE2)
@@ -273,6 +279,7 @@ def test_an_apiserver_without_its_member_is_not_started() -> None:
 # ---------------------------------------------------------------- whole stories
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("control_planes", "disks", "verdicts"),
     [

@@ -405,6 +405,7 @@ def test_a_lost_node_that_nobody_may_give_up_is_waited_for() -> None:
     assert story("delete_node", "crash-node", careful=True, nodes=(WORKER,))["lost-pods-are-replaced"] == "PROVED"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("action", "fault", "verdict"),
     [

@@ -84,6 +84,7 @@ def test_pods_go_first(version: str, waits: bool) -> None:
     assert is_enabled(terminating(version), namespace_controller.delete_content, SHOP) is not waits
 
 
+@pytest.mark.slow
 def test_everything_goes_and_then_the_namespace() -> None:
     """All objects of a namespace are deleted one by one, and then the namespace."""
     kinds = [

@@ -42,6 +42,7 @@ def test_a_pod_that_names_its_node_passes_taints() -> None:
     assert (c.pods[WEB_A].node, c.pods[WEB_A].ready) == (CONTROL_PLANE, True)
 
 
+@pytest.mark.slow
 def test_a_pod_that_names_its_node_passes_cordons() -> None:
     """A pod whose template names its node is replaced on this node, even if that is cordoned."""
     options = {"targets": {"cordon": (WORKER,)}, "actions": {"cordon": 1, "delete-pod": 1}}

@@ -176,6 +176,7 @@ def test_a_replica_set_that_is_found_is_reported_where_nothing_is_said_yet() -> 
     assert told(after(c, REPORT, WEB)) == (ProgressReason.FOUND_NEW_REPLICA_SET, 61)
 
 
+@pytest.mark.slow
 def test_a_paused_deployment_is_not_timed() -> None:
     """No deadline runs while a Deployment is paused, and the whole deadline starts after it is resumed."""
     paused = deployment(image="web:2", more=f"{DEADLINE}\npaused: true")

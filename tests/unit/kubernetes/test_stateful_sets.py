@@ -156,6 +156,7 @@ def test_an_update_begins_at_the_top_once_its_revision_is_stored() -> None:
     assert next(pod.owner for p, pod in c.pods.items() if pod_name(p) == "db-1") == SECOND
 
 
+@pytest.mark.slow
 def test_below_the_partition_pods_stay_as_they_are() -> None:
     """Below the partition, an old pod is not deleted, and is recreated with the old template."""
     c = rolled_out(calm(2, "updateStrategy: {rollingUpdate: {partition: 2}}"))

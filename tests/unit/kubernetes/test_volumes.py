@@ -130,6 +130,7 @@ def test_the_class_says_where_volumes_are(provisioner: str, verdict: Verdict) ->
     assert converges(*documents, storage=LOCAL, **DRAIN) is verdict
 
 
+@pytest.mark.slow
 def test_a_volume_of_the_manifests_belongs_to_one_claim() -> None:
     """A local volume belongs to only one claim, so the second of two pods never gets a volume."""
     static = storage_class("kubernetes.io/no-provisioner")

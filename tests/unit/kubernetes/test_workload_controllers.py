@@ -78,6 +78,7 @@ def test_recreate_takes_all_old_pods_away_first() -> None:
     assert after(c, deployment_controller.create_new_replica_set, WEB).replica_sets[NEW].replicas == 2
 
 
+@pytest.mark.slow
 def test_a_rollback_gives_the_old_replica_set_the_next_revision() -> None:
     """After a rollback, the old ReplicaSet has the highest revision."""
     c = after(rolled_out(calm()), deployment_controller.create_new_replica_set, WEB)

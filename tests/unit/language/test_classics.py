@@ -27,6 +27,7 @@ def test_a_model_has_five_sections(module: ModuleType):
     assert headings == ["state", "actions", "faults", "properties", "system"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", SYSTEMS)
 @given(turns=st.lists(st.integers(0, 50), max_size=12))
 @settings(max_examples=25, deadline=None)

@@ -158,6 +158,7 @@ def test_false_claims_are_listed() -> None:
     assert [each.about for each in machine.broken(after(machine, "enter", "jam", "enter"))] == [(ANN,)]
 
 
+@pytest.mark.slow
 def test_memory_is_bounded_if_values_never_repeat(monkeypatch: pytest.MonkeyPatch) -> None:
     """A run with a growing counter needs no more memory after 1,200 visits than after 600."""
     monkeypatch.setattr(machine_states, "MAX_OPERATIONS", 100)

@@ -297,6 +297,7 @@ def test_what_has_ended_is_not_explored_again(tmp_path: Path, monkeypatch: pytes
     assert levels != []
 
 
+@pytest.mark.slow
 def test_what_was_found_before_takes_no_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The time for reading a finished search does not count for the time after the first refutation."""
     now = [0.0]

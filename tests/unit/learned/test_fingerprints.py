@@ -14,6 +14,7 @@ from clusterproof.checker.search.engines.learned.trees import columns
 from clusterproof.models import mini_cluster, two_phase_commit
 
 
+@pytest.mark.slow
 def test_the_chance_of_a_missed_state_is_told():
     """The reported chance of a missed state is that of as many bits as the table has of each state: 64, or 96."""
     found = {

@@ -118,6 +118,7 @@ def ways_of(result: CheckResult, name: str) -> int:
     return next(one.ways_to_read for one in result.statistics if one.name == name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("symmetry", [False, True], ids=["as it is", "merged"])
 def test_everything_is_as_with_loops(symmetry):
     """States, transitions, stuttering, depth and verdicts do not depend on how a function counts."""
@@ -135,6 +136,7 @@ def whole_trees(monkeypatch):
     monkeypatch.setattr("clusterproof.checker.search.engines.learned.learning.cuts.CALLS", 1 << 20)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("whole_trees")
 def test_trees_grow_with_the_square():
     """With `count`, a decision tree grows with the square of the lamps, and with a loop exponentially."""
@@ -216,6 +218,7 @@ def test_totals_are_as_sums(symmetry: bool) -> None:
         assert facts(results[0]) == facts(check_system(store(3, by_total), engine="reference"))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("whole_trees")
 def test_trees_of_totals_grow_with_ids_and_sums() -> None:
     """With `total`, a decision tree grows with sacks times sums, and with a loop with all combinations of sacks."""

@@ -66,6 +66,7 @@ def made(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     return names
 
 
+@pytest.mark.slow
 def test_arguments_and_results(folders, made):
     """Named tuples, arrays of several types and integers can be arguments and results, with separate code for each
     type.

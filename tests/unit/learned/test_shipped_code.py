@@ -61,6 +61,7 @@ def compiled_functions() -> set[MachineCode]:
     return {value for module in modules for value in vars(module).values() if isinstance(value, MachineCode)}
 
 
+@pytest.mark.slow
 def test_every_loop_is_there(monkeypatch: pytest.MonkeyPatch) -> None:
     """Each library has every compiled function as it is now, for all types of arguments; else run .ci/compile.py."""
     monkeypatch.setattr(MachineCode, "_entry", asked := Asked())

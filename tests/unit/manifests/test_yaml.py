@@ -254,6 +254,7 @@ def test_tags_of_the_core_schema_are_allowed():
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bracket", ["[", "{a: ", "? [", "- "])
 def test_depth_is_limited(bracket):
     """Values and keys that are nested too deeply are refused, without a stack overflow."""

@@ -6,6 +6,7 @@ from support.operators.checking import answers, happened, new
 from clusterproof.operators import apply, delete, edit, wait
 
 
+@pytest.mark.slow
 def test_custom_kind_does_not_hide_its_namesake(kopf_system):
     """The ConfigMap that the operator makes for a custom one keeps its first size."""
     source = """

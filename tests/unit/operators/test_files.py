@@ -35,6 +35,7 @@ def system_that(data, code, at_import="", **arguments):
     return system_of(data.parent / "writer.py", [new()], faults={}, **arguments)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "said"),
     [

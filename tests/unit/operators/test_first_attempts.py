@@ -247,6 +247,7 @@ def test_user_may_act_before_the_first_listing_is_handled(kopf_system):
     assert "same-end" not in answers(kopf_system(source, [apply(second)], existing=new().manifests, faults={}))
 
 
+@pytest.mark.slow
 def test_pods_have_addresses_and_accounts_have_tokens(kopf_system):
     """Operators wait for both."""
     source = """

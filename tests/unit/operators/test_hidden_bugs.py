@@ -303,6 +303,7 @@ def test_deadline_behind_endless_ones_is_reached():
     assert "expired" in happened(system_of(reconcile, [new()], faults={}), "comes-to-rest")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("draw", [secrets.token_hex, secrets.token_urlsafe])
 def test_each_random_part_of_a_text_is_compared(draw):
     """The password in a URL must be the server's, although the URL has a random user, too."""

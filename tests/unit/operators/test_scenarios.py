@@ -80,6 +80,7 @@ def test_work_that_expires_before_every_rest_is_not_proved(kopf_system, kind):
     assert "already exists" in happened(kopf_system(source, [new()], without=["expire"]), "comes-to-rest")
 
 
+@pytest.mark.slow
 def test_bug_before_the_step_that_cannot_be_followed_is_found(kopf_system):
     """The bug lies deeper than the first states of a search with all faults."""
     source = """

@@ -75,6 +75,7 @@ def test_writes_from_one_line_are_told_apart(system):
     assert "connect().add" in happened(system(body, faults={"lose-request": 1}), ARRIVE)
 
 
+@pytest.mark.slow
 def test_random_arguments_may_differ_in_a_repetition(system):
     """The second attempt has another password and another time."""
     body = "import secrets\nconnect().add(name, secrets.token_hex(), int(time.time()))\nensure(name)"
@@ -164,6 +165,7 @@ def test_guesses_lead_to_the_work(system, condition, otherwise):
     assert any("are guesses" in each for each in made.assumptions)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "loop",
     ["while connect().state() != 'up':\n    time.sleep(1)", "page = connect()\nwhile page:\n    page = page.next"],
@@ -180,6 +182,7 @@ def test_guess_does_not_hide_a_missing_stand_in(system):
     assert "program:psql" in answers(system(body))["same-end"].reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("first", "second"),
     [
@@ -307,6 +310,7 @@ def test_operator_that_only_reads_and_changes_nothing_is_not_proved(system):
     assert {*found.values()} == {"UNDETERMINED"}
 
 
+@pytest.mark.slow
 def test_call_for_one_object_does_not_pay_for_another(system):
     """The arguments are no plain data, so the calls look alike."""
     body = "if name not in maps():\n    ensure(name)\n    connect().add(object())"

@@ -84,6 +84,7 @@ def test_operator_that_deletes_old_pods_is_proved():
     assert answers(system_of(reconcile, RELEASE, owns=["StatefulSet"], faults={"crash": 1})) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "extra", "expected", "updated"),
     [

@@ -224,6 +224,7 @@ def test_kinds_are_relative_to_the_file(drill):
     assert drill("sub/a.yaml")[1].startswith("clusterproof: kinds.yaml:")
 
 
+@pytest.mark.slow
 def test_a_trace_needs_no_command():
     """A counterexample contains what the command printed."""
     write({OWN: "sources: [{command: cat web.in}]", "web.in": workload("web")})

@@ -116,6 +116,7 @@ def test_a_change_of_a_chart_names_key_and_template(drill):
     assert "there is no chart here" in drill("-f", "values.yaml", "--values", "values.yaml")[1]
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_trace_of_a_chart_needs_no_helm(monkeypatch):
     """A counterexample of a rendered folder replays without the programs."""

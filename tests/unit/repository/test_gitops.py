@@ -304,6 +304,7 @@ def test_functions_of_go_templates():
     assert sorted(replicas(read(go_template("shop", templatePatch=patch)))) == ["shop/b", "shop/c"]
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize("namespace", ["{{ .unknown }}", "{{ slugify .app }}"])
 def test_a_set_that_is_not_evaluated_may_deploy_any_folder(namespace):
