@@ -17,11 +17,13 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from fractions import Fraction
 from functools import partial
+from operator import attrgetter
 from types import (
     BuiltinFunctionType,
     FunctionType,
     GenericAlias,
     MemberDescriptorType,
+    MethodDescriptorType,
     MethodType,
     MethodWrapperType,
     ModuleType,
@@ -49,7 +51,11 @@ _IMMUTABLE = frozenset({
 })  # fmt: skip
 """The types whose objects never change, beside the plain ones. A hash is no evidence: a ContextVar has one."""
 
+_INSIDES = frozenset(dir(FunctionType) + dir(type)) - {*dir(object), "__name__", "__qualname__", "__module__", "mro"}
+"""The attributes that lead to objects which a function does not name, such as `__globals__` and `__dict__`."""
+
 _REACH_ANY = (globals, eval, exec, __import__)
+_TAKE_ANY_ATTRIBUTE = frozenset(map(id, (getattr, vars, attrgetter)))
 _CODE = (ModuleType, type, FunctionType, MethodType, BuiltinFunctionType, MethodWrapperType, partial)
 _EMPTY_BASES = (object, ABC, Generic, Protocol)
 _MISSING = object()
@@ -67,6 +73,8 @@ class OuterObjects:
     _functions: list[FunctionType] = field(init=False)
     _names: list[str] = field(init=False)
     """The attributes that the functions may take from a module or a class."""
+    _takes_any: bool = field(init=False)
+    """Whether they may also take others, by a name that they compute."""
     _owners: list[Any] = field(init=False, factory=list)
     """The watched objects."""
     _contents: list[Any] = field(init=False, factory=list)
@@ -77,8 +85,10 @@ class OuterObjects:
     def __attrs_post_init__(self) -> None:
         self._functions = user_functions([self.function])
         self._names = sorted({name for each in self._functions for name in names_in(each.__code__)})
-        classes = [each for each in reached_from(self.function) if isinstance(each, type)] if self._functions else []
-        self.add([*self._functions, *classes])
+        named = reached_from(self.function) if self._functions else ()
+        self._takes_any = not _TAKE_ANY_ATTRIBUTE.isdisjoint(map(id, named))
+        self.can_be_watched = _INSIDES.isdisjoint(self._names)
+        self.add([*self._functions, *(each for each in named if isinstance(each, type))])
 
     def add(self, values: Iterable[Any]) -> None:
         """Include these objects, and all that can be reached from them."""
@@ -109,10 +119,11 @@ class OuterObjects:
     def _look_into_code(self, value: Any) -> Iterable[Any] | None:
         """Watch a function, a class or a module, and return what it leads to; None if it is opaque."""
         if isinstance(value, (ModuleType, type)):
-            if is_ordinary(value) if isinstance(value, type) else _is_own_module(value):
+            if is_own := (is_ordinary(value) if isinstance(value, type) else _is_own_module(value)):
                 self._watch(value, vars(value))
+            names = vars(value) if is_own and self._takes_any else self._names
             bases = [each for each in value.__bases__ if not is_of_library(each)] if isinstance(value, type) else []
-            return [*bases, *(vars(value)[name] for name in self._names if name in vars(value) and name[:2] != "__")]
+            return [*bases, *(vars(value)[name] for name in names if name in vars(value) and name[:2] != "__")]
         if isinstance(value, FunctionType) and value in self._functions:
             return [vars(value), *_named_by(value)]
         if isinstance(value, partial):
@@ -141,7 +152,7 @@ class OuterObjects:
         if is_built_in(cls):  # an action or a property leads to a function that `user_functions` does not find
             return None if hasattr(value, "function") else contents_of({**value} if isinstance(value, Mapping) else ())
         is_declaration = cls.__module__ == "typing" or (hasattr(cls, "__get__") and not callable(value))
-        return () if cls in _IMMUTABLE or is_declaration or cls is staticmethod else None
+        return () if cls in _IMMUTABLE or is_declaration or cls in (staticmethod, MethodDescriptorType) else None
 
     def _watch(self, owner: Any, content: Any) -> None:
         self._owners.append(owner)

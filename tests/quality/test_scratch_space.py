@@ -7,7 +7,7 @@ import decimal
 import functools
 from collections.abc import Callable, Iterator
 from types import ModuleType, SimpleNamespace
-from typing import Any
+from typing import Any, ClassVar
 
 import attrs
 import pytest
@@ -25,6 +25,7 @@ class Scratch:
     """Its objects share one number."""
 
     number = 0
+    cell: ClassVar = [0]
 
     @classmethod
     def put(cls, number: int) -> None:
@@ -45,6 +46,7 @@ SCRATCH, WORKER = Scratch(), Worker()
 NAMESPACE = SimpleNamespace(number=0)
 ARRAY = array.array("i", [0])
 MODULE: Any = ModuleType("settings")
+MODULE.cell = [0]
 push, pop = STACK.append, STACK.pop
 
 
@@ -163,6 +165,21 @@ def through_a_module(s: Counter) -> None:
     s.target = MODULE.number
 
 
+def through_a_name_as_text(s: Counter) -> None:
+    getattr(MODULE, "cell")[0] = s.source  # noqa: B009
+    s.target = getattr(MODULE, "cell")[0]  # noqa: B009
+
+
+def through_the_members_of_a_class(s: Counter) -> None:
+    Scratch.__dict__["cell"][0] = s.source
+    s.target = Scratch.__dict__["cell"][0]
+
+
+def through_the_globals_of_a_function(s: Counter) -> None:
+    note.__globals__["CELL"][0] = s.source
+    s.target = note.__globals__["CELL"][0]
+
+
 def through_an_array(s: Counter) -> None:
     ARRAY[0] = s.source
     s.target = ARRAY[0]
@@ -236,7 +253,7 @@ def test_constants_can_be_watched() -> None:
     settings = Settings()
 
     def limit(s: Counter) -> None:
-        s.target = functools.reduce(max, settings.limits["low"][1], len(CELL))
+        s.target = functools.reduce(max, settings.limits["low"][1], len(CELL), (1, 2).count(1))
         count_up(s)
 
     assert OuterObjects(limit).can_be_watched
