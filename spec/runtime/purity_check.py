@@ -72,7 +72,7 @@ class PurityCheck:
                 return found
         if not before:
             _refuse_mistakes_in_source(function, who)
-            self._tracers[function] = Tracer(function, watches_lines=is_varied(function), refuses_unknown=False)
+            self._tracers[function] = Tracer(function, watches_lines=is_varied(function))
         self._evaluated[function] = before + 1
         if before < MAX_REPEATED and any(evaluate() != found for _ in range(1 if before else FIRST_REPEATS)):
             raise impure(who)

@@ -30,6 +30,7 @@ from clusterproof.runtime.records import everything_in, hints_of_fields, identit
 from clusterproof.runtime.serial_numbers import SerialNumber, SerialText
 from clusterproof.runtime.shapes import Kind, Shape, assign, short_text
 from clusterproof.runtime.slot_roles import Role, id_type_of, role_of
+from clusterproof.runtime.tracing import StoredCode
 from clusterproof.state_class import display_name, is_state_class
 from clusterproof.values import Latch, Timer, WatchedTimer, is_fresh
 
@@ -82,6 +83,7 @@ class Schema:
         self.latches: set[int] = set()
         self.types = DeclaredTypes()
         self.foreign = ForeignObjects()
+        self.code = StoredCode()
         self._presence_slot = -1
         self.ids_in: dict[int, set[Any]] = {}
         """For each slot with the role "value": the id types in its type hint."""
@@ -131,6 +133,7 @@ class Schema:
             code = codes[key] = chr(len(codes))
             stored = with_shared_members(value, plain) if plain and type(value) is OrderedSet else value
             self.decode[slot].append(stored if plain else ordered(value))
+            self.code.add(value, plain)
             if not plain:
                 self.foreign.watch(slot, code, self.slots[slot].path, value)
             if self.visible[slot] is not self.decode[slot]:
@@ -286,6 +289,7 @@ class Schema:
     def _object(self, cls: Any, value: Any, *, path: str, object_name: str, field_path: str) -> Shape:
         shape = Shape(kind="object", path=path, object_name=object_name, field_path=field_path, cls=cls)
         hints = hints_of_fields(cls)
+        self.code.add(cls)
         for attribute in attrs.fields(cls):
             name = attribute.name
             inner = _default(attribute) if value is None else getattr(value, name)
@@ -337,6 +341,7 @@ class Schema:
             self.ambiguous.add(key_type)  # two sets of ids: a parameter of this type needs System(domains=...)
         shape = Shape(kind=kind, path=path, object_name=object_name, field_path=field_path + shown, key_type=key_type)
         for key in keys:
+            self.code.add(key)
             place = f"{path}[{key}]"
             named, below = (
                 (object_name, f"{field_path}{shown}[{key}]")

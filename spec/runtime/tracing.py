@@ -1,12 +1,20 @@
-"""Observes which code of the user a function really runs. Its source does not show all that it calls."""
+"""Observes which code of the user a function really runs. Its source does not show all that it calls.
+
+A traced run takes up to twice as long. So a run is traced only while it can show something: a line that has not run
+yet, or unknown code to which some reference leads.
+"""
 
 from __future__ import annotations
 
+import copyreg
+import gc
 import sys
-from collections.abc import Callable, Iterator
-from types import CodeType, FrameType
+from collections.abc import Callable, Iterable, Iterator
+from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any, TypeVar
 
+from clusterproof.runtime.records import SIMPLE, everything_in
+from clusterproof.runtime.rewriting import names_in
 from clusterproof.runtime.user_code import is_own_module, user_functions
 
 T = TypeVar("T")
@@ -16,34 +24,87 @@ class UnknownCode(BaseException):
     """A run was about to enter code of the user that `user_functions` has not found."""
 
 
+class StoredCode:
+    """Collects the objects through which a state may hand code to a function, such as the class of a message."""
+
+    def __init__(self) -> None:
+        self.holders: list[Any] = []
+        self._seen: set[Any] = set()
+        """The classes and the parts of the plain values so far."""
+
+    def add(self, value: Any, plain: Any = None) -> None:
+        """Include a part of a state. plain: its `plain_identity`, if it has one. Then only its classes matter."""
+        if type(value) in SIMPLE:
+            return
+        if not plain:
+            self.holders.append(value)
+        elif not self._seen.issuperset(plain):
+            classes = {*map(type, everything_in(value))} - self._seen
+            self.holders += classes
+            self._seen.update(classes, plain)
+
+
 class Tracer:
     """Watches the runs of one function, or of its statements.
 
     watches_lines: whether to fill `unreached`.
-    refuses_unknown: whether to raise UnknownCode before code runs that the function is not known to call.
+    stored: if given, a run raises UnknownCode before code runs that the function is not known to call.
     """
 
-    def __init__(self, function: Any, *, watches_lines: bool, refuses_unknown: bool) -> None:
+    def __init__(self, function: Any, *, watches_lines: bool, stored: StoredCode | None = None) -> None:
         codes = [code for each in user_functions([function]) for code in _codes_in(each.__code__)]
-        self.refuses_unknown = refuses_unknown
         self.unreached = {line for code in codes for line in _lines_of(code)} if watches_lines else set()
         """The file and number of each line that has not run yet."""
         self.has_met_unknown = False
         """Whether UnknownCode was raised, even if the function has caught it."""
+        self.may_meet_unknown = False
+        """Whether a reference leads to unknown code: from the function, from its arguments, or from the state."""
         self._package = str(getattr(function, "__module__", "")).partition(".")[0]
         self._known = set(map(_place, codes))
+        self._refuses_unknown = stored is not None
+        self._holders = [] if stored is None else stored.holders
+        self._holders_included = 0
+        self._included: dict[int, Any] = {}
+        """The objects whose references were followed, by their `id`."""
         self._tracers: dict[int, Any] = {}
         """For the `id` of each code object, which is slow to hash: the function that traces its lines, or None."""
         self._codes: list[CodeType] = []
         """These objects. They stay alive, so that their `id` stays unique."""
+        self.include([function, copyreg.dispatch_table])  # `copy` finds functions in this table
 
     def allow(self, code: CodeType) -> None:
         """Count some code as known, such as that of a statement."""
         self._known.update(map(_place, _codes_in(code)))
 
+    def include(self, values: Iterable[Any]) -> None:
+        """Follow the references of some objects that the function gets, until one leads to unknown code."""
+        pending = [*values] if self._refuses_unknown else []
+        while pending and not self.may_meet_unknown:
+            value = pending.pop()
+            if type(value) not in SIMPLE and id(value) not in self._included:
+                self._included[id(value)] = value
+                pending += self._references_of(value)
+
+    def _references_of(self, value: Any) -> Iterable[Any]:
+        """The objects that a value refers to. A library is not entered, but what it keeps for the user is."""
+        if type(value) is FunctionType:
+            code, names = value.__code__, value.__globals__
+            is_own = self._is_own(code, names)
+            self.may_meet_unknown |= is_own and _place(code) not in self._known
+            named = map(names.get, names_in(code)) if is_own else ()
+            return [value.__closure__, value.__defaults__, value.__kwdefaults__, vars(value), *named]
+        if isinstance(value, type) and not is_own_module(str(value.__module__), self._package):
+            return value.__bases__
+        if isinstance(value, ModuleType) and not is_own_module(value.__name__, self._package):
+            return ()
+        return gc.get_referents(value)
+
     def run(self, function: Callable[..., T], *arguments: Any) -> T:
-        """Call a function, and watch it if anything is left to find out. That takes up to twice as long."""
-        if not (self.refuses_unknown or self.unreached):
+        """Call a function, and watch it if anything is left to find out."""
+        if self._holders_included < len(self._holders):
+            self.include(self._holders[self._holders_included :])
+            self._holders_included = len(self._holders)
+        if not (self.may_meet_unknown or self.unreached):
             return function(*arguments)
         before = sys.gettrace()
         sys.settrace(self._enter)
@@ -56,12 +117,16 @@ class Tracer:
         try:
             return self._tracers[id(frame.f_code)]
         except KeyError:
-            return self._meet(frame.f_code, str(frame.f_globals.get("__name__")))
+            return self._meet(frame.f_code, frame.f_globals)
 
-    def _meet(self, code: CodeType, module: str) -> Any:
+    def _is_own(self, code: CodeType, names: dict[str, Any]) -> bool:
+        """Whether some code with these globals is the user's."""
         is_generated = code.co_filename.startswith("<") and code.co_name.startswith("__")  # by attrs or dataclasses
-        is_own = not is_generated and is_own_module(module, self._package)
-        if is_own and self.refuses_unknown and _place(code) not in self._known:
+        return not is_generated and is_own_module(str(names.get("__name__")), self._package)
+
+    def _meet(self, code: CodeType, names: dict[str, Any]) -> Any:
+        is_own = self._is_own(code, names)
+        if is_own and self._refuses_unknown and _place(code) not in self._known:
             self.has_met_unknown = True
             raise UnknownCode
         self._codes.append(code)

@@ -112,8 +112,8 @@ class Statements:
         if owner not in self._functions:
             outer = OuterObjects(owner.function)
             source = (cut if outer.can_be_watched else one_statement)(owner.function, views, others)
-            is_cut = source.function is owner.function
-            tracer = Tracer(owner.function, watches_lines=is_varied(owner.function), refuses_unknown=is_cut)
+            stored = self.compiled.schema.code if source.function is owner.function else None
+            tracer = Tracer(owner.function, watches_lines=is_varied(owner.function), stored=stored)
             self._functions[owner] = Function(self, owner, source, outer, tracer)
             self.cache.width = max(self.cache.width, self.cache.first_variable + len(source.variables))
         return self._functions[owner]
@@ -160,6 +160,7 @@ class Function:
         """The leaf that gives the parameters their values, and leads to the first statement."""
         if self.is_given_up:
             return [*ASK_WHOLE]
+        self.tracer.include(arguments)
         numbers = map(self.statements.cache.variables.of_lasting, arguments)
         pairs = zip(map(self.register, self.source.parameters), numbers, strict=True)
         writes = [*writes, *(each for pair in pairs for each in pair)]
