@@ -24,6 +24,7 @@ from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_names
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
@@ -79,10 +80,9 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     addresses = [address for each in applications for address in each.addresses]
     dependencies = drilled_dependencies(manifests, request, applications)
     blocks = blocks_in(manifests, backends, dependencies.edges)
-    labels_known = bool(request.nodes or request.cluster)
     sizes = None if request.nodes else [resource for key, resource in SIZES.items() if key in request.settings]
     cluster = attrs.evolve(
-        _cluster(request, inputs, applications, labels_known, sizes),
+        _cluster(request, inputs, applications, sizes),
         needs=simulated_needs(manifests, dependencies, applications),
         traffic=traffic,
         dependencies=dependencies.edges,
@@ -101,7 +101,6 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
             applications=applications,
             cluster=cluster,
             nodes=inputs.topology.nodes,
-            labels_known=labels_known,
             sizes_known=sizes != [],
             dependencies=dependencies,
             coverage=coverage_of(manifests, applications, inputs.folders),
@@ -123,7 +122,7 @@ def _expired(plan: DrillPlan, addresses: Sequence[str]) -> Iterator[Cut]:
 
 
 def _cluster(
-    request: Request, inputs: Inputs, applications: Sequence[Application], labels_known: bool, sizes: list[str] | None
+    request: Request, inputs: Inputs, applications: Sequence[Application], sizes: list[str] | None
 ) -> DrilledCluster:
     """The applications on their nodes, in their present state."""
     manifests, topology = inputs.applied[0], inputs.topology
@@ -136,8 +135,9 @@ def _cluster(
         startup_seconds=startup,
         startup_given=is_given,
         present=present,
+        labels_known=bool(request.nodes or request.cluster),
     )
-    return drilled_cluster(bare, manifests, labels_known=labels_known, sizes=sizes)
+    return drilled_cluster(bare, manifests, sizes)
 
 
 def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
@@ -171,7 +171,8 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     size |= larger
     size["zones"] = min(size["zones"], size["workers"])
     settings = {**complete.settings, **{key: str(number) for key, number in size.items()}}
-    return attrs.evolve(inputs, topology=read_topology(attrs.evolve(complete, settings=settings)))
+    topology = read_topology(attrs.evolve(complete, settings=settings))
+    return attrs.evolve(inputs, topology=with_wanted_names(topology, first))
 
 
 def _file_of_nodes(request: Request, manifests: Manifests) -> str:

@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.drill.fixes.causes import with_settings
 from clusterproof.checker.drill.fixes.confirmation import confirmed, with_memory_requests
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import application_result, with_fixes
@@ -134,7 +135,7 @@ class DrillPlan:
         wanted = {*map(full_name, self.facts.workloads)} if wanted is None else wanted
         drill = attrs.evolve(drill, events=shown)
         tried = with_memory_requests(self.cluster, with_fixes(player, rows, drill, wanted), found.evictions, drill)
-        return result(confirmed(self.cluster, tried, drill))
+        return result([with_settings(each, facts.request) for each in confirmed(self.cluster, tried, drill)])
 
     def with_notes(self, result: DrillResult, notes: Sequence[Note]) -> DrillResult:
         """Add notes to a result, and mark those that the user accepts. Who accepts `down-now` accepts its row."""

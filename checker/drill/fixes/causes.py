@@ -3,9 +3,14 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+import attrs
+
+from clusterproof.checker.drill.model.proposals import ApplicationResult, ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.documents import key_of
+from clusterproof.checker.inputs.clusters.parameters import hiding_parameter
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, head_of_workload
 from clusterproof.models.kubernetes.manifests.patches import MERGE_KEYS
@@ -33,6 +38,17 @@ def cause_of(fix: Fix, name: str, written: Application, fixed: Application) -> s
         for each in (written, fixed)
     )
     return "; ".join(found) + f", which fits {before} of {counted(len(workers), 'worker')}" * (0 < before < after)
+
+
+def with_settings(result: ApplicationResult, request: Request) -> ApplicationResult:
+    """Blame a setting instead of the written field that it overrides."""
+
+    def blamed(fix: ProposedFix) -> ProposedFix:
+        key = next(filter(None, (hiding_parameter(request, patch) for patch in fix.patches)), "")
+        return attrs.evolve(fix, cause=f"the setting {key}={request.settings[key]}") if key else fix
+
+    fixes, questions = (tuple(map(blamed, each)) for each in (result.fixes, result.questions))
+    return attrs.evolve(result, fixes=fixes, questions=questions)
 
 
 def _fields(old: Yaml, patch: Yaml, path: str = "") -> Iterator[str]:

@@ -172,6 +172,8 @@ class ServiceResult:
     """The workloads whose pods are behind it."""
     pods: int | None
     """The number of its pods; None for one on each node."""
+    is_at_minimum: bool = False
+    """Whether that is the least number that an autoscaler keeps."""
     needed: int = 1
     """The number of pods that have to run for any of them to answer."""
     outcomes: Mapping[str, Outcome] = Factory(dict)

@@ -110,6 +110,7 @@ class Why(Enum):
     DRAIN_WAITS = auto()
     NO_NODE = auto()
     PENDING = auto()
+    PENDING_WITHOUT_NODE = auto()
     POD_REFUSED = auto()
     NOT_MOUNTED = auto()
     FAILING_NOW = auto()
@@ -154,6 +155,17 @@ class Why(Enum):
     DELETE_PODS = auto()
 
 
+class Premise(Enum):
+    """Something that the drill assumes, and without which a reason may be false. Its sentence has to say so."""
+
+    DISK = auto()
+    """A volume that no PersistentVolume describes is a network disk."""
+    PORT = auto()
+    """A pod that declares no port listens on one."""
+    NO_OTHERS = auto()
+    """The cluster has no nodes, volumes or pods besides those that were read or assumed."""
+
+
 @frozen
 class Reason:
     """An obstacle, an excuse or a remedy."""
@@ -171,6 +183,7 @@ class Reason:
     """The place of the first object, if that is the one to change."""
     obstacle: Reason | None = None
     """For a remedy, what keeps the cluster from recovering by itself."""
+    premise: Premise | None = None
 
 
 ACT = Reason(Why.ACT)

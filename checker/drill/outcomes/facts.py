@@ -16,6 +16,7 @@ from clusterproof.checker.drill.simulate.obstacles import (
     why_pending,
     workloads_lacking_pods,
 )
+from clusterproof.checker.drill.simulate.premises import defect_with_premise, with_premise
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
@@ -93,7 +94,7 @@ class RunOutcomes:
         stuck = next((run.stuck[each].why for each in subject.workloads if each in run.stuck), None)
         waiting = [each for each in subject.workloads if each in lacking]
         if why := stuck or (self._why_waiting(waiting) if waiting else None):
-            self.stuck[name] = why
+            self.stuck[name] = with_premise(why, world, subject.workloads)
         if outage.seconds > (0 if subject.takes_requests else UNNOTICED_SECONDS):
             return Outcome(seconds=outage.seconds, partly_seconds=partly, fails_with=causes)
         if name not in run.timelines:
@@ -168,7 +169,8 @@ def defects_of(world: World) -> dict[str, Defect]:
     for name, subject in world.subjects.items():
         if subject.availability(world.state) is Availability.NONE_ANSWERED:
             why = found[name].why if name in found else why_never_answered(world.part(subject.workloads), subject)
-            found[name] = Defect(True, why)
+            found[name] = Defect(True, defect_with_premise(why, world, subject.workloads))
         elif name not in found and subject.running(world.state) < (subject.pods or 0):
-            found[name] = Defect(False, why_lacking(world.part(subject.workloads)))
+            why = why_lacking(world.part(subject.workloads))
+            found[name] = Defect(False, defect_with_premise(why, world, subject.workloads))
     return found

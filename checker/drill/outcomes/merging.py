@@ -164,9 +164,10 @@ class Merging:
     def _broken_call(self, name: str) -> Reason | None:
         for other, call in self.cluster.calls.certain(name, Share.ALL).items():
             if other in self.cluster.dead or self._is_broken(other):
+                premise = why.premise if (why := self._defect(other)) else None
                 if call.proxy:
-                    return Reason(Why.PROXY_BROKEN, (Ref.named(call.proxy),))
-                return Reason(Why.NEEDS_BROKEN, (Ref.named(other),), evidence=call.path[0])
+                    return Reason(Why.PROXY_BROKEN, (Ref.named(call.proxy),), premise=premise)
+                return Reason(Why.NEEDS_BROKEN, (Ref.named(other),), evidence=call.path[0], premise=premise)
         return None
 
     def _defect(self, name: str) -> Reason | None:

@@ -18,6 +18,7 @@ from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.obstacles import why_down, why_unscheduled
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.simulate.premises import with_premise
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
@@ -95,7 +96,8 @@ class _Trials:
             down += [world.subjects[name] for name in needed] if down else []
             return [name for each in down for name in each.workloads]
 
-        obstacles = {goal: why_down(world.part(names)) for goal in goals if (names := failing(goal))}
+        down = {goal: names for goal in goals if (names := failing(goal))}
+        obstacles = {goal: why_down(world.part(names)) for goal, names in down.items()}
         found: dict[_Goal, Reason] = {}
         for kind, acts in _remedies(event, script, world.state):
             left = [goal for goal in obstacles if goal not in found]
@@ -105,9 +107,11 @@ class _Trials:
                 for goal in left:
                     if not (names := failing(goal)):
                         found[goal] = Reason(kind, obstacle=obstacles[goal] if kind in _RETURNS else None)
-                    elif kind is Why.DELETE_NODE:  # only now does a StatefulSet create the pod that stays Pending
-                        obstacles[goal] = why_unscheduled(world.part(names)) or obstacles[goal]
-        return {goal: attrs.evolve(ACT, obstacle=each) for goal, each in obstacles.items()} | found
+                    elif kind is Why.DELETE_NODE and (pending := why_unscheduled(world.part(names))):
+                        # Only now does a StatefulSet create the pod that stays Pending.
+                        obstacles[goal] = attrs.evolve(pending, kind=Why.PENDING_WITHOUT_NODE)
+        found = {goal: attrs.evolve(ACT, obstacle=each) for goal, each in obstacles.items()} | found
+        return {goal: with_premise(each, world, down[goal]) for goal, each in found.items()}
 
 
 _RETURNS = Why.RETURN_WORKER, Why.RETURN_WORKERS
@@ -117,12 +121,15 @@ def _remedies(event: Event, script: Script, c: Cluster) -> list[tuple[Why, Seque
     """The remedies that are possible after a script, the easiest first. A replaced machine cannot come back."""
     crashes = () if event.replaces_nodes else (step for step in script if step.action is faults.crash_node)
     lost = [NodeId(str(step.arguments[0])) for step in crashes]
-    delete_nodes = partial(_take, [EventStep(action=kubectl_nodes.delete_node).on(n) for n in lost])
+    # A pod with a nodeName would be created for the deleted Node and collected again, without end.
+    named = {c.scope.template(p, pod.owner).spec.node_name for p, pod in c.pods.items()}
+    deletable = [n for n in lost if n not in named]
+    delete_nodes = partial(_take, [EventStep(action=kubectl_nodes.delete_node).on(n) for n in deletable])
     candidates: list[tuple[Why, object, Sequence[Act]]] = [
         (Why.ROLL_BACK, event.release == "bad", [World.apply_again]),
         (Why.ROLL_BACK_AND_DELETE, event.release == "bad", [World.apply_again, _delete_unready_pods]),
         (Why.REPAIR_RELEASE, images.are_broken(c), [partial(_take, [EventStep(action=faults.mend_images)])]),
-        (Why.DELETE_NODE, lost, [delete_nodes]),
+        (Why.DELETE_NODE, deletable, [delete_nodes]),
         (Why.CREATE_POD, c.scope.bare_pods and event.release == "none", [delete_nodes, World.apply_again]),
         (Why.DELETE_WEBHOOK, len(c.webhook_configurations), [_delete_webhooks]),
         (_RETURNS[len(lost) > 1], lost, [partial(_bring_back, lost)]),

@@ -64,7 +64,7 @@ class Version:
         """The units and files that were not read, each by all that is known about what they would deploy."""
         deployers, found = deployers_in(self.folders.values()), dict[tuple[object, ...], Omission]()
         for each in self.manifests.omitted:
-            if not _is_one_object(each):
+            if not is_one_object(each):
                 deployer = deployers.get((each.kind, each.name))
                 found[each.kind, self._relative(each.name), deployer and str(deployer.value("spec"))] = each
         return found
@@ -120,7 +120,7 @@ class Version:
         """The objects that are in the files but not among the manifests, such as invalid and encrypted ones."""
         encrypted = (each for folder in self.folders.values() for each in folder.resources if each.keys("sops"))
         found = {(each.kind, each.namespace, each.name) for each in encrypted}
-        return found | {(each.kind, "", each.name) for each in self.manifests.omitted if _is_one_object(each)}
+        return found | {(each.kind, "", each.name) for each in self.manifests.omitted if is_one_object(each)}
 
     def _relative(self, name: str) -> str:
         """A name without the folder that the user typed, which may differ between the versions."""
@@ -138,7 +138,8 @@ def _may_make(gap: tuple[object, ...], ref: Ref, unit: Unit | None, others: Coll
     return not earlier or is_named or (unit is not None and (unit.kind, unit.name) == (kind, name))
 
 
-def _is_one_object(omission: Omission) -> bool:
+def is_one_object(omission: Omission) -> bool:
+    """Whether an omission is one object, and no source of any number of them."""
     is_unit = omission.kind in ("Application", "ApplicationSet", "HelmRelease", "Kustomization")
     return omission.kind[:1].isupper() and not is_unit and omission.reason is not Reason.FORBIDDEN
 

@@ -31,10 +31,10 @@ class Coverage:
     """The objects that should have been drilled."""
     unknown_kinds: Sequence[str] = ()
     """The kinds of objects that may make pods."""
-    jobs: int = 0
-    """The number of Jobs, CronJobs and pods that run to completion. No drill includes them."""
+    jobs: Sequence[str] = ()
+    """The kind of each Job, CronJob and pod that runs to completion. No drill includes them."""
     idle: Sequence[str] = ()
-    """The names of the load generators and of the workloads without replicas. No drill includes them."""
+    """The full names of the load generators and of the workloads without replicas. No drill includes them."""
     folders: Sequence[Deployed] = ()
     """The contents of the folders that the user named."""
 
@@ -90,12 +90,12 @@ def coverage_of(manifests: Manifests, applications: Sequence[Application], folde
         elif has_pods is None:
             unknown.append(each.kind)
     drilled = {full_name(each) for one in applications for each in one.workloads}
-    once = sum(each.spec.restart_policy != "Always" for each in manifests.pods)
+    once = (each for each in manifests.pods if not runs_permanently(each))
     return Coverage(
         drilled=len(drilled),
         omitted=omitted,
         unknown_kinds=[*dict.fromkeys(unknown)],
-        jobs=len(manifests.jobs) + len(manifests.cron_jobs) + once,
-        idle=[e.metadata.name for e in workloads_of(manifests) if full_name(e) not in drilled and runs_permanently(e)],
+        jobs=[type(each).__name__ for each in (*manifests.jobs, *manifests.cron_jobs, *once)],
+        idle=[full_name(e) for e in workloads_of(manifests) if full_name(e) not in drilled and runs_permanently(e)],
         folders=folders,
     )

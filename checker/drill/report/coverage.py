@@ -1,11 +1,14 @@
 """The words for what a drill covers and what it leaves out: on the screen, in JSON, and as gaps in report files."""
 
+from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
 import attrs
 
+from clusterproof.checker.drill.plan.comparison import is_one_object
 from clusterproof.checker.drill.plan.coverage import Coverage
+from clusterproof.checker.drill.report.words import workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.targets import omissions
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary, unit_rows
@@ -25,14 +28,18 @@ _COUNTED = (Reason.INTERRUPTED, Reason.NO_PROGRAM, Reason.NOT_ALLOWED, Reason.FO
 def coverage_text(coverage: Coverage) -> str:
     """The numbers, in a few sentences."""
     in_part = f", {coverage.in_part} of them only in part" * bool(coverage.in_part)
-    parts = [f"Drilled {coverage.drilled} of {counted(coverage.workloads, 'workload')}{in_part}."]
+    counted_ones = (each for each in coverage.omitted if each.name and each.reason is not Reason.INTERRUPTED)
+    sources = " (a source counts as one)" * any(not is_one_object(each) for each in counted_ones)
+    parts = [f"Drilled {coverage.drilled} of {counted(coverage.workloads, 'workload')}{sources}{in_part}."]
     if coverage.omitted:
         parts.append(f"Not drilled: {summary(coverage.omitted)}.")
     if coverage.unknown_kinds:
         parts.append(f"Objects of unknown kinds may make pods, too: {listed(coverage.unknown_kinds)}.")
-    others = [counted(coverage.jobs, "Job")] * bool(coverage.jobs)
-    others += [f"{listed(coverage.idle)} (a load test, or 0 replicas)"] * bool(coverage.idle)
-    return " ".join([*parts, *([f"Left out on purpose: {' and '.join(others)}."] if others else [])])
+    others = [counted(count, kind) for kind, count in Counter(coverage.jobs).items()]
+    others += [f"{listed(workload_names(coverage.idle).values())} (0 replicas, or named like a load test)"] * bool(
+        coverage.idle
+    )
+    return " ".join([*parts, *([f"Left out on purpose: {'; '.join(others)}."] if others else [])])
 
 
 def missing_part(coverage: Coverage) -> str:

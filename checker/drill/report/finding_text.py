@@ -3,7 +3,7 @@
 Each sentence is a fact of the input, a fact of the run, or the result of a trial. Anything else is a question.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
@@ -16,8 +16,9 @@ from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.report.story import diagnosis_of, question_of, reason_text
 from clusterproof.checker.drill.report.values_to_set import values_to_set
-from clusterproof.checker.drill.report.words import duration, length, outage_text, pods_text, short_names, some_names
+from clusterproof.checker.drill.report.words import duration, length, outage_text, pods_text, some_names, workload_names
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.rules.assumptions import failover
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.reports.accepted import FOR_GOOD
 from clusterproof.data_classes import frozen
@@ -47,13 +48,13 @@ class Wording:
 
     def __init__(self, ranking: Ranking) -> None:
         self._result, self._names = ranking.result, ranking.names
-        self._workloads = short_names(name for row in self._result.all_rows for name in row.workloads)
+        self._workloads = workload_names(name for row in self._result.all_rows for name in row.workloads)
 
     def who(self, finding: Finding) -> str:
         """The workload, or the row if the problem is the row's."""
         if finding.defect or len(finding.row.workloads) > 1:
             return self._names[finding.row.name]
-        return self._workloads[finding.workload].partition("/")[2]
+        return self._workloads[finding.workload]
 
     def title(self, finding: Finding) -> str:
         """The finding in a few words, without a full stop."""
@@ -61,18 +62,21 @@ class Wording:
         if defect and defect.kind is Why.FAILING_NOW:
             return f"{who} is down now"
         if defect and row.broken:
-            return f"{who} never {'answers' if row.takes_requests else 'runs'}"
+            verb = "answer" if row.takes_requests else "run"
+            return f"{who} may never {verb}" if defect.premise else f"{who} never {verb}s"
         if defect:
-            may = "may have" if defect.placements else "has"
+            may = "may have" if defect.placements or defect.premise else "has"
             return f"{who} may never answer" if row.is_address else f"{who} {may} too few pods"
         cell = finding.cells[0]
         event = " ".join(cell.event.heading).strip()
         if cell.outcome.stuck and cell.outcome.grade is not Grade.NEVER:
-            return f"{who} blocks the {event}"
+            stuck = cell.outcome.stuck
+            return f"{who} {'may block' if stuck.why.premise or stuck.likelihood else 'blocks'} the {event}"
         if finding.rank in (Rank.ENDLESS, Rank.NO_OUTAGE):
             return f"{who} {'stays down' if cell.outcome.is_outage else 'does not recover fully'} ({event})"
         has = [pods_text(row)] * (row.pods == 1 or not finding.is_unprobed)
-        return f"{who} has {series([*has, *['no readiness probe'] * finding.is_unprobed])}"
+        has += ["pods without a readiness probe" if row.workloads[1:] else "no readiness probe"] * finding.is_unprobed
+        return f"{who} has {series(has)}"
 
     def summary(self, finding: Finding) -> str:
         """What happens, what it takes down, and the cause."""
@@ -89,7 +93,8 @@ class Wording:
             found += self._outage(finding, cell, self.who(finding) if finding.down or finding.guessed else "It")
         helping = (each for each in finding.steps for cell in finding.cells if left_by(each, cell) != UNCHANGED)
         cause = next((each.cause for each in helping if each.rule != GENERAL_FIX), "")
-        return " ".join([*found, *[f"Cause: {cause}."] * bool(cause and finding.rank is not Rank.OBVIOUS)])
+        text = " ".join(found)
+        return text + f" Cause: {cause}." * (cause not in text and finding.rank is not Rank.OBVIOUS)
 
     def _outage(self, finding: Finding, cell: Cell, who: str) -> Iterator[str]:
         row, outcome = cell.row, cell.outcome
@@ -101,16 +106,21 @@ class Wording:
             yield f"{obstacle[0].upper()}{obstacle[1:]}."
         if row.needed > 1 and outcome.seconds:
             yield f"It is assumed to need a quorum of {row.needed} pods."
+        for note in self._result.notes if outcome.seconds and not outcome.stuck else ():
+            if note.rule == failover.name and str(note.objects[0]) == row.name:
+                yield f"A failover is assumed to take {duration(note.data['seconds'])}."
         whole = row.outcomes[cell.event.name]
         if whole.fails_with and (outcome.fails_with or whole.seconds > outcome.seconds):
             yield f"It also fails with {some_names(self._names[name] for name in whole.fails_with)}."
 
     def _reach(self, finding: Finding) -> Iterator[str]:
         """The rows that go down with it, with the evidence of one that needs it directly."""
-        for rows, is_certain in ((finding.down, True), (finding.guessed, False)):
+        # The sentence before is then about a rollout or a drain that waits, which takes nothing down.
+        is_stuck = any(each.outcome.stuck and each.outcome.seconds != FOREVER for each in finding.cells[:1])
+        for rows, is_certain in () if is_stuck else ((finding.down, True), (finding.guessed, False)):
             workloads = {name for row in rows if not row.is_address for name in row.workloads}
             edges = (e for e in self._result.dependencies if e.service == finding.row.name and e.workload in workloads)
-            why = next((f" ({_evidence(each)})" for each in edges if each.is_certain == is_certain), "")
+            why = next((f" ({_evidence(e, self._workloads)})" for e in edges if e.is_certain == is_certain), "")
             if rows:
                 yield f"That {'takes' if is_certain else 'may take'} down {self._rows(rows)}{why}."
         yield from map(says, self.blocked(finding))
@@ -127,7 +137,7 @@ class Wording:
         for is_address, many in ((True, "addresses"), (False, "Services")):
             names = [self._names[row.name] for row in rows if row.is_address == is_address]
             parts += [f"{len(names)} {many}"] if len(names) > MAX_NAMED or len("".join(names[1:])) > 20 else names
-        return series(parts)
+        return " and ".join(parts) if parts[0][0].isdecimal() else series(parts)  # a comma would explain the number
 
     def advice(self, finding: Finding, *, with_template: bool = True) -> list[Advice]:
         """What to do, the most helpful first."""
@@ -144,7 +154,7 @@ class Wording:
         return found
 
     def _step(self, finding: Finding, fix: ProposedFix) -> str:
-        who = self._workloads[fix.workload].partition("/")[2]
+        who = self._workloads[fix.workload]
         if _asks_for_a_second_pod(fix):
             facts = f" ({finding.single.reason})" if finding.single and finding.single.reason else ""
             return f"may two pods run at once{facts}? If so, add a pod. --twice {who} drills it with two."
@@ -211,8 +221,8 @@ def _asks_for_a_second_pod(fix: ProposedFix) -> bool:
     return fix.rule == "second-pod" and bool(fix.question)
 
 
-def _evidence(edge: Dependency) -> str:
-    who = bare_name(edge.workload)
+def _evidence(edge: Dependency, names: Mapping[str, str]) -> str:
+    who = names[edge.workload]
     if edge.is_certain:
         return f"{who} needs it {NEEDED_FOR[edge.purpose]}"
     words = {Origin.NAME: "a guess from their names", Origin.CONFIGURATION: f"{who} names it in {edge.evidence}"}
@@ -251,10 +261,11 @@ def pause_facts(pauses: Sequence[MissingPause]) -> tuple[str, list[tuple[str, st
     """The title for missing pauses, and headings with their texts: what happens, who else needs one, and the fix."""
     worst, seconds = pauses[0], duration(pauses[0].failing_seconds)
     short = "" if all(each.failing_seconds == each.sender.delay for each in pauses) else ", or a short one"
-    others = ", ".join(f"{bare_name(each.workload)} ({each.source}, {each.pause_seconds}s)" for each in pauses[1:])
-    who = some_names(bare_name(each.workload) for each in pauses)
+    names = workload_names(each.workload for each in pauses)
+    others = ", ".join(f"{names[each.workload]} ({each.source}, {each.pause_seconds}s)" for each in pauses[1:])
+    who = some_names(names.values())
     return f"{who} {'have' if others else 'has'} no preStop pause{short}.", [
         ("Why", f"a proxy or load balancer sends requests to a stopped pod for up to {seconds}. This fails no build."),
         *[("Also", f"{others}.")] * bool(others),
-        ("Fix", f"{worst.what_to_do}, in {bare_name(worst.workload)} ({worst.source})."),
+        ("Fix", f"{worst.what_to_do}, in {names[worst.workload]} ({worst.source})."),
     ]

@@ -8,6 +8,7 @@ from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.findings import Rank, Ranking
 from clusterproof.checker.drill.report.notes import warns
 from clusterproof.checker.drill.report.running import urgency
+from clusterproof.checker.drill.report.story import assuming
 from clusterproof.checker.drill.report.table import table_rows
 from clusterproof.checker.drill.report.words import circumstances, how_long, pods_text, some_names
 from clusterproof.wording import counted
@@ -19,12 +20,15 @@ def headline(ranking: Ranking) -> str:
     if result.is_interrupted:
         found.append(f"Interrupted: {'answers are' if result.not_drilled else 'outages and fixes may be'} missing.")
     ordered = sorted(result.all_rows, key=lambda row: urgency(result, [row], None))
-    if broken := [names[row.name] for row in ordered if row.broken]:
+    broken = {names[row.name]: row.broken for row in ordered if row.broken}
+    if certain := [name for name, why in broken.items() if not why.premise]:
         is_now = any(note.rule == "down-now" for note in result.notes)
         words = ("do not answer", "does not answer") if is_now else ("never answer", "never answers")
-        found.append(f"{some_names(broken)} {words[len(broken) == 1]}.")
+        found.append(f"{some_names(certain)} {words[len(certain) == 1]}.")
+    elif broken:
+        found.append(f"{some_names(broken)} may never answer.")
     elif defects := {names[each.row.name]: each.defect for each in ranking.findings if each.defect}:
-        may = "may " * any(each.placements is not None for each in defects.values())
+        may = "may " * any(each.placements or each.premise for each in defects.values())
         found.append(f"Some pods of {some_names(defects)} {may}never run.")
     if any(note.rule == "certificate-expired" and note.severity is Severity.ERROR for note in result.notes):
         found.append("The rest assumes valid certificates.")
@@ -53,8 +57,8 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
 def _never_ends(rows: Sequence[ServiceResult], event: Event, names: Mapping[str, str]) -> str:
     stuck = {names[r.name]: each for r in rows if not r.is_address and (each := r.outcomes[event.name].stuck)}
     certain = [name for name, each in stuck.items() if each.likelihood is None or each.likelihood.now]
-    verb = "never ends" if certain else "may never end"
-    return f"The {' '.join(event.heading)} {verb} for {some_names(certain or stuck)}"
+    verb, told = "never ends" if certain else "may never end", certain or stuck
+    return f"The {' '.join(event.heading)} {verb} for {some_names(told)}{assuming(*(stuck[e].why for e in told))}"
 
 
 def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str], *, is_alone: bool) -> str:

@@ -13,7 +13,7 @@ from clusterproof.wording import series
 def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: bool) -> list[str]:
     """The meaning of the words and marks that occur in some cells."""
     grades = {fact.grade for each in cells for fact in each.shown.facts}
-    down = {"every request fails" if row.takes_requests else "no pod runs" for row in rows}
+    down = {"every request fails" if row.takes_requests else "no pod runs for over a minute" for row in rows}
     unknown = [*dict.fromkeys(reason_text(each.unknown).rstrip(".") for each in cells if each.unknown)]
     partly = {each.shown.stays_degraded for each in cells if each.shown.grade is Grade.SOME}
     often = [each.shown.likelihood for each in cells if each.shown.likelihood]
@@ -43,7 +43,7 @@ def harmless_events(rows: Sequence[ServiceResult], events: Sequence[Event], name
     brief = [event for event, found in cells.items() if any(each.is_blip for each in found)]
     possible = (event for event, found in cells.items() if any(each.grade is Grade.OK for each in found))
     if fine := [e for e in possible if e not in brief and not any(each.may_fail_with for each in cells[e])]:
-        nothing = "No request fails" if any(row.takes_requests for row in rows) else "Nothing stops"
+        nothing = "No request fails" if any(row.takes_requests for row in rows) else "Nothing stops for over a minute"
         releases = [event.name for event in fine if event.release != "none"]
         kept = some_names(names[row.name] for row in rows if not all(row.outcomes[e].is_possible for e in releases))
         but = f" Releases of {kept} were not drilled." if kept else ""

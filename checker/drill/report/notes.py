@@ -73,6 +73,11 @@ def says(*notes: Note) -> str:
     return _filled(RULES[notes[0].rule].says, notes)
 
 
+def subjects(*notes: Note) -> str:
+    """What one note is about, or a group from `joined`; empty if it is about no object."""
+    return _filled("{0}", notes)
+
+
 def fix(*notes: Note) -> str:
     """What to do about one note, or about a group from `joined`; empty if the rule proposes nothing."""
     return _filled(RULES[notes[0].rule].fix, notes)

@@ -16,7 +16,7 @@ from clusterproof.checker.drill.report.findings import Finding, Rank, Ranking, j
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.legend import harmless_events, legend
 from clusterproof.checker.drill.report.needs import dependency_lines
-from clusterproof.checker.drill.report.notes import joined, says, sentences, with_namespaces
+from clusterproof.checker.drill.report.notes import joined, says, sentences, subjects, with_namespaces
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import table_of
 from clusterproof.checker.drill.report.words import duration, some_names
@@ -33,7 +33,7 @@ MAX_LINES = 40
 SMALL = 4
 """Up to this number of Services, the default report tells stories and shows YAML."""
 INDENT = 3
-ALWAYS_SHOWN = ("defaults", "date", "memory-headroom")
+ALWAYS_SHOWN = ("defaults", "network-disk", "date", "memory-headroom")
 """The rules whose assumptions the default report has, too."""
 RISKS = ("near-memory-limit", "drain-pace")
 """The warnings that have a place of their own, so that no others crowd them out."""
@@ -152,7 +152,9 @@ class Screen:
         result, full, names = self._result, self._is_full, self._ranking.names
         coverage = result.coverage
         drilled = coverage_text(coverage) if result.request is not None and result.request.manifests else ""
-        always = [says(note).strip() for rule in ALWAYS_SHOWN for note in result.notes if note.rule == rule]
+        always = [
+            self._says(each).strip() for rule in ALWAYS_SHOWN for each in joined(result.notes) if each[0].rule == rule
+        ]
         assumed = " ".join(["Assumed:", *always]) if always and not full else ""
         answers = sorted(result.answers, key=lambda answer: answer.state != "finding")  # expired acceptances first
         unchecked = self._notes(Severity.UNCHECKED)
@@ -177,13 +179,16 @@ class Screen:
 
     def _notes(self, *severities: Severity, first: bool = False) -> list[list[Note]]:
         """The groups of notes that the user has not accepted. first: those that stand above the headline."""
-        subjects = {*self._about, *(name for row in self._rows for name in row.workloads)}
+        own = {*self._about, *(name for row in self._rows for name in row.workloads)}
         return joined(
             note
             for note in self._result.notes
             if RULES[note.rule].comes_first == first and (first or note.severity in severities) and not note.accepted
-            if not self._about or not subjects.isdisjoint(map(str, note.objects))
+            if not self._about or not own.isdisjoint(map(str, note.objects))
         )
+
+    def _says(self, group: Sequence[Note]) -> str:
+        return says(*with_namespaces(group, self._namesakes))
 
     def _note(self, group: Sequence[Note]) -> str:
         return sentences(*with_namespaces(group, self._namesakes)) + f" [{group[0].rule}]" * self._is_full
@@ -265,14 +270,16 @@ class Screen:
     def _ending(self) -> Iterator[str]:
         """The lesser findings, the warnings, and what was not checked."""
         if left := [each[0] for each in self._findings if each not in self._shown and each[0].rank is not Rank.OBVIOUS]:
-            yield from self._more(len(left), "more finding", f"{self._wording.title(left[0])}.")
+            but = ", but goes down" * (left[0].rank is Rank.SEVERAL_PODS and left[0].row.pods != 1)
+            yield from self._more(len(left), "more finding", f"{self._wording.title(left[0])}{but}.")
         yield from (*self._list("risks"), *self._list("pauses"))
         told = [note for each in self._shown for note in self._wording.blocked(each[0])]
         groups = [group for group in self._warnings if not all(note in told for note in group)]
         shown, rest = groups[: self._limits["warnings"]], groups[self._limits["warnings"] :]
         yield from (line for group in shown for line in self._paragraph(self._note(group)))
-        for first, *_ in rest[:1]:
-            title = RULES[first.rule].title + ("." if first.severity is RULES[first.rule].severity else "?")
+        for group in rest[:1]:  # a title alone would be about every workload
+            rule, names = RULES[group[0].rule], subjects(*with_namespaces(group, self._namesakes))
+            title = rule.title + f" ({names})" * bool(names) + ("." if group[0].severity is rule.severity else "?")
             yield from self._more(len(rest), "more warning" if shown else "warning", title)
         yield from (*self._list("remarks"), *self._list("accepted"), *self._list("assumptions"))
         if not self._is_full:

@@ -6,7 +6,7 @@ from functools import partial
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.drill.model.proposals import ProposedFix
-from clusterproof.checker.drill.model.story import Clause, Happening, Line, Reason, Why
+from clusterproof.checker.drill.model.story import Clause, Happening, Line, Premise, Reason, Why
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
@@ -85,6 +85,7 @@ REASONS: Mapping[Why, str] = {
     Why.DRAIN_WAITS: "the pods of {0} never leave their worker",
     Why.NO_NODE: "a new pod fits no node",
     Why.PENDING: "a new pod stays Pending",
+    Why.PENDING_WITHOUT_NODE: "if you delete the Node, a new pod stays Pending",
     Why.POD_REFUSED: "the API server refuses a new pod",
     Why.NOT_MOUNTED: "a new pod cannot mount its volume",
     Why.FAILING_NOW: "pods of {0} are not ready, and nothing shows that new ones would be",
@@ -129,8 +130,13 @@ REASONS: Mapping[Why, str] = {
 _WITH_QUOTE: Mapping[Why, str] = {
     Why.NOT_MOUNTED: "a new pod never starts: {}",
     Why.PENDING: "a new pod stays Pending: {}",
+    Why.PENDING_WITHOUT_NODE: "if you delete the Node, a new pod stays Pending: {}",
 }
 """The words around what the model says. For the other reasons, it replaces the drill's own words."""
+_PREMISES: Mapping[Premise | None, str] = {
+    Premise.DISK: " (assuming a network disk)",
+    Premise.NO_OTHERS: " (assuming that the cluster has no other nodes, volumes or pods)",
+}
 _SHARE_VOLUME = (
     "keep the pods that share the volume on one worker with a required podAffinity, "
     "or use a volume that several nodes can mount at a time (ReadWriteMany)"
@@ -154,6 +160,11 @@ def reason_text(reason: Reason | None) -> str:
     return _filled(REASONS[reason.kind], reason)
 
 
+def assuming(*reasons: Reason | None) -> str:
+    """The words that follow a claim if one of its reasons rests on an assumption; else empty."""
+    return max((_PREMISES.get(each.premise, "") for each in reasons if each), default="")
+
+
 def action_text(outcome: Outcome) -> str:
     """The reason for the grade of an outcome or, if it has none, what the user has to do; empty without either."""
     if outcome.grade in (Grade.UNFINISHED, Grade.NO_ANSWER):
@@ -166,6 +177,7 @@ def diagnosis_of(reason: Reason) -> Diagnosis:
     """Everything that is known about a subject that does not work before any event."""
     first, *others = reason.quoted.happened or (reason_text(reason),)
     often = "in {} of {} placements, ".format(*reason.placements) if reason.placements else ""
+    first = first.rstrip(".") + assuming(reason) if assuming(reason) else first
     return Diagnosis(happened=(often + first, *others), change=(*reason.quoted.change, *_advice(reason)))
 
 

@@ -7,7 +7,8 @@ from math import ceil, inf
 
 from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
-from clusterproof.checker.drill.report.story import reason_text
+from clusterproof.checker.drill.model.story import Premise
+from clusterproof.checker.drill.report.story import assuming, reason_text
 from clusterproof.checker.render.escape import printable
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.wording import listed, series
@@ -66,7 +67,9 @@ def circumstances(event: Event, outcomes: Sequence[Outcome]) -> str:
     """The words for an event after "when", with the share of placements that have these outcomes."""
     found = {outcome.likelihood for outcome in outcomes}
     only = found.pop() if len(found) == 1 else None
-    return str(event.says) if only is None else f"{event.says} ({how_often(only)})"
+    has_port = not any(each.remedy and each.remedy.premise is Premise.PORT for each in outcomes)
+    says = event.says if has_port else "a new release starts but never works"
+    return says if only is None else f"{says} ({how_often(only)})"
 
 
 def how_often(likelihood: Likelihood) -> str:
@@ -79,10 +82,11 @@ def how_often(likelihood: Likelihood) -> str:
 def how_long(outcomes: Sequence[Outcome]) -> tuple[str, str]:
     """How long the outages last that end by themselves, and what ends the others. Each is empty if there are none."""
     ending = [each.seconds for each in outcomes if each.grade is Grade.DOWN]
-    remedies = {reason_text(each.remedy) for each in outcomes if each.grade is Grade.NEVER}
+    endless = [each.remedy for each in outcomes if each.grade is Grade.NEVER]
+    remedies = set(map(reason_text, endless))
     return (
         f" for {'up to ' * (len(outcomes) > 1)}{duration(max(ending))}" if ending else "",
-        f" until you {remedies.pop() if len(remedies) == 1 else 'act'}" if remedies else "",
+        f" until you {remedies.pop() if len(remedies) == 1 else 'act'}{assuming(*endless)}" if remedies else "",
     )
 
 
@@ -92,12 +96,13 @@ def outage_text(who: str, event: Event, outcome: Outcome) -> str:
     if outcome.stuck and outcome.seconds != inf:
         what = "the drain" if event.kind is Kind.DRAIN else "the rollout" if event.release == "good" else "that"
         when = "" if event.name == "rollout" and outcome.likelihood is None else f" {when}"
-        return f"{who} blocks {what} permanently{when}: {reason_text(outcome.stuck.why).rstrip('.')}"
+        why = outcome.stuck.why
+        return f"{who} blocks {what} permanently{when}{assuming(why)}: {reason_text(why).rstrip('.')}"
     if outcome.seconds:
         seconds, until = how_long([outcome])
         return f"{who} is down{seconds} {when}{until and ','}{until}"
     if outcome.remedy is not None:
-        return f"{who} lacks a pod {when}, until you {reason_text(outcome.remedy)}"
+        return f"{who} lacks a pod {when}, until you {reason_text(outcome.remedy)}{assuming(outcome.remedy)}"
     return f"{who} fails some requests for {duration(outcome.partly_seconds)} {when}"
 
 
@@ -133,9 +138,21 @@ def short_names(names: Iterable[str]) -> dict[str, str]:
     }
 
 
+def workload_names(names: Iterable[str]) -> dict[str, str]:
+    """The names to show for workloads: with the kind only where another one has the same name and namespace."""
+    refs = {name: Ref.named(name) for name in names}
+    spaces, kinds = (Counter(getattr(each, key) for each in refs.values()) for key in ("name", "qualified_name"))
+    return {
+        name: printable(name if kinds[e.qualified_name] > 1 else e.qualified_name if spaces[e.name] > 1 else e.name)
+        for name, e in refs.items()
+    }
+
+
 def pods_text(row: ServiceResult) -> str:
     """The pods of a row, to follow "has"."""
-    return "a pod on each node" if row.pods is None else "one pod" if row.pods == 1 else f"{row.pods} pods"
+    if row.pods is None:
+        return "a pod on each node that it may use"
+    return ("one pod" if row.pods == 1 else f"{row.pods} pods") + " at quiet times" * row.is_at_minimum
 
 
 def some_names(names: Iterable[str]) -> str:

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
+from clusterproof.checker.drill.model.story import Premise
 from clusterproof.checker.drill.plan import quorums
 from clusterproof.checker.drill.plan.invented import missing_claims
 from clusterproof.checker.drill.plan.selecting import services_of_members, services_without_workload
@@ -35,7 +36,7 @@ def defaults(facts: Facts) -> Iterator[Note]:
     size = {"workers": len(workers_of(facts.nodes)), "zones": len(zones_of(facts.nodes))}
     times = {"startup": facts.cluster.startup_seconds, "reboot": REBOOT_SECONDS}
     is_seen = facts.present.is_exact and any(each.startup_seconds for each in facts.present.workloads.values())
-    case = "seen" if is_seen else "nodes" if facts.labels_known else ""
+    case = "seen" if is_seen else "nodes" if facts.cluster.labels_known else ""
     yield Note(data=size | times, case=case, origin=Basis.ASSUMED)
 
 
@@ -43,8 +44,19 @@ def defaults(facts: Facts) -> Iterator[Note]:
 def node_labels(facts: Facts) -> Iterator[Note]:
     """Without them, such pods would stay Pending."""
     simulated = [node.labels for node in facts.cluster.topology.nodes]
-    if not facts.labels_known and (facts.cluster.unknown_labels or simulated != [n.labels for n in facts.nodes]):
+    if not facts.cluster.labels_known and (
+        facts.cluster.unknown_labels or simulated != [n.labels for n in facts.nodes]
+    ):
         yield Note(origin=Basis.ASSUMED)
+
+
+@assumption("The kind of a volume", "The volumes of {0} are network disks, each in one zone.")
+def network_disk(facts: Facts) -> Iterator[Note]:
+    """The rows with an obstacle or a remedy that another kind of volume would not have."""
+    for row in facts.services:
+        found = (why for each in row.own.outcomes.values() for why in (each.remedy, each.stuck and each.stuck.why))
+        if any(why and why.premise is Premise.DISK for why in (row.broken, row.lacks, *found)):
+            yield note_on(row.name, origin=Basis.ASSUMED)
 
 
 @assumption("A claim is in no manifest", "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.")

@@ -131,4 +131,6 @@ def last_pods_drained(facts: Facts) -> Iterator[Note]:
 def replacement_fails(facts: Facts) -> Iterator[Note]:
     """It is the outage that waits for the next restart. Assumed nodes cannot show that a pod fits on none."""
     failing = facts.failing_replacements.items()
-    return (note_on(name, why=why) for name, why in failing if facts.labels_known or why.kind is not Why.NO_NODE)
+    return (
+        note_on(name, why=why) for name, why in failing if facts.cluster.labels_known or why.kind is not Why.NO_NODE
+    )

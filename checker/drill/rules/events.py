@@ -20,7 +20,7 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
 
 @warning(
     "A bad release also breaks the pods that replace evicted ones",
-    "With the tag latest, a bad image during a cluster upgrade takes down {0}.",
+    "With the tag latest or none, a bad image during a cluster upgrade takes down {0}.",
     "Pin the tag.",
 )
 def moving_tag(facts: Facts) -> Iterator[Note]:
@@ -28,7 +28,10 @@ def moving_tag(facts: Facts) -> Iterator[Note]:
     return _hit_by_two_faults(facts, "upgrade-during-bad-release")
 
 
-@warning("Each restart needs the registry", "{0} cannot restart without the registry (imagePullPolicy Always).")
+@warning(
+    "Each restart needs the registry",
+    "{0} cannot restart without the registry (imagePullPolicy is or defaults to Always).",
+)
 def pull_always(facts: Facts) -> Iterator[Note]:
     """The policy is the default for the tag latest, or none."""
     return _hit_by_two_faults(facts, "registry-away")

@@ -61,7 +61,7 @@ def no_capacity(facts: Facts) -> Iterator[Note]:
 def more_zones(facts: Facts) -> Iterator[Note]:
     """Only for assumed nodes."""
     there, most = len(zones_of(facts.nodes)), len(workers_of(facts.nodes))
-    for row in () if facts.labels_known else facts.services:
+    for row in () if facts.cluster.labels_known else facts.services:
         found = row.outcomes.get("zone-lost")
         if row.needed > 1 and row.pods and row.pods > row.needed and found and found.is_outage:
             zones = ceil(row.pods / (row.pods - row.needed))
@@ -80,7 +80,7 @@ def more_zones(facts: Facts) -> Iterator[Note]:
 def scale_down_together(facts: Facts) -> Iterator[Note]:
     """The worker that keeps the pods depends on the number of workers, so workers count only if that is known."""
     reported: set[str] = set()
-    are_known = facts.labels_known
+    are_known = facts.cluster.labels_known
     for event, key in (*[("worker-lost", HOSTNAME)] * are_known, ("zone-lost", ZONE)):
         left = {name: count for each in facts.applications for name, count in max_left(each, facts.nodes, key).items()}
         for row in facts.services:

@@ -291,7 +291,7 @@ def present_placement(facts: Facts) -> Iterator[Note]:
     known = {node.name for node in facts.nodes}
     if any(not known.issuperset(each.nodes) for each in facts.present.workloads.values()):
         yield Note(origin=Basis.ASSUMED)
-    elif facts.present.has_placement and not facts.labels_known:
+    elif facts.present.has_placement and not facts.cluster.labels_known:
         yield Note(case="names", origin=Basis.ASSUMED)
 
 

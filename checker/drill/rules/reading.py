@@ -4,6 +4,8 @@ from collections.abc import Iterator
 from difflib import get_close_matches
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.drill.rules.rule import Facts, mistake, warning
@@ -29,7 +31,11 @@ def _remarks(facts: Facts, flaw: Flaw, origin: Basis = Basis.READ) -> Iterator[N
 def missing_backend(facts: Facts) -> Iterator[Note]:
     """Ingresses and routes whose requests reach no pod."""
     yield from _remarks(facts, Flaw.MISSING_PORT)
-    yield from _remarks(facts, Flaw.MISSING_SERVICE, facts.absence)
+    for note in _remarks(facts, Flaw.MISSING_SERVICE, facts.absence):
+        route, name = note.objects[0], note.objects[1].name
+        spaces = {each.metadata.namespace for each in facts.manifests.services if each.metadata.name == name}
+        is_open = spaces and "default" in (route.namespace, *spaces)  # which stands for any that is not written down
+        yield evolve(note, origin=Basis.ASSUMED) if is_open else note
 
 
 @mistake("Kubernetes drops a field", _QUOTED)

@@ -38,8 +38,6 @@ class Facts:
     cluster: DrilledCluster
     nodes: Sequence[NodeSpec]
     """The nodes as they were given or assumed, before any shortcut."""
-    labels_known: bool
-    """Whether the nodes have their real labels. Otherwise they are assumed to have the labels that pods ask for."""
     sizes_known: bool
     """Whether the nodes have a size. Otherwise they have capacity for everything."""
     dependencies: Dependencies

@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.scalers import idle_autoscalers
 from clusterproof.checker.drill.plan.selecting import budgets_without_workload
-from clusterproof.checker.drill.rules.rule import Facts, mistake, warning
+from clusterproof.checker.drill.rules.rule import Facts, mistake, question, warning
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
+from clusterproof.models.kubernetes.api.selectors import matches, matches_labels, selects_a_leader
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
-from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
 
 
 @mistake(
@@ -31,6 +31,20 @@ def idle_budget(facts: Facts) -> Iterator[Note]:
             yield note_on(budget, case="operator", origin=Basis.ASSUMED)
         else:
             yield note_on(budget, origin=facts.absence)
+
+
+@question(
+    "A workload without a namespace may belong to a Service",
+    "{0:Is|Are} {0} applied in the namespace {namespace}? There {1:kind} would select {0:its|their} pods, too.",
+    "If so, write the namespace into the manifest.",
+)
+def unwritten_namespace(facts: Facts) -> Iterator[Note]:
+    """The drill puts it into `default`, where it has no Service."""
+    unwritten = {str(Ref.to(each)) for each in facts.manifests.written if not each.value("metadata.namespace")}
+    for workload in (each for each in facts.workloads if full_name(each) in unwritten & facts.rows.keys()):
+        labels = template_of(workload).labels
+        for service in [e for e in facts.manifests.services if e.selector and matches_labels(e.selector, labels)][:1]:
+            yield note_on(workload, Ref.to(service), origin=Basis.ASSUMED, namespace=service.metadata.namespace)
 
 
 @mistake(

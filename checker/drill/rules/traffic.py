@@ -55,6 +55,7 @@ def unread_kind(facts: Facts) -> Iterator[Note]:
     """Such an object may be a route, whose address then has no row."""
     manifests = facts.manifests
     others = {each.source for each in manifests.others} - {each.by.source for each in routes(manifests.written)}
+    others -= {each.source for each in manifests.written if each.made_by}  # an operator's object was read
     services = {each.metadata.name for each in manifests.services}
     for each in manifests.written:
         if each.source in others and not services.isdisjoint(_service_names(each.value("spec"))):

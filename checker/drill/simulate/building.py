@@ -25,7 +25,7 @@ MAX_NODES = 300
 
 
 def drilled_cluster(
-    bare: DrilledCluster, manifests: api.Manifests, *, labels_known: bool = True, sizes: Collection[str] | None = None
+    bare: DrilledCluster, manifests: api.Manifests, sizes: Collection[str] | None = None
 ) -> DrilledCluster:
     """Complete a cluster with what else takes capacity, and keep the applications that are small enough.
 
@@ -38,7 +38,7 @@ def drilled_cluster(
         topology=topology if sizes is None else with_unlimited_capacity(topology, manifests, keep=sizes),
         rest=_rest(_without_placed(manifests, present), applications),
     )
-    if not labels_known:
+    if not bare.labels_known:
         cluster = attrs.evolve(cluster, unknown_labels=contested_labels(cluster.manifests))
         cluster = attrs.evolve(cluster, topology=with_wanted_labels(cluster.topology, cluster.manifests))
     cluster = attrs.evolve(cluster, invented=invented_facts(manifests, topology, cluster.topology))

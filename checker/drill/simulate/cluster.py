@@ -82,6 +82,8 @@ class DrilledCluster:
     """The pods of other applications, which never move."""
     present: Present = Factory(Present)
     """The state of the real cluster; empty unless a dump shows it."""
+    labels_known: bool = True
+    """Whether the nodes have their real labels. Otherwise they are assumed to have the labels that pods ask for."""
     unknown_labels: frozenset[str] = frozenset()
     """The node labels whose values are unknown. Every worker is assumed to have the value that a pod asks for."""
     invented: Invented = Factory(Invented)
@@ -285,6 +287,8 @@ class DrilledCluster:
         found["webhook_configurations"] = _joined(found["webhook_configurations"])
         if self.rest.resource_quotas:
             found["resource_quotas"] = tuple(_raised(quota, applications) for quota in self.rest.resource_quotas)
+        if not self.labels_known:  # nobody knows in which assumed zone a volume is made, so it is where its pod fits
+            found["storage_classes"] = tuple(attrs.evolve(each, waits=True) for each in found["storage_classes"])
         found["persistent_volume_claims"] += self.invented.shared_claims
         merged = with_present_pods(api.Manifests(**found), self.present)
         return without_labels(merged, self.unknown_labels | self.invented.labels)

@@ -8,14 +8,14 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import scheduler, volumes
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
-from clusterproof.models.kubernetes.decisions.scheduler import explain, fit_error
+from clusterproof.models.kubernetes.decisions.scheduler import explain
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
 from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
 from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
 from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys
-from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node, refusals_text
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
 from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods
@@ -34,12 +34,11 @@ def why_unscheduled(c: Cluster) -> Reason | None:
     """The scheduler's message for the first pod that fits no node. Its data are the fields that the message blames."""
     for p, pod in c.pods.items():
         if pod.node is None and not pod.deleting:
-            nodes = scheduler.snapshot(c, p)
-            if 0 < len(reasons := explain(scheduler.placed(c, p, pod), nodes)) == len(nodes):
+            incoming, nodes = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
+            if 0 < len(reasons := explain(incoming, nodes)) == len(nodes):
                 fields = sorted({field for each in reasons.values() for field in each.fields})
-                return Reason(
-                    Why.PENDING, quoted=Diagnosis(happened=(fit_error(reasons, len(nodes)),)), data=(*fields,)
-                )
+                said = Diagnosis(happened=(refusals_text(incoming.spec, reasons),))
+                return Reason(Why.PENDING, quoted=said, data=(*fields,))
     return None
 
 

@@ -43,6 +43,7 @@ class Subject(ServiceResult):
             name=self.name,
             workloads=self.workloads,
             pods=self.pods,
+            is_at_minimum=self.is_at_minimum,
             needed=self.needed,
             services=self.services,
             outcomes=outcomes,
@@ -81,6 +82,7 @@ def _address(address: Address, services: Mapping[str, Subject]) -> Subject:
         name=address.name,
         workloads=address.workloads,
         pods=pods,
+        is_at_minimum=any(each.is_at_minimum for each in own),
         availability=lambda c: address_availability(c, a, of_service),
         running=lambda _: pods or 0,
         needed=own[0].needed,
@@ -119,6 +121,7 @@ def _service(service: api.Service, behind: list[Workload], application: Applicat
         name=f"Service/{s}",
         workloads=tuple(map(full_name, behind)),
         pods=_pods(behind, chosen),
+        is_at_minimum=any(_may_grow(each, application) for each in behind),
         availability=current,
         running=running,
         needed=needed,
@@ -142,11 +145,17 @@ def _without_service(workload: Workload, application: Application) -> Subject:
         name=name,
         workloads=(name,),
         pods=replicas_of(workload),
+        is_at_minimum=_may_grow(workload, application),
         availability=current,
         running=running,
         needed=application.quorum(workload),
         has_own_releases=isinstance(workload, api.Rollout) or _keeps_its_pods(workload, application),
     )
+
+
+def _may_grow(workload: Workload, application: Application) -> bool:
+    scaler = application.scalers.get(full_name(workload))
+    return scaler is not None and not scaler.size and 0 < scaler.min_replicas < scaler.max_replicas
 
 
 def _keeps_its_pods(workload: Workload, application: Application) -> bool:

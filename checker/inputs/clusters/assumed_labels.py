@@ -40,6 +40,18 @@ def with_wanted_labels(topology: api.Topology, manifests: api.Manifests) -> api.
     return attrs.evolve(topology, nodes=tuple(changed.get(node.name, node) for node in topology.nodes))
 
 
+def with_wanted_names(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
+    """Give the last workers the names that pods have as their nodeName."""
+    wanted = dict.fromkeys(spec.node_name for spec in _pod_specs(manifests) if spec.node_name)
+    free = (node.name for node in reversed(topology.nodes) if node.role == "worker" and node.name not in wanted)
+    new = dict(zip(free, (name for name in wanted if all(name != each.name for each in topology.nodes)), strict=False))
+    nodes = (
+        attrs.evolve(node, name=name, labels={**node.labels, HOSTNAME: name}) if (name := new.get(node.name)) else node
+        for node in topology.nodes
+    )
+    return attrs.evolve(topology, nodes=tuple(nodes))
+
+
 def contested_labels(manifests: api.Manifests) -> frozenset[str]:
     """The label keys for which workloads require different values. These mark node pools of unknown size."""
     wanted: dict[str, set[frozenset[str]]] = {}

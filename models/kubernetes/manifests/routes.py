@@ -96,6 +96,8 @@ def missing_backends(written: Sequence[WrittenObject], services: Sequence[Servic
         remark = partial(Remark, about=route.by.key[1:], part=route.service, source=route.by.source)
         if service is None:
             text = f"{sends} Service/{route.service}, which is not in these manifests."
+            if any(name == route.service for _, name in known):
+                text = f"{sends} Service/{route.service} in {route.namespace}, but it is not put into that namespace."
             yield remark(flaw=Flaw.MISSING_SERVICE, text=text)
         elif (
             route.port is not None

@@ -48,11 +48,11 @@ def test_backends_that_exist_are_fine(backend: str) -> None:
 def test_a_missing_service_is_named() -> None:
     """The Service of a backend may have another name, or be in another namespace, where no Ingress finds it."""
     elsewhere = SERVICE.replace("name: web}", "name: web, namespace: other}")
-    missing = "Ingress/shop sends requests to Service/{}, which is not in these manifests"
+    missing = "Ingress/shop sends requests to Service/wep, which is not in these manifests"
 
-    assert [missing.format("wep") in line for line in warnings("{service: {name: wep, port: {number: 80}}}")] == [True]
+    assert [missing in line for line in warnings("{service: {name: wep, port: {number: 80}}}")] == [True]
     found = warnings("{service: {name: web, port: {number: 80}}}", elsewhere)
-    assert [missing.format("web") in line for line in found] == [True]
+    assert ["Service/web in default, but it is not put into that namespace" in line for line in found] == [True]
 
 
 def test_a_missing_port_is_named_with_those_that_exist() -> None:

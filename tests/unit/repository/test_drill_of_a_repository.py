@@ -28,7 +28,8 @@ def test_what_is_not_drilled_is_counted(drill):
 
     assert text.startswith(
         "No outage in what was drilled: 1 Service keeps answering. "
-        "Drilled 1 of 3 workloads. Not drilled: 1 HelmRelease not downloaded (--fetch); 1 Keycloak. "
+        "Drilled 1 of 3 workloads (a source counts as one). "
+        "Not drilled: 1 HelmRelease not downloaded (--fetch); 1 Keycloak. "
         "Objects of unknown kinds may make pods, too: Widget."
     )
     assert "No outage in what was drilled" in text
@@ -101,7 +102,7 @@ def test_a_missing_program(drill, monkeypatch):
     write({**chart("chart"), "web.yaml": workload("web", 2), "all.clusterproof.yaml": "manifests: .\n"})
     monkeypatch.setenv("PATH", "")
 
-    assert "Drilled 1 of 2 workloads. Not drilled: 1 chart because helm is not installed (see https:" in drill(".")[1]
+    assert "(a source counts as one). Not drilled: 1 chart because helm is not installed (see https:" in drill(".")[1]
     assert "1 chart because `manifests` starts no program" in drill("all.clusterproof.yaml")[1]
     assert "there is nothing to drill: chart/Chart.yaml:1: chart chart: helm is not installed" in drill("chart")[1]
 

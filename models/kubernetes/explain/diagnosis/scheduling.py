@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
@@ -53,10 +53,23 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
                 fix = stopping_first(c, workload)
                 if workload and fix and _fits_instead(incoming, there, workload.selector):
                     changes = (workload.change(advice(fix)), ADD_NODES)
-                groups.setdefault((fit_error(reasons, nodes), changes), []).append(p)
+                groups.setdefault((refusals_text(incoming.spec, reasons), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
         yield Diagnosis(happened=(f"{series(pods)} {fit} no node: {error}",), change=changes)
+
+
+def refusals_text(spec: PodSpec, reasons: Mapping[str, Refusal]) -> str:
+    """The scheduler's message for a pod that every node refuses, and the pod's rules for nodes if it blames them."""
+    message = fit_error(reasons, len(reasons))
+    if not any(field.startswith("node") for each in reasons.values() for field in each.fields):
+        return message
+    rules = [f"nodeName: {spec.node_name}"] if spec.node_name else []
+    rules += [f"nodeSelector: {yaml_line(dict(spec.node_selector))}"] if spec.node_selector else []
+    terms = ((*term.match_expressions, *term.match_fields) for term in spec.required_node_affinity or ())
+    either = (" and ".join(f"{e.key} {e.operator} {', '.join(e.values)}".strip() for e in term) for term in terms)
+    rules += [f"nodeAffinity: {' or '.join(either)}"] if spec.required_node_affinity else []
+    return f"{message.rstrip('.')} ({'; '.join(rules)})."
 
 
 def _changes(

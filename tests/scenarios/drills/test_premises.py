@@ -1,0 +1,135 @@
+"""A sentence that rests on an assumption of the drill says so, and names tell objects apart."""
+
+from __future__ import annotations
+
+import pytest
+from support.kubernetes.builder import (
+    HOSTNAME,
+    NO_PROBE,
+    RECREATE,
+    app,
+    autoscaler,
+    claim,
+    disk,
+    ingress,
+    mounts,
+    node,
+    on_nodes,
+    ports,
+    postgres,
+    requests,
+    service,
+    thing,
+    with_metadata,
+    workload,
+)
+from support.kubernetes.drills import drill, drill_cells
+
+ONE_NODE = ["ReadWriteOnce"]
+
+
+def test_a_volume_of_an_unknown_class_is_only_assumed_to_be_a_disk() -> None:
+    """The stuck rollout and the remedy name the assumption, and a rollout that waits takes no address down."""
+    objects = app("web", NO_PROBE | ports(80), pod=mounts("data")), disk(), ingress()
+    stuck, lost = drill_cells("rollout", *objects), drill_cells("worker-lost", *objects)
+
+    assert "(assuming a network disk): a new pod never starts: Multi-Attach error" in stuck.said
+    assert "The volumes of web are network disks, each in one zone." in stuck.said
+    assert "That takes down" not in stuck.said
+    assert "until you delete the Node (assuming a network disk)." in lost.said
+
+
+def test_a_persistent_volume_needs_no_assumption() -> None:
+    """The manifests say what kind of volume it is."""
+    spec = {"accessModes": ONE_NODE, "capacity": {"storage": "1Gi"}, "storageClassName": "ebs"}
+    volume = thing("PersistentVolume", "v", spec=spec | {"csi": {"driver": "ebs.csi.aws.com", "volumeHandle": "v"}})
+    objects = app("web", pod=mounts("data")), claim("data", accessModes=ONE_NODE, storageClassName="ebs"), volume
+    found = drill_cells("worker-lost", *objects)
+
+    assert "until you delete the Node." in found.said
+    assert "network disk" not in found.said
+
+
+def test_assumed_zones_keep_no_pod_from_its_volume() -> None:
+    """A class that binds at once would otherwise put the volume into another invented zone than the pinned pod."""
+    at_once = thing("StorageClass", "iscsi", "storage.k8s.io/v1", provisioner="example.com/iscsi")
+    pods = {name: {"nodeSelector": {HOSTNAME: name}} | mounts(name) for name in "ab"}
+    claims = (claim(name, accessModes=ONE_NODE, storageClassName="iscsi") for name in pods)
+    found = drill_cells("rollout", at_once, *claims, *(app(n, pod=p, strategy=RECREATE) for n, p in pods.items()))
+
+    assert [row["broken"] for row in found.rows.values()] == [None, None]
+
+
+def test_an_assumed_worker_has_the_name_that_a_pod_asks_for() -> None:
+    """The pod runs, and waits for that worker when it is lost."""
+    found = drill_cells("worker-lost", app("web", pod={"nodeName": "nas"}))
+
+    assert "nas is lost" in found.said
+    assert found.cell()["action"] == "bring the worker back"
+
+
+def test_what_a_pod_waits_for_may_exist_outside_of_the_files() -> None:
+    """Somebody may have made the volume by hand."""
+    found = drill_cells("rollout", app("web", pod=mounts("data")), claim("data", storageClassName=""))
+
+    assert found.said.startswith("web may never answer.")
+    assert "(assuming that the cluster has no other nodes, volumes or pods)" in found.said
+
+
+def test_a_pending_pod_has_its_own_rule_and_the_deleted_node_in_its_message() -> None:
+    """No fix is needed to name the field, and the message says why it counts fewer nodes."""
+    found = drill_cells("worker-lost", app("web", pod=on_nodes({HOSTNAME: ["a"]})), nodes=[*map(node, "abc")])
+
+    assert "If you delete the Node, a new pod stays Pending: 0/2 nodes" in found.said
+    assert f"(nodeAffinity: {HOSTNAME} In a)." in found.said
+
+
+@pytest.mark.parametrize(("container", "says"), [(ports(80), "never opens its port"), ({}, "starts but never works")])
+def test_only_a_pod_with_a_port_is_said_to_open_one(container: dict[str, object], says: str) -> None:
+    """A Service alone does not show that anything listens."""
+    found = drill_cells("bad-release", app("web", NO_PROBE | container))
+
+    assert f"It is down when a new release {says}, until you roll" in found.said
+
+
+def test_namesakes_are_told_apart() -> None:
+    """They get their namespace, or their kind."""
+    bots = (with_metadata(workload("vote-bot"), namespace=name) for name in "ab")
+    found = drill_cells("worker-lost", *bots, workload("web"), workload("web", kind="StatefulSet", selector={"a": "b"}))
+
+    assert "Left out on purpose: a/vote-bot, b/vote-bot" in found.said
+    assert "Deployment/web has one pod" in found.said
+    assert "StatefulSet/web has one pod" in found.said
+
+
+def test_an_unwritten_namespace_is_no_mistake() -> None:
+    """Whoever applies the files may choose it, for a Service as for a workload."""
+    route = drill_cells("container-crash", app("web"), with_metadata(ingress(), namespace="shop"))
+    canary = drill_cells("container-crash", app("web", namespace="shop"), workload("canary", selector={"app": "web"}))
+
+    [note] = route.warned("missing-backend")
+    assert note["severity"] == "question"
+    assert "Service/web in shop, but it is not put into that namespace." in note["text"]
+    assert "Is canary applied in the namespace shop? There Service/web would select its pods" in canary.said
+
+
+def test_a_setting_is_the_cause_instead_of_the_field_that_it_overrides() -> None:
+    """The written replicas are not what was drilled."""
+    found = drill("container-crash", app("web", replicas=3), options="--set deployment/web.replicas=1 --twice all")
+
+    assert found.fixes["second-pod"]["cause"] == "the setting deployment/web.replicas=1"
+
+
+def test_the_pods_of_an_autoscaler_are_its_minimum() -> None:
+    """It has more under load."""
+    found = drill_cells("worker-lost", app("web", requests(cpu=1)), autoscaler(1, 5))
+
+    assert "web has one pod at quiet times." in found.said
+
+
+def test_an_operator_s_object_was_read_and_its_failover_is_assumed() -> None:
+    """It is not listed as unread because it names a Service."""
+    found = drill_cells("worker-lost", postgres(3, externalClusters=[{"service": "web"}]), service())
+
+    assert "was not read" not in found.said
+    assert "A failover is assumed to take 1m." in found.said
