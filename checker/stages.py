@@ -2,17 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import Protocol
 
-
-class Listener(Protocol):
-    """Shows stages."""
-
-    def __call__(self, text: str, *, is_long: bool) -> None:
-        """Show a stage; see `stage` for the arguments."""
-
+Listener = Callable[[str, bool], None]
+"""Shows stages; see `stage` for the arguments."""
 
 _listeners: list[Listener] = []
 
@@ -23,7 +17,7 @@ def stage(text: str, *, is_long: bool = False) -> None:
     is_long: the input is so large that a log gets the line at once, too.
     """
     for listener in _listeners:
-        listener(text, is_long=is_long)
+        listener(text, is_long)
 
 
 @contextmanager

@@ -1,6 +1,6 @@
 """Counts and lists, as every message of the language, the models and the checker writes them."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 
 def counted(number: int, noun: str) -> str:
@@ -23,6 +23,20 @@ def listed(names: Iterable[str], limit: int = 4) -> str:
     if len(given) <= limit:
         return between.join(given)
     return f"{between.join(given[: limit - 1])} and {len(given) - limit + 1} more"
+
+
+def limited(lines: Sequence[str], limit: int, others: str = "more") -> list[str]:
+    """At most `limit` lines. If there are more, the last one is the number of the others.
+
+    >>> limited("abcd", 3, "more letters")
+    ['a', 'b', 'and 2 more letters']
+    """
+    return [*lines] if len(lines) <= limit else [*lines[: limit - 1], f"and {len(lines) - limit + 1} {others}"]
+
+
+def with_object(name: str, object_name: str) -> str:
+    """The name of a property with its object, such as `replicas-converge [Deployment/web]`."""
+    return f"{name} [{object_name}]" if object_name else name
 
 
 def series(names: Iterable[str], conjunction: str = "and") -> str:

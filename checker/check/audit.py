@@ -86,7 +86,7 @@ def random_findings(
         watchdog = Watchdog(Options(bounds=bounds, until=until), interrupted)
         while new := _Runs(compiled, left, watchdog, MIN_LENGTH, is_audit=False).take(steps)[0]:
             found += new
-            left = [each for each in left if each.key not in {(one.name, one.object_name) for one in new}]
+            left = [each for each in left if each.key not in {one.key for one in new}]
     return found
 
 
@@ -101,7 +101,7 @@ def steps_for(result: CheckResult) -> int:
 
 def _proved(compiled: Compiled, results: Sequence[PropertyResult]) -> list[PropertyInstance]:
     """The properties and objects to audit. A result may be that of a whole property, or of one of its functions."""
-    keys = {(one.name, one.object_name) for one in results if one.needs_audit}
+    keys = {one.key for one in results if one.needs_audit}
     others = {_part(one) for one in results if one.verdict not in (Verdict.PROVED, None)}
     return [
         instance
@@ -112,16 +112,16 @@ def _proved(compiled: Compiled, results: Sequence[PropertyResult]) -> list[Prope
 
 
 def _part(result: PropertyResult) -> tuple[str, str, str, str]:
-    return result.name, result.object_name, result.kind, result.doc
+    return *result.key, result.kind, result.doc
 
 
 def _corrected(results: Sequence[PropertyResult], found: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:
     """Replace the audited proofs: by a finding of the audit, or else by UNDETERMINED."""
-    findings = {(one.name, one.object_name): one for one in found}
+    findings = {one.key: one for one in found}
 
     def corrected(one: PropertyResult) -> PropertyResult:
         undetermined = attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=CONTRADICTED)
-        return attrs.evolve(findings.pop((one.name, one.object_name), undetermined), reductions=one.reductions)
+        return attrs.evolve(findings.pop(one.key, undetermined), reductions=one.reductions)
 
     return tuple(corrected(one) if one.needs_audit else one for one in results)
 

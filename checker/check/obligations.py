@@ -86,7 +86,7 @@ def unchecked_warnings(system: System[Any], results: Sequence[PropertyResult]) -
 
 def skipped_without_warning(system: System[Any], results: Sequence[PropertyResult]) -> list[PropertyResult]:
     """The obligations of the user's other properties that were not checked."""
-    checked = {(one.name, one.object_name) for one in results if one.verdict is not None}
+    checked = {one.key for one in results if one.verdict is not None}
     names = {name for name, _ in checked}
     own = {p.name for p in system.properties if not is_built_in(p.function) and (p.name in names or p.timed_only)}
-    return [one for one in results if one.name in own and (one.name, one.object_name) not in checked]
+    return [one for one in results if one.name in own and one.key not in checked]

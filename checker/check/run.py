@@ -196,7 +196,7 @@ class Run:
             steps = self.options.bounds.states if stopped_by(cut) is StoppedBy.STATES else None
             bounds = attrs.evolve(self.options.bounds, seconds=self.time.left())
             for found in random_findings(self.whole, unknown, bounds, steps or MAX_RANDOM_STEPS):
-                results[next(each for each in unknown if each.key == (found.name, found.object_name))] = found
+                results[next(each for each in unknown if each.key == found.key)] = found
                 report_refuted([found], self.on_refuted)
         if stopped_by(cut) in LIMITS and self.system.to_shrink and not self.summary.explorations[-1].exhausted:
             for instance in (each for each in unknown if results[each].verdict is Verdict.UNDETERMINED):

@@ -30,9 +30,6 @@ class Refused(Exception):
 class LocalServer(ThreadingHTTPServer):
     """Serves until Ctrl-C. port: 0 for any free one. Raises UsageError if it is in use."""
 
-    daemon_threads = True
-    allow_reuse_address = True
-
     def __init__(self, port: int, handler: type[LocalHandler]) -> None:
         try:
             super().__init__((HOST, port), handler)

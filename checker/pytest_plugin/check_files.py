@@ -111,7 +111,7 @@ class CheckFile(pytest.File):
     @cached_property
     def verdicts(self) -> dict[Key, PropertyResult]:
         """The results by property and object."""
-        return {(one.name, one.object_name): one for one in self.result.properties}
+        return {one.key: one for one in self.result.properties}
 
     @cached_property
     def trace_files(self) -> dict[int, Path]:

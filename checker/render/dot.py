@@ -30,6 +30,7 @@ from clusterproof.checker.render.phrases import (
 )
 from clusterproof.checker.render.sequence import LETTER, Line, Point, Text, diagram_of, drawing
 from clusterproof.checker.results.trace import Trace
+from clusterproof.wording import limited
 
 MAX_NODES = 500
 MAX_ROWS = 8
@@ -65,7 +66,9 @@ def trace_graph(trace: Trace, siblings: Mapping[int, Sequence[str]] | None = Non
     if trace.messages:
         return _sequence_graph(trace)
     siblings = siblings or {}
-    stubs = {index: _stubs(labels) for index, labels in siblings.items() if 0 <= index <= len(trace.steps)}
+    stubs = {
+        index: limited(labels, MAX_SIBLINGS) for index, labels in siblings.items() if 0 <= index <= len(trace.steps)
+    }
     _refuse_above_limit(len(trace.steps) + 2 + sum(map(len, stubs.values())))
     graph = _new_graph(headline_parts(trace))
     last = len(trace.steps)
@@ -152,7 +155,7 @@ def state_space_graph(
             line, fill = GREEN, PALE_GREEN
         head = [str(index), *(word for word, held in (("initial", initial), ("bad", bad)) if index in held)]
         rows = [_row(font(escaped(" ".join(head)), line if line != LINE else GREY, 9))]
-        rows += [_row(font(escaped(text), INK, 11)) for text in _limited(list(lines))]
+        rows += [_row(font(escaped(text), INK, 11)) for text in limited(lines, MAX_ROWS)]
         graph.node(f"s{index}", label=_table(rows, line, fill, border=2 if line != LINE else 1))
     merged: dict[tuple[int, int, bool], list[str]] = {}
     for source, target, text, fault in edges:
@@ -161,7 +164,7 @@ def state_space_graph(
         merged.setdefault((source, target, fault), []).append(text)
     for (source, target, fault), texts in merged.items():
         colour = RED if fault else INK
-        label = _edge_label(_limited(texts), colour, size=10)
+        label = _edge_label(limited(texts, MAX_ROWS), colour, size=10)
         graph.edge(f"s{source}", f"s{target}", label=label, color=colour, penwidth="1.6" if fault else "1")
     return graph
 
@@ -208,7 +211,7 @@ def _state_label(trace: Trace, index: int) -> str:
 def _state_rows(trace: Trace, index: int) -> tuple[list[str], list[str]]:
     """The parts of a state's heading, and its rows."""
     if index == 0:
-        parts = trace.initial if trace.is_whole else _limited(trace.initial)
+        parts = trace.initial if trace.is_whole else limited(trace.initial, MAX_ROWS)
         return ["0", "initial"], [_row(font(escaped(part), INK, 11)) for part in parts]
     step = trace.steps[index - 1]
     cells = [change_cells(change) for change in step.changes]
@@ -228,12 +231,6 @@ def _change_row(cells: ChangeCells) -> str:
         long = len(str(cells)) > WRAP_LETTERS
         text += ('<BR ALIGN="LEFT"/>&#160;&#160;&#160;' if long else "&#160;&#160;") + escaped(cells.value)
     return _row(font(text, INK, 11))
-
-
-def _stubs(labels: Sequence[str]) -> list[str]:
-    if len(labels) <= MAX_SIBLINGS:
-        return [*labels]
-    return [*labels[: MAX_SIBLINGS - 1], f"and {len(labels) - MAX_SIBLINGS + 1} more"]
 
 
 def _add_stubs(graph: graphviz.Digraph, index: int, labels: Sequence[str]) -> None:
@@ -270,12 +267,6 @@ def _add_why(graph: graphviz.Digraph, trace: Trace) -> None:
         return
     graph.node("why", label=_table(rows, AMBER, PALE_AMBER, border=1), group="spine")
     graph.edge(f"s{len(trace.steps)}", "why", style="dotted", color=AMBER, arrowhead="none", weight="20")
-
-
-def _limited(lines: Sequence[str]) -> list[str]:
-    if len(lines) <= MAX_ROWS:
-        return [*lines]
-    return [*lines[: MAX_ROWS - 1], f"and {len(lines) - MAX_ROWS + 1} more"]
 
 
 def escaped(text: str, letters: int = WRAP_LETTERS) -> str:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from itertools import chain, count
 
 MAX_STEM = 100
-_SHORT = {"\n": "\\n", "\r": "\\r", "\t": "\\t"}
 _MARKDOWN = re.compile(r"[\\`*_\[<&|~$@#]|:(?=//)|(?<=www)\.", re.IGNORECASE)
 _DEVICES = {"CON", "PRN", "AUX", "NUL", *(f"{port}{n}" for port in ("COM", "LPT") for n in range(10))}
 
@@ -18,16 +19,7 @@ def printable(text: str) -> str:
     """
     if text.isprintable():
         return text
-    return "".join(letter if letter.isprintable() else _escaped(letter) for letter in text)
-
-
-def _escaped(letter: str) -> str:
-    if letter in _SHORT:
-        return _SHORT[letter]
-    number = ord(letter)
-    if number < 0x100:
-        return f"\\x{number:02x}"
-    return f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
+    return "".join(letter if letter.isprintable() else repr(letter)[1:-1] for letter in text)
 
 
 def markdown(text: str) -> str:
@@ -47,3 +39,8 @@ def file_stem(text: str) -> str:
         return "trace"
     # Windows opens a device, whatever follows the first dot.
     return f"_{stem}" if stem.split(".")[0].upper() in _DEVICES else stem
+
+
+def numbered(stem: str, between: str = "-") -> Iterator[str]:
+    """The names to try for a file that must replace no other: `a`, `a-2`, `a-3`..."""
+    return chain([stem], (f"{stem}{between}{number}" for number in count(2)))

@@ -188,10 +188,7 @@ def _meta_to_json(trace: Trace) -> dict[str, Any]:
         **({"final": list(trace.final)} if trace.final else {}),
         "full_states": bool(trace.states),
         "stutters": trace.stutters,
-        "starved": [
-            {"step": item.step, "enabled_in": item.enabled_in, "loop_states": item.loop_states}
-            for item in trace.starved
-        ],
+        "starved": [*map(attrs.asdict, trace.starved)],
         "why": _why_to_json(trace.why) if trace.why else None,
         "run": dict(trace.run),
         **({"messages": [attrs.asdict(message) for message in trace.messages]} if trace.messages else {}),
@@ -263,7 +260,7 @@ def _starved_from_json(item: Reader) -> Starved:
 
 
 def _why_to_json(why: Why) -> dict[str, Any]:
-    witnesses = [{"text": item.text, "since_step": item.since_step, "note": item.note} for item in why.witnesses]
+    witnesses = [*map(attrs.asdict, why.witnesses)]
     explanation: dict[str, Any] = {"happened": list(why.happened), "change": list(why.change)}
     explanation |= {"trial": _trial_to_json(why.trial)} if why.trial else {}
     return {"says": why.says, "witnesses": witnesses, "notes": list(why.notes), **explanation}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.render.phrases import (
@@ -22,6 +22,7 @@ from clusterproof.checker.render.phrases import (
 )
 from clusterproof.checker.render.sequence import Diagram, Row, arrow_text, diagram_of
 from clusterproof.checker.results.trace import Trace, TraceStep
+from clusterproof.wording import limited
 
 API_SERVER = "kube-apiserver"
 # A diagram with more messages is unreadable.
@@ -84,11 +85,11 @@ class SequenceDiagram:
         self._body.append("    " * (self._depth + 1) + line)
 
 
-def sequence_diagram(trace: Trace, api_lane: str = API_SERVER) -> str:
+def sequence_diagram(trace: Trace) -> str:
     """Draw a trace as a Mermaid sequence diagram.
 
     The messages of a network are arrows between processes. Without any, a step that changes an API object is a message
-    to `api_lane`, any other one a note over its own lane. A trace with more than 25 steps becomes a single note;
+    to the API server, any other one a note over its own lane. A trace with more than 25 steps becomes a single note;
     `step_table` shows it.
     """
     diagram = SequenceDiagram()
@@ -99,7 +100,7 @@ def sequence_diagram(trace: Trace, api_lane: str = API_SERVER) -> str:
     for lane in network.lanes if network else [step.lane for step in trace.steps]:
         diagram.lane(lane)
     if not network and any(map(is_api_object, (change for step in trace.steps for change in step.changes))):
-        diagram.lane(api_lane)
+        diagram.lane(API_SERVER)
     diagram.note_over_all([title(trace), *trace.initial])
     repeated = loop_steps(trace)
     for number in range(1, len(trace.steps) + 1):
@@ -108,7 +109,7 @@ def sequence_diagram(trace: Trace, api_lane: str = API_SERVER) -> str:
         if network:
             _add_row(diagram, network, network.rows[number])
         else:
-            _add_step(diagram, trace, number, api_lane)
+            _add_step(diagram, trace, number)
     if repeated:
         diagram.close()
     if network:
@@ -123,7 +124,7 @@ def _add_row(diagram: SequenceDiagram, network: Diagram, row: Row) -> None:
         diagram.begin_highlight()
     _add_arrows(diagram, network, row.number)
     sent = (each for each in network.messages if each.sent == row.number and each.field and not each.is_copy)
-    sends = _shortened([f"sends {each.text} to {each.to}" for each in sent])
+    sends = limited([f"sends {each.text} to {each.to}" for each in sent], MAX_LINES, "more changes")
     lines = [row.text, *row.changes, *sends, *filter(None, [row.mark])]
     if row.lane:
         diagram.note(row.lane, lines)
@@ -143,17 +144,17 @@ def _add_arrows(diagram: SequenceDiagram, network: Diagram, ended: int | None) -
             diagram.message(each.sender, each.to, [arrow_text(each), *[since] * bool(each.field)], line + head)
 
 
-def _add_step(diagram: SequenceDiagram, trace: Trace, number: int, api_lane: str) -> None:
+def _add_step(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
     step, marked = trace.steps[number - 1], mark(trace) if number == len(trace.steps) else ""
     lines = [f"{number} {time_text(step.at_seconds)} {_action(step)}".replace("  ", " ")]
     changes = [str(change_cells(change)) for change in step.changes]
-    lines += changes if trace.is_whole else _shortened(changes)
+    lines += changes if trace.is_whole else limited(changes, MAX_LINES, "more changes")
     if marked:
         lines.append(marked)
     if step.fault:
         diagram.begin_highlight()
     if any(map(is_api_object, step.changes)) and not step.fault:
-        diagram.message(step.lane, api_lane, lines)
+        diagram.message(step.lane, API_SERVER, lines)
     else:
         diagram.note(step.lane, lines)
     if step.fault:
@@ -164,12 +165,6 @@ def _action(step: TraceStep) -> str:
     """The text of a step without its lane."""
     text = step_text(step)
     return text if step.fault else text.removeprefix(printable(step.lane) + ".")
-
-
-def _shortened(lines: Sequence[str]) -> list[str]:
-    if len(lines) <= MAX_LINES:
-        return [*lines]
-    return [*lines[: MAX_LINES - 1], f"and {len(lines) - MAX_LINES + 1} more changes"]
 
 
 def _last_lines(trace: Trace) -> list[str]:

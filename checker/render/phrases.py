@@ -9,7 +9,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.results.trace import DRILL, Change, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.data_classes import frozen
-from clusterproof.wording import counted
+from clusterproof.wording import counted, with_object
 
 SAFETY_KINDS = frozenset({"always", "step"})
 RUN_KIND = "run"
@@ -61,8 +61,12 @@ def title(trace: Trace) -> str:
     if trace.kind == RUN_KIND:
         return f"DRILL {printable(trace.says)}" if DRILL in trace.run else "RUN that breaks nothing"
     word = "REACHED" if trace.kind in WITNESS_KINDS else "REFUTED"
-    about = f" [{printable(trace.object_name)}]" if trace.object_name else ""
-    return f"{word} {printable(trace.property_name)}{about}"
+    return f"{word} {printable(with_object(trace.property_name, trace.object_name))}"
+
+
+def claim_of(trace: Trace) -> str:
+    """The text of the claim that a trace is about."""
+    return trace.why.says if trace.why else trace.says
 
 
 def headline_parts(trace: Trace) -> list[str]:

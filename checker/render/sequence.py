@@ -13,6 +13,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import change_cells, mark, step_text, time_text
 from clusterproof.checker.results.trace import Message, Trace
 from clusterproof.data_classes import frozen
+from clusterproof.wording import limited
 
 MAX_CHANGES = 4
 WRAP_LETTERS = 44
@@ -56,8 +57,7 @@ def diagram_of(trace: Trace) -> Diagram:
     ]
     for number, step in enumerate(trace.steps, start=1):
         changes = [str(change_cells(each)) for each in step.changes if each.object_name not in networks]
-        if len(changes) > MAX_CHANGES and not trace.is_whole:
-            changes[MAX_CHANGES - 1 :] = [f"and {len(changes) - MAX_CHANGES + 1} more changes"]
+        changes = changes if trace.is_whole else limited(changes, MAX_CHANGES, "more changes")
         text = step_text(step)
         if number in ended:  # the arrow shows which message was chosen
             text = text.removesuffix(printable(f" -> {step.choices}")) if step.choices.startswith("message=") else text

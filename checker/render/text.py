@@ -22,8 +22,9 @@ from clusterproof.checker.render.phrases import (
     step_text,
     time_text,
 )
-from clusterproof.checker.results.trace import Change, Trace
+from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
+from clusterproof.wording import with_object
 
 MIN_WIDTH = 60
 # On narrower terminals, the changes stand below the step instead of beside it.
@@ -81,7 +82,7 @@ def execution_lines(trace: Trace, width: int, printed: Printed) -> list[str]:
     lines = (*_step_lines(trace, columns), *_ending_lines(trace, columns))
     if trace.steps and lines in printed:
         return _wrapped(f"the same as for {printed[lines]}", columns.width, f"  {'steps':<{HEADING_WIDTH}}", " " * 12)
-    printed[lines] = printable(f"{trace.property_name} [{trace.object_name}]".removesuffix(" []"))
+    printed[lines] = printable(with_object(trace.property_name, trace.object_name))
     return [*lines]
 
 
@@ -93,8 +94,8 @@ def _measure(trace: Trace, width: int) -> Columns:
     # A very long step must not move the changes of all others to the right edge.
     step_limit = width * 2 // 5
     step_width = max([len("initial"), *(length for length in steps if length <= step_limit)])
-    aligned = [cells for step in trace.steps for cells in map(change_cells, step.changes) if cells.path]
-    objects = [len(cells.object_name) for cells in aligned if len(cells.object_name) <= width // 6]
+    changes = [change_cells(change) for step in trace.steps for change in step.changes]
+    objects = [len(cells.object_name) for cells in changes if cells.path and len(cells.object_name) <= width // 6]
     columns = Columns(
         width=width,
         number_width=number_width,
@@ -103,13 +104,9 @@ def _measure(trace: Trace, width: int) -> Columns:
         object_width=max(objects, default=0),
         target_width=0,
     )
-    targets = [len(columns.target(cells)) for cells in map(change_cells, _changes(trace)) if cells.value]
+    targets = [len(columns.target(cells)) for cells in changes if cells.value]
     limit = (width - columns.change_at) * 3 // 4
     return evolve(columns, target_width=max((length for length in targets if length <= limit), default=0))
-
-
-def _changes(trace: Trace) -> list[Change]:
-    return [change for step in trace.steps for change in step.changes]
 
 
 def _step_lines(trace: Trace, columns: Columns) -> Iterator[str]:

@@ -12,10 +12,10 @@ from clusterproof.checker.inputs.targets.request import DEFAULT_SECONDS, FaultCh
 from clusterproof.checker.inputs.targets.resolving import is_python
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.evidence_files import Evidence
+from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
 from clusterproof.checker.results.reasons import Growth, parts_of
-from clusterproof.checker.results.result import NO_MACHINE_CODE, CheckResult
+from clusterproof.checker.results.result import NO_MACHINE_CODE
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.suggested_changes import SuggestedChange
@@ -31,20 +31,15 @@ MORE_FAULTS = (
 )
 
 
-def next_steps(
-    subject: Subject, result: CheckResult, evidence: Evidence, command: str = "check"
-) -> list[tuple[str, str]]:
-    """Useful next commands, each with a reason. command: the one that was given."""
-    asked = subject.asked or subject.request
-    steps = _after_exploring if command == "explore" else _steps
-    found = chain(_with_more_workers(subject, asked, result, command), steps(subject, asked, result, evidence))
-    return list(dict(found).items())[:MAX_COMMANDS]
+def next_steps(outcome: ReportData) -> list[tuple[str, str]]:
+    """Useful next commands, each with a reason."""
+    steps = _after_exploring if outcome.command == "explore" else _steps
+    return list(dict(chain(_with_more_workers(outcome), steps(outcome))).items())[:MAX_COMMANDS]
 
 
-def _after_exploring(
-    subject: Subject, asked: Request, result: CheckResult, evidence: Evidence
-) -> Iterator[tuple[str, str]]:
-    yield from _with_traces(subject, asked, result, evidence, "explore")
+def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    subject, asked, result = outcome.subject, outcome.asked, outcome.result
+    yield from _with_traces(outcome)
     if not any(one.verdict is Verdict.REFUTED for one in result.properties):
         yield command_of(attrs.evolve(asked, bounds={}), "explore", "--profile", "nightly"), "search for 15 minutes"
         if not (result.coverage and len(result.coverage.scopes) > 1):
@@ -61,33 +56,29 @@ def _without_own_bounds(subject: Subject, asked: Request) -> dict[str, float | N
     return {name: None for name, bound in names.items() if bound is not None and name not in asked.bounds}
 
 
-def _with_traces(
-    subject: Subject, asked: Request, result: CheckResult, evidence: Evidence, command: str
-) -> Iterator[tuple[str, str]]:
+def _with_traces(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    result, target = outcome.result, outcome.subject.request.target
     if any(one.verdict is Verdict.REFUTED and one.traces for one in result.properties):
-        if evidence.traces:
-            path = next(iter(evidence.traces.values()))
-            target = subject.request.target
+        if path := next(iter(outcome.evidence.traces.values()), None):
             is_shown = all(trace.is_whole for trace in result.traces)
             yield file_command("replay", path, target), "run the trace again" if is_shown else "see every step"
             yield file_command("graph", path, target), "draw the trace"
         else:
-            yield command_of(asked, command, "--out", "traces"), "save the traces and pictures"
+            yield command_of(outcome.asked, outcome.command, "--out", "traces"), "save the traces and pictures"
 
 
-def _with_more_workers(
-    subject: Subject, asked: Request, result: CheckResult, command: str
-) -> Iterator[tuple[str, str]]:
+def _with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
     """The same command with more workers, if pods need them and the user has not given their number."""
+    asked, result = outcome.asked, outcome.result
     reasons = (trace.why for one in result.properties if one.verdict is Verdict.REFUTED for trace in one.traces)
     missing = any(SuggestedChange.of(line).adds_nodes for why in reasons if why for line in why.change)
     if not missing or asked.nodes or asked.cluster or "workers" in asked.settings:
         return
     from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 
-    workers = max(MORE_WORKERS, *workers_and_zones(subject.applied[0]))
+    workers = max(MORE_WORKERS, *workers_and_zones(outcome.subject.applied[0]))
     larger = {**asked.settings, "control_plane": "managed", "workers": str(workers)}
-    yield command_of(attrs.evolve(asked, settings=larger), command), f"assume {workers} workers"
+    yield command_of(attrs.evolve(asked, settings=larger), outcome.command), f"assume {workers} workers"
 
 
 def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]:
@@ -100,22 +91,24 @@ def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]
         yield command_of(drilled, "drill"), "see in seconds which Services go down, and when"
 
 
-def why_so_many(result: CheckResult, *, is_cluster: bool) -> list[str]:
+def why_so_many(outcome: ReportData) -> list[str]:
     """What makes the states many, if a property is undecided because a search could not end."""
+    result = outcome.result
     largest = max((one for one in result.explorations if one.varied), key=lambda one: one.states, default=None)
     if largest is None or all(one.verdict is not Verdict.UNDETERMINED for one in result.properties):
         return []
-    if is_cluster:  # the fields of the model would tell its users nothing
+    if outcome.subject.is_cluster:  # the fields of the model would tell its users nothing
         return ["each fault, replica and worker multiplies the states; with fewer, the search ends sooner"]
     fields = series([str(each) for each in largest.varied], "and")
     return [printable(f"the states differ most in {fields}; with fewer ids or lower limits, the search ends sooner")]
 
 
-def _steps(subject: Subject, asked: Request, result: CheckResult, evidence: Evidence) -> Iterator[tuple[str, str]]:
+def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    subject, asked, result = outcome.subject, outcome.asked, outcome.result
     if NO_MACHINE_CODE in result.diagnostics:
         yield "pip install numba", "search many times faster"
     refuted = [one for one in result.properties if one.verdict is Verdict.REFUTED]
-    yield from _with_traces(subject, asked, result, evidence, "check")
+    yield from _with_traces(outcome)
     decisive = [one for one in result.explorations if not one.first_look]
     undecided = any(one.verdict is Verdict.UNDETERMINED for one in result.properties)
     stops, at_the_start = {stopped_by(one.cut) for one in decisive}, stopped_by(subject.incomplete)

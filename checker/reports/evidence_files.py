@@ -9,7 +9,7 @@ from pathlib import Path
 from attrs import Factory
 
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.render.escape import file_stem
+from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.reports.output import not_written
 from clusterproof.checker.reports.shared_traces import as_file
 from clusterproof.checker.results.result import CheckResult
@@ -35,6 +35,8 @@ def write_evidence(result: CheckResult, directory: Path, others: Iterable[Path] 
 
     others: inputs and other results, whose names no trace may take.
     """
+    from clusterproof.checker.render.mermaid import trace_markdown
+
     taken = [each.stem for each in others if os.path.realpath(each.parent) == os.path.realpath(directory)]
     traces: dict[int, Path] = {}
     files: list[Path] = []
@@ -44,9 +46,8 @@ def write_evidence(result: CheckResult, directory: Path, others: Iterable[Path] 
         for trace in result.traces:
             path, shared = traces[id(trace)], as_file(trace, directory)
             files.append(path)
-            for ending, text in _texts(shared).items():
-                write_atomically(directory / f"{path.stem}.{ending}", text)
-                files.append(directory / f"{path.stem}.{ending}")
+            write_atomically(path.with_suffix(".md"), trace_markdown(shared))
+            files.append(path.with_suffix(".md"))
             drawn, problem = _draw(shared, directory, path.stem)
             files += drawn
             message = message or problem
@@ -72,16 +73,10 @@ def trace_names(traces: Iterable[Trace], taken: Iterable[str] = ()) -> Iterator[
     """Every trace with the name of its file. taken: the names of other files, without their extensions."""
     taken = set(taken)
     for trace in traces:
-        stem = _stem(trace, taken)
+        stems = numbered(file_stem(f"{trace.property_name} {trace.object_name}"))
+        stem = next(each for each in stems if each not in taken)
         taken.add(stem)
         yield trace, f"{stem}.json"
-
-
-def _texts(trace: Trace) -> dict[str, str]:
-    """The text files, by extension."""
-    from clusterproof.checker.render.mermaid import trace_markdown
-
-    return {"md": trace_markdown(trace)}
 
 
 def _draw(trace: Trace, directory: Path, stem: str) -> tuple[list[Path], str]:
@@ -93,12 +88,3 @@ def _draw(trace: Trace, directory: Path, stem: str) -> tuple[list[Path], str]:
     except GraphTooLarge as error:
         return [], str(error)
     return pictures.paths, pictures.message
-
-
-def _stem(trace: Trace, taken: set[str]) -> str:
-    stem = file_stem(f"{trace.property_name} {trace.object_name}")
-    number, found = 1, stem
-    while found in taken:
-        number += 1
-        found = f"{stem}-{number}"
-    return found

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
-from clusterproof.checker.render.phrases import change_cells, ending, reasons, step_text, time_text
+from clusterproof.checker.render.phrases import change_cells, claim_of, ending, reasons, step_text, time_text
 from clusterproof.checker.render.text import Printed, execution_lines
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.result import PropertyResult
@@ -14,7 +14,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import counted, listed
+from clusterproof.wording import counted, limited, listed
 
 COLUMN = 12
 MAX_OBJECTS = 4
@@ -26,6 +26,7 @@ MAX_LOG_LINES = 16
 MAX_INITIAL = 2
 MAX_REASONS = 4
 MAX_CHANGES = 3
+MORE_LINES = "more lines, with -v"
 
 
 @frozen
@@ -45,9 +46,10 @@ class Finding:
             return
         first = self.traces[0]
         for heading, lines in reasons(first, brief=True, with_fixes=False):
-            yield from _row(terminal, heading, _limited(lines, MAX_REASONS))
+            yield from _row(terminal, heading, limited(lines, MAX_REASONS, MORE_LINES))
         for heading, changes in fix_rows(self.traces):
-            yield from _row(terminal, heading, _limited([*map(printable, _merged_changes(changes))], MAX_CHANGES))
+            merged = [*map(printable, _merged_changes(changes))]
+            yield from _row(terminal, heading, limited(merged, MAX_CHANGES, MORE_LINES))
         if with_steps:
             yield from _row(terminal, "steps", _steps(first, terminal.width - COLUMN))
 
@@ -88,7 +90,8 @@ def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
     for one in properties:
         if one.verdict is Verdict.REFUTED:
             for trace in one.traces or (None,):
-                groups.setdefault((one.name, _claim(one, trace)), []).append((one.object_name, trace))
+                says = claim_of(trace) if trace else one.reason or one.doc
+                groups.setdefault((one.name, says), []).append((one.object_name, trace))
     merged = [
         Finding(
             property_name=name,
@@ -126,22 +129,10 @@ def headline(terminal: Terminal, verdict: Verdict, name: str, objects: Iterable[
     yield from others
 
 
-def _claim(one: PropertyResult, trace: Trace | None) -> str:
-    if trace is None:
-        return one.reason or one.doc
-    return trace.why.says if trace.why else trace.says
-
-
 def _row(terminal: Terminal, heading: str, lines: Sequence[str]) -> Iterator[str]:
     for number, line in enumerate(lines):
         inner = len(line) - len(line.lstrip())
         yield from terminal.row("" if number else heading, line.strip(), COLUMN + inner, indent=2)
-
-
-def _limited(lines: Sequence[str], limit: int) -> list[str]:
-    return (
-        [*lines] if len(lines) <= limit else [*lines[: limit - 1], f"and {len(lines) - limit + 1} more lines, with -v"]
-    )
 
 
 def _steps(trace: Trace, space: int) -> list[str]:

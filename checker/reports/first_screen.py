@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
@@ -13,14 +13,14 @@ from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import frequency_rows
 from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline
 from clusterproof.checker.reports.proof_basis import audit_lines, limits_of_proofs, rests_on
-from clusterproof.checker.reports.report_data import ReportData, rows
+from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, BoundReached
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.wording import counted, listed
+from clusterproof.wording import counted, listed, with_object
 
 MAX_GROUPS = 3
 MAX_NAMES = 5
@@ -40,7 +40,7 @@ def first_screen(outcome: ReportData) -> str:
         *_errors(outcome),
         *_undetermined(outcome),
         [*_others(outcome)],
-        [*rows(outcome.terminal, COLUMN, [*_scope(outcome)]), *_next(outcome)],
+        [*outcome.terminal.rows(_scope(outcome), COLUMN), *_next(outcome)],
         [outcome.exit_line()],
     ]
     return "\n\n".join("\n".join(line.rstrip() for line in lines) for lines in sections if lines) + "\n"
@@ -87,8 +87,8 @@ def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
 
 
 def _with_reason(outcome: ReportData, verdict: Verdict, names: str, reason: str) -> list[str]:
-    parts = [("reason", [*map(printable, reason.split("\n"))])]
-    return [*headline(outcome.terminal, verdict, names, []), *rows(outcome.terminal, COLUMN, parts)]
+    parts = [("reason", reason.split("\n"))]
+    return [*headline(outcome.terminal, verdict, names, []), *outcome.terminal.rows(parts, COLUMN)]
 
 
 def _others(outcome: ReportData) -> Iterator[str]:
@@ -126,46 +126,39 @@ def properties(number: int, which: str = "") -> str:
 # ---------------------------------------------------------------- scope and next steps
 
 
-def _scope(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
-    result, subject = outcome.result, outcome.subject
-    yield "scope", [printable(subject.scope)]
+def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
+    result, subject, evidence = outcome.result, outcome.subject, outcome.evidence
+    yield "scope", [subject.scope]
     yield "part", [subject.part.description] if subject.part else []
-    yield (
-        "searched",
-        [printable(extent(outcome)), *in_files(result.disk_bytes), *why_so_many(result, is_cluster=subject.is_cluster)],
-    )
+    yield "searched", [extent(outcome), *in_files(result.disk_bytes), *why_so_many(outcome)]
     for heading, text in frequency_rows(result.coverage, MAX_FREQUENCIES) if result.coverage else ():
-        yield heading, [printable(text)]
-    yield "rests on", [*rests_on(result)]
-    yield "audit", [*audit_lines(result)]
+        yield heading, [text]
+    yield "rests on", rests_on(result)
+    yield "audit", audit_lines(result)
     skipped = skipped_without_warning(subject.system, result.properties)
-    named = (f"{one.name} [{one.object_name}]" if one.object_name else one.name for one in skipped)
-    yield "skipped", [printable(f"{listed(dict.fromkeys(named), MAX_NAMES)}: {one.reason}") for one in skipped[:1]]
+    named = dict.fromkeys(with_object(*one.key) for one in skipped)
+    yield "skipped", [f"{listed(named, MAX_NAMES)}: {one.reason}" for one in skipped[:1]]
     untested = [f"{one.name} ({one.reason})" for one in result.properties if one.untested]
-    yield "untested", [", ".join(untested)] * bool(untested and result.verdict)
+    yield "untested", [", ".join(untested)] if result.verdict else []
     yield "note", limits_of_proofs(result) if subject.is_cluster else []
     assumed = [line for line in outcome.assumed if line not in subject.warnings]
-    specific = [line for line in assumed if isinstance(line, SpecificAssumption)]
-    yield "assumed", [printable(line) for line in specific[:MAX_ASSUMED]]
+    specific = [line for line in assumed if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
+    yield "assumed", specific
     warnings = [
         *result.warnings,
         *subject.file_warnings,
         *outcome.never_happened,
         *(subject.warnings if outcome.strict and outcome.exit_code == 3 else ()),
     ]
-    yield "warning", [printable(line) for line in warnings[:MAX_ASSUMED]]
-    more = len(assumed) - len(specific[:MAX_ASSUMED])
-    hidden = [f"{counted(more, 'assumption')}"] if more else []
+    yield "warning", warnings[:MAX_ASSUMED]
+    more = len(assumed) - len(specific)
+    hidden = [counted(more, "assumption")] if more else []
     hidden += [f"{counted(len(subject.warnings), 'field')} that the model ignores"] if subject.warnings else []
     yield "details", [", ".join(["-v shows every verdict", *hidden])]
-    yield "accepted", [printable(line) for line in accepted_lines(outcome.answers)]
-    if result.verified:
-        yield "verified", [printable(result.verified)]
-    if outcome.evidence.files:
-        folder = outcome.evidence.files[0].parent
-        yield "wrote", [f"{counted(len(outcome.evidence.files), 'file')} to {printable(str(folder))}"]
-    if outcome.evidence.message:
-        yield "", [printable(outcome.evidence.message)]
+    yield "accepted", accepted_lines(outcome.answers)
+    yield "verified", [result.verified]
+    yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
+    yield "", [evidence.message]
 
 
 def extent(outcome: ReportData) -> str:
@@ -185,6 +178,5 @@ def extent(outcome: ReportData) -> str:
 
 def _next(outcome: ReportData) -> Iterator[str]:
     """The next commands. Each stays on one line, so that it can be copied."""
-    steps = next_steps(outcome.subject, outcome.result, outcome.evidence, outcome.command)
-    for number, (command, reason) in enumerate(steps[:MAX_NEXT_STEPS]):
+    for number, (command, reason) in enumerate(next_steps(outcome)[:MAX_NEXT_STEPS]):
         yield f"  {'' if number else 'next':<{COLUMN - 2}}{reason}: {printable(command)}"

@@ -64,7 +64,7 @@ class ProgressLine:
             done.set()
             ticker.join()
 
-    def _begin(self, text: str, *, is_long: bool) -> None:
+    def _begin(self, text: str, is_long: bool) -> None:
         self._stage = shown(text)
         if is_long:
             self._show(f"{self._stage}, {self._elapsed()}", at_once=True)
@@ -97,7 +97,7 @@ class ProgressLine:
     def _show_refuted(self, properties: Sequence[PropertyResult]) -> None:
         from clusterproof.checker.reports.findings import finding_sections, findings
 
-        self._refuted |= {(one.name, one.object_name): one for one in properties}
+        self._refuted |= {one.key: one for one in properties}
         found = findings(self._refuted.values())
         self.preview(lambda terminal: [line for each in finding_sections(found, terminal) for line in (*each, "")])
         self._show(self._text_after_refutation())

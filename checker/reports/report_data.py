@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 import attrs
@@ -50,7 +50,7 @@ class ReportData:
     def without_expected(self) -> CheckResult:
         """The result without the findings that are accepted or known."""
         passed = {(each.name, each.about) for each in self.answers if is_expected(each)}
-        kept = [one for one in self.result.properties if (one.name, one.object_name) not in passed]
+        kept = [one for one in self.result.properties if one.key not in passed]
         return attrs.evolve(self.result, properties=tuple(kept))
 
     @property
@@ -139,10 +139,3 @@ class ReportData:
         elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
             reason = "UNDETERMINED is allowed"
         return f"exit code {self.exit_code}: {reason}"
-
-
-def rows(terminal: Terminal, column: int, parts: Sequence[tuple[str, Sequence[str]]]) -> Iterator[str]:
-    """Headings with their lines beside them."""
-    for heading, lines in parts:
-        for number, line in enumerate(filter(None, lines)):
-            yield from terminal.row("" if number else heading, line, column, indent=2)

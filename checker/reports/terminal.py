@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import os
 import shutil
+from collections.abc import Iterable, Iterator
 from textwrap import wrap
 from typing import TextIO
 
+from clusterproof.checker.render.escape import printable
 from clusterproof.data_classes import frozen
 
 PLAIN_WIDTH = 100
@@ -40,3 +42,9 @@ class Terminal:
         room = max(self.width - column, 30)
         lines = wrap(text, room, break_on_hyphens=False, break_long_words=False) or [""]
         return [(first + lines[0]).rstrip(), *(" " * column + line for line in lines[1:])]
+
+    def rows(self, parts: Iterable[tuple[str, Iterable[str]]], column: int) -> Iterator[str]:
+        """Indented headings, each with its lines beside it. Empty lines are left out, and the others made printable."""
+        for heading, lines in parts:
+            for number, line in enumerate(filter(None, lines)):
+                yield from self.row("" if number else heading, printable(line), column, indent=2)

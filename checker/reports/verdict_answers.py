@@ -8,7 +8,7 @@ from typing import Any
 
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.fixes import FIX, NO_FIX, fix_rows
-from clusterproof.checker.render.phrases import ending, step_text
+from clusterproof.checker.render.phrases import claim_of, ending, step_text
 from clusterproof.checker.reports.answers import Answer, State, name_of
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.checker.results.result import PropertyResult
@@ -75,7 +75,7 @@ def _what_happens(one: PropertyResult, trace: Trace | None) -> str:
     if trace.why and trace.why.happened:
         return "; ".join(trace.why.happened)
     about = f"{one.object_name}: " if one.object_name else ""
-    return f"{about}it can happen that this does not hold: {trace.why.says if trace.why else trace.says}"
+    return f"{about}it can happen that this does not hold: {claim_of(trace)}"
 
 
 def _story(trace: Trace) -> tuple[str, ...]:

@@ -68,7 +68,7 @@ def _words(asked: Request, command: str) -> Iterator[str]:
         if text:
             yield from (option, text)
     if _is_managed(asked):
-        for key in MANAGED.intersection(asked.settings):
+        for key in sorted(MANAGED.intersection(asked.settings)):
             yield from (f"--{key}", asked.settings[key])
     for name, choice in asked.faults.items():
         yield from ("--fault", f"{name}={choice.budget}")

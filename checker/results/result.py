@@ -17,6 +17,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.variety import FieldVariety
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined, exit_code, text_of_verdict
 from clusterproof.data_classes import frozen
+from clusterproof.wording import with_object
 
 VERSION = 1
 """The format version of the JSON result."""
@@ -49,8 +50,12 @@ class PropertyResult:
     """The reductions of the search that gave the verdict."""
 
     def __str__(self) -> str:
-        about = f" [{self.object_name}]" if self.object_name else ""
-        return f"{self.name}{about}: {text_of_verdict(self.verdict, self.reason)}"
+        return f"{with_object(*self.key)}: {text_of_verdict(self.verdict, self.reason)}"
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """The names of the property and of the object."""
+        return self.name, self.object_name
 
     @property
     def counts_as(self) -> Verdict | None:

@@ -186,7 +186,7 @@ def _judged(
 
 
 def _by_key(result: CheckResult) -> Mapping[Key, PropertyResult]:
-    return {(one.name, one.object_name): one for one in result.properties}
+    return {one.key: one for one in result.properties}
 
 
 def _stops(result: CheckResult) -> set[StoppedBy | None]:

@@ -16,7 +16,7 @@ def joined(result: CheckResult) -> CheckResult:
     """The result with one verdict for each property name and object: the most serious one of its parts."""
     groups: dict[tuple[str, str], list[PropertyResult]] = {}
     for one in result.properties:
-        groups.setdefault((one.name, one.object_name), []).append(one)
+        groups.setdefault(one.key, []).append(one)
     return attrs.evolve(result, properties=tuple(_join(parts) for parts in groups.values()))
 
 

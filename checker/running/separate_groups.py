@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin, with_relative_paths
-from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_groups import GroupResult, joined_groups, stopped
@@ -106,7 +106,7 @@ def _with_groups_together(
     found: the results of the groups.
     bounds: the bounds, with the time that is left.
     """
-    unconfirmed = {_key(one) for one in result.properties if one.rests_on_every_state}
+    unconfirmed = {one.key for one in result.properties if one.rests_on_every_state}
     if subject.prepare_together is None or not unconfirmed:
         return result
     is_over = any(one.is_stopped_by(StoppedBy.USER) or (check.stop_at_first and one.refuted) for one in found)
@@ -114,14 +114,14 @@ def _with_groups_together(
         whole = _checked_together(subject, {name for name, _ in unconfirmed}, check, bounds, progress)
         is_late = whole.is_stopped_by(StoppedBy.SECONDS) or whole.is_stopped_by(StoppedBy.USER)
         taken = {  # a slow machine must not keep a proof that a fast one refutes
-            _key(one): one
+            one.key: one
             for one in joined(whole.result).properties
-            if _key(one) in unconfirmed and (is_late or one.verdict is not Verdict.UNDETERMINED)
+            if one.key in unconfirmed and (is_late or one.verdict is not Verdict.UNDETERMINED)
         }
         unconfirmed -= taken.keys()
         result = attrs.evolve(
             result,
-            properties=tuple(taken.get(_key(one), one) for one in result.properties),
+            properties=tuple(taken.get(one.key, one) for one in result.properties),
             explorations=(*result.explorations, *(() if unconfirmed else whole.result.explorations)),
         )
     return attrs.evolve(result, assumptions=(OWN_TIMERS, *result.assumptions)) if unconfirmed else result
@@ -139,10 +139,6 @@ def _checked_together(
     whole = attrs.evolve(with_time_left(whole, bounds, preparation), request=subject.request, named=())
     check = attrs.evolve(check, checkpoints=None, verify=0, audit=False)
     return GroupResult.of(whole, check.result(whole, progress.search, progress.on_refuted))
-
-
-def _key(one: PropertyResult) -> tuple[str, str]:
-    return one.name, one.object_name
 
 
 def _is_small(found: Sequence[GroupResult], subject: Subject) -> bool:

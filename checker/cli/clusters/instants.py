@@ -78,17 +78,11 @@ def read_one_trace(path: Path) -> Trace:
         raise TraceFileError(f"{path}: {error}") from None
 
 
-def instant_of_trace(path: Path, step: str, target: str) -> Any:
-    """The state after a step of a trace, default: the last one, with the steps before it.
-
-    target: as for `replay`. Raises UsageError, TraceFileError or ReplayError with one line.
-    """
-    trace, run = run_of_trace(path, target)
-    return run.instant(step_number(path, step, len(trace.steps)))
-
-
 def run_of_trace(path: Path, target: str) -> tuple[Trace, ClusterRun]:
-    """The steps of a trace in the whole cluster. Raises the errors of `instant_of_trace`."""
+    """The steps of a trace in the whole cluster. target: as for `replay`.
+
+    Raises UsageError, TraceFileError or ReplayError with one line.
+    """
     recorded = read_one_trace(path)
     if DRILL in recorded.run:
         from clusterproof.checker.drill.traces import played_again

@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from clusterproof.checker.cli.arguments import Parser, request_of
-from clusterproof.checker.cli.clusters.instants import instant_of_target, instant_of_trace, trace_at
+from clusterproof.checker.cli.clusters.instants import instant_of_target, run_of_trace, step_number, trace_at
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
@@ -76,9 +76,10 @@ def _rollout(asked: argparse.Namespace) -> Callable[[Any], Any]:
 
 
 def _instant(options: argparse.Namespace, target: str) -> Any:
-    trace = trace_at(target) if target else None
-    if trace is not None:
-        return instant_of_trace(*trace, options.python)
+    """The moment after a step of a trace, or after the deployment of a cluster."""
+    if target and (found := trace_at(target)):
+        trace, whole = run_of_trace(found[0], options.python)
+        return whole.instant(step_number(*found, len(trace.steps)))
     options.target = target
     return instant_of_target(request_of(options), target)
 

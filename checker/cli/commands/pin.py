@@ -17,8 +17,8 @@ import attrs
 from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import ActionChoice, with_paths
-from clusterproof.checker.render.escape import file_stem, printable
-from clusterproof.checker.render.phrases import RUN_KIND, witness_text
+from clusterproof.checker.render.escape import file_stem, numbered, printable
+from clusterproof.checker.render.phrases import RUN_KIND, claim_of, witness_text
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.running.reexecution import Reexecuted, reexecute
 from clusterproof.checker.search.replay.pinned import broken_along, properties_named
@@ -39,8 +39,8 @@ def run(options: argparse.Namespace) -> int:
     if done.recorded.kind == RUN_KIND:
         raise UsageError(f"{options.trace}: breaks no property, so there is nothing to fix")
     text = pinned_test(done, directory)
-    path, known = _place(directory, done.recorded, text)
-    if known:
+    path = _place(directory, done.recorded, text)
+    if path.exists():
         print(f"{path} already exists")
         return 0
     directory.mkdir(parents=True, exist_ok=True)
@@ -114,7 +114,7 @@ def _story(trace: Trace) -> Iterator[str]:
         line = step.line or f"{step}{f': {step.doc}' if step.doc else ''}"
         yield printable(f"{number}. {at}{line}")
     yield ""
-    yield printable(f"Broken: {trace.why.says if trace.why else trace.says}")
+    yield printable(f"Broken: {claim_of(trace)}")
     if trace.why:
         for witness in trace.why.witnesses:
             yield f"- {witness_text(witness)}"
@@ -188,16 +188,11 @@ def _action(choice: ActionChoice) -> dict[str, Any]:
 # ---------------------------------------------------------------- the file of the test
 
 
-def _place(directory: Path, trace: Trace, text: str) -> tuple[Path, bool]:
-    """The file of the test, and whether it already contains the same test. A test of another trace is never changed."""
-    stem = f"test_{_identifier(f'{trace.property_name} {trace.object_name}')}"
-    number, path = 1, directory / f"{stem}.py"
-    while path.exists():
-        if path.read_text(encoding="utf-8", errors="replace") == text:
-            return path, True
-        number += 1
-        path = directory / f"{stem}_{number}.py"
-    return path, False
+def _place(directory: Path, trace: Trace, text: str) -> Path:
+    """A new file for the test, or the one that has it already. A test of another trace is never changed."""
+    stems = numbered(f"test_{_identifier(f'{trace.property_name} {trace.object_name}')}", "_")
+    paths = (directory / f"{stem}.py" for stem in stems)
+    return next(each for each in paths if not each.exists() or each.read_text("utf-8", "replace") == text)
 
 
 def _identifier(text: str) -> str:

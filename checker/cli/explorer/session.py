@@ -12,7 +12,7 @@ from clusterproof.checker.cli.explorer.property_status import PropertyStatus, St
 from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits, path_of
 from clusterproof.checker.inputs.targets.manifest_changes import recorded_fields
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.render.escape import file_stem
+from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.render.html.page import story_frames
 from clusterproof.checker.render.itf import write_trace
 from clusterproof.checker.reports.shared_traces import as_file, trace_with_request
@@ -129,21 +129,14 @@ class Session:
         fields = {"manifests": recorded_fields(self.subject.applied)} if self.subject.applied else {}
         trace = trace_with_request(trace, self.subject.request, fields)
         self.directory.mkdir(parents=True, exist_ok=True)
-        path = self._unused_path(file_stem(f"{trace.property_name} {trace.object_name}"))
+        stems = numbered(file_stem(f"{trace.property_name} {trace.object_name}"))
+        path = next(each for each in (self.directory / f"{stem}.json" for stem in stems) if not each.exists())
         write_trace(as_file(trace, self.directory), path)
         target = self.subject.request.target
         commands = {"replay": file_command("replay", path, target)}
         if trace.kind not in ("run", "reachable"):
             commands["pin"] = f"{file_command('pin', path, target)} tests"
         return {"path": str(path), **commands}
-
-    def _unused_path(self, stem: str) -> Path:
-        """A path that does not exist yet."""
-        number, path = 1, self.directory / f"{stem}.json"
-        while path.exists():
-            number += 1
-            path = self.directory / f"{stem}-{number}.json"
-        return path
 
 
 def _status_json(one: PropertyStatus) -> dict[str, Any]:

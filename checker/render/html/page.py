@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from base64 import b64encode
 from collections.abc import Iterator, Mapping
+from functools import partial
 from hashlib import sha256
 from importlib.resources import files
 from typing import Any
@@ -40,6 +41,9 @@ _PAGE = """<!doctype html>
 </body>
 </html>
 """
+
+
+_fields = partial(attrs.asdict, recurse=False)
 
 
 def page(document: Document) -> str:
@@ -99,8 +103,8 @@ class _Stories:
 
     def document(self, one: Document) -> dict[str, Any]:
         """A document as plain data. The stories of findings come first, because the space is limited."""
-        cards = [self._card(card) for card in one.cards]
-        table = self._table(one.table)
+        cards = self._plain(one.cards)
+        table = self._plain(one.table)
         drawn = one.map and self._map(one.map, one.map_stories)
         plain = {key: value for key, value in _fields(one).items() if key not in ("title", "map_stories")}
         return {**plain, "cards": cards, "table": table, "map": drawn, "stories": self._written}
@@ -113,7 +117,7 @@ class _Stories:
             {
                 **attrs.asdict(box),
                 "worst": box.statuses.index(box.worst),
-                "stories": [self._any_story(stories.get((box.name, event.name))) for event in drawn.events],
+                "stories": [self._plain(stories.get((box.name, event.name))) for event in drawn.events],
                 "fates": [(numbers[name], fate) for name, fate in fates[box.name].items()],
                 "callers": shared.get(box.name, 0),
             }
@@ -124,18 +128,13 @@ class _Stories:
         ]
         return {"boxes": boxes, "links": links, "events": [*map(_fields, drawn.events)], "notes": drawn.notes}
 
-    def _card(self, card: Card) -> dict[str, Any]:
-        return {**_fields(card), "stories": [self._story(story) for story in card.stories]}
-
-    def _table(self, table: Table) -> dict[str, Any]:
-        rows = [[self._cell(cell) for cell in row] for row in table.rows]
-        return {**_fields(table), "rows": rows}
-
-    def _cell(self, cell: Cell) -> dict[str, Any]:
-        return {**_fields(cell), "story": self._any_story(cell.story)}
-
-    def _any_story(self, story: Story | None) -> int | None:
-        return None if story is None else self._story(story)
+    def _plain(self, value: Any) -> Any:
+        """Cards or a table as plain data, with the number of each story in its place."""
+        if isinstance(value, Story):
+            return self._story(value)
+        if isinstance(value, Card | Table | Cell):
+            return {key: self._plain(inner) for key, inner in _fields(value).items()}
+        return [*map(self._plain, value)] if isinstance(value, tuple) else value
 
     def _story(self, story: Story) -> int:
         """The number of a story, or LEFT_OUT if it does not fit."""
@@ -149,10 +148,6 @@ class _Stories:
                 self._room -= length
                 self._written.append(written)
         return self._numbers[id(story)]
-
-
-def _fields(one: Any) -> dict[str, Any]:
-    return {name.name: getattr(one, name.name) for name in attrs.fields(type(one))}
 
 
 def story_frames(frames: tuple[Frame, ...]) -> Iterator[dict[str, Any]]:
