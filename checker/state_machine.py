@@ -24,7 +24,7 @@ from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.replay.replay import ReplayError, step_text
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.testing import WIDTH, PropertyFailed
 from clusterproof.errors import SpecError
@@ -48,9 +48,7 @@ def to_state_machine(system: System[Any]) -> type[SystemStateMachine]:
         SpecError: if the system has nothing that can be checked in this way.
     """
     compiled = Compiled(system)
-    memo = Memo(compiled)
-    compiled.enabled_with = memo.enabled
-    compiled.evaluate_with = memo.evaluate
+    memo = remember(compiled)
     property_instances = [
         a for a in instances_of(compiled, selected(system, None)) if out_of_scope(compiled, a) is None
     ]

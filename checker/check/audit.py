@@ -47,8 +47,6 @@ MIN_LENGTH = 300
 RUNS_PER_START = 2
 """Runs share an initial state, because a deployment takes as long as a run."""
 
-OVERTIME = 0.05
-"""If the search for other properties has used up the time limit, the audit may take this share of it in addition."""
 
 SHORTENING_SECONDS, SHORTENING_STATES = 5.0, 1_000
 
@@ -63,11 +61,8 @@ def audited(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckRe
     bounds: only the seconds and the memory apply.
     """
     started = time.monotonic()
-    if bounds.seconds is not None:
-        bounds = attrs.evolve(bounds, seconds=max(bounds.seconds, OVERTIME * result.seconds))
-    until = math.inf if bounds.seconds is None else started + bounds.seconds
     with deferred_interrupts() as interrupted:
-        watchdog = Watchdog(Options(bounds=bounds, until=until), interrupted)
+        watchdog = Watchdog(Options.after_check(bounds, result.seconds), interrupted)
         compiled = Compiled(system)
         runs = _Runs(compiled, _proved(compiled, result.properties), watchdog, max(MIN_LENGTH, 2 * result.depth))
         found, cut = runs.take(steps_for(result))
@@ -80,10 +75,9 @@ def random_findings(
     compiled: Compiled, instances: Sequence[PropertyInstance], bounds: Bounds, steps: int
 ) -> list[PropertyResult]:
     """What random runs find for properties that no search has decided. bounds: only the seconds and the memory."""
-    until = math.inf if bounds.seconds is None else time.monotonic() + bounds.seconds
     found, left = list[PropertyResult](), [each for each in instances if each.prop.kind not in ("reachable", "promise")]
     with deferred_interrupts() as interrupted:
-        watchdog = Watchdog(Options(bounds=bounds, until=until), interrupted)
+        watchdog = Watchdog(Options.after_check(bounds), interrupted)
         while new := _Runs(compiled, left, watchdog, MIN_LENGTH, is_audit=False).take(steps)[0]:
             found += new
             left = [each for each in left if each.key not in {one.key for one in new}]
@@ -145,8 +139,8 @@ class _Runs:
     walker: Walker = field(init=False)
 
     def __attrs_post_init__(self) -> None:
-        self.starts = Starts(self.compiled, self._poll)
-        self.walker = Walker(WalkContext(self.compiled, self.property_instances, self._poll))
+        self.starts = Starts(self.compiled, self.watchdog.poll)
+        self.walker = Walker(WalkContext(self.compiled, self.property_instances, self.watchdog.poll))
 
     @property
     def _contexts(self) -> list[WalkContext]:
@@ -162,9 +156,6 @@ class _Runs:
         calls = sum(max(each.memo.calls - len(each.instances), 0) for each in self._contexts)
         return self.count + self.steps + STEPS_PER_CALL * calls
 
-    def _poll(self) -> None:
-        self.watchdog.poll(states=0, frontier=0, depth=0, refuted=False)
-
     def take(self, steps: int) -> tuple[list[PropertyResult], str]:
         """Take runs until one breaks a property or they have cost `steps`.
 
@@ -173,7 +164,7 @@ class _Runs:
         try:
             with self.watchdog.stopping_functions():
                 while self.property_instances and self._cost() < steps:
-                    self._poll()
+                    self.watchdog.poll()
                     if found := self._run():
                         return found, ""
         except Cut as cut:
@@ -203,11 +194,7 @@ class _Runs:
         found = walk.found or self._endings(walk, chance)
         if found:
             return [self._broken(found[0])]
-        return (
-            []
-            if walk.error is None
-            else [_error(instance, walk.error, walk.path) for instance in self.property_instances]
-        )
+        return [] if walk.error is None else [_error(each, walk.error, walk.path) for each in self.property_instances]
 
     def _endings(self, walk: Walk, chance: random.Random) -> list[Counterexample]:
         """The liveness properties that a run breaks if it continues fairly, without further faults."""

@@ -10,16 +10,18 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
+from clusterproof.checker.check.constraint import constraint_assumptions
 from clusterproof.checker.check.mistakes import equal_values, likely_mistakes, stopped_clock
 from clusterproof.checker.check.obligations import unchecked_warnings
 from clusterproof.checker.check.run import Run
 from clusterproof.checker.check.selection import OnRefuted
+from clusterproof.checker.check.summary import promised_symmetry, unused_symmetry, without_actions
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.engines.choice import AUTO, engine_named
+from clusterproof.checker.search.engines.choice import AUTO
 from clusterproof.checker.search.engines.verification import Verification
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.memory import peak_mib
@@ -98,32 +100,17 @@ def check_system(
         merge_at_once=symmetry is not None,
         reductions=reductions,
     )
-    search = engine_named(engine)
-    run = Run(system=system, engine=search, options=options, on_refuted=on_refuted, fewer_faults=fewer_faults)
     chosen = None if properties is None else list(properties)
-    run.use_checkpoints(checkpoints, chosen, engine)
-    return _checked(run, system, chosen, engine, verify, audit=audit)
-
-
-def _checked(
-    run: Run, system: System[Any], chosen: list[str] | None, engine: str, verify: int, *, audit: bool
-) -> CheckResult:
-    """Search, and test the verdicts. If a function reads the time left on a timer, do it all again with ticks."""
-    try:
-        result = _run_check(run, chosen, engine, verify)
-        return _tested(result, run, system) if audit else result
-    except TimeIsRead:
-        run.begin(ticks=True)
-    return _checked(run, system, chosen, engine, verify, audit=audit)
-
-
-def _run_check(run: Run, chosen: list[str] | None, engine: str, verify: int) -> CheckResult:
-    """Run the searches and the verification, and return the result before the audit."""
-    results = run.check(chosen)
-    taken = (run.summary.engine or engine) if engine == AUTO else engine
-    verified = run.verify(chosen, verify, taken) if verify and not run.summary.interrupted else None
-    seconds = time.monotonic() - run.time.started
-    return _result_of(run, results, verified, engine=run.summary.engine or engine, seconds=seconds)
+    run = Run(
+        system=system, chosen=chosen, engine=engine, options=options, on_refuted=on_refuted, fewer_faults=fewer_faults
+    )
+    run.use_checkpoints(checkpoints)
+    while True:
+        try:
+            result = _result_of(run, run.check(), verify)
+            return _tested(result, run, system) if audit else result
+        except TimeIsRead:  # a function reads the time left on a timer, so everything is done again
+            run.begin(ticks=True)
 
 
 def _tested(result: CheckResult, run: Run, system: System[Any]) -> CheckResult:
@@ -161,33 +148,35 @@ def with_audit(result: CheckResult, system: System[Any], bounds: Bounds) -> Chec
     return attrs.evolve(result, audit=Audit(cut=INTERRUPTED))
 
 
-def _result_of(
-    run: Run, results: list[PropertyResult], verified: Verification | None, *, engine: str, seconds: float
-) -> CheckResult:
-    """The result of a check that has ended."""
-    warnings = [*run.summary.warnings, *run.whole.schema.types.warnings, *unchecked_warnings(run.system, results)]
-    warnings += equal_values(run.whole)
+def _result_of(run: Run, results: list[PropertyResult], verify: int) -> CheckResult:
+    """The result of a check whose searches have ended, after its verification and before its audit."""
+    verified = run.verify(verify) if verify and not run.is_interrupted else None
+    whole, last = run.whole, run.last
+    warnings, assumptions = [*whole.schema.types.warnings], [*assumptions_of(whole)]
+    if last is not None:
+        warnings += [*without_actions(whole), *unused_symmetry(whole, last, run.options)]
+        assumptions += [*constraint_assumptions(whole, last), *promised_symmetry(whole, last)]
+    warnings += [*unchecked_warnings(run.system, results), *equal_values(whole)]
     if any(one.verdict is Verdict.PROVED and one.rests_on_every_state for one in results):
-        warnings[:0] = [*likely_mistakes(run.whole), *stopped_clock(run.whole, run.summary.fired)]
+        warnings[:0] = [*likely_mistakes(whole), *stopped_clock(whole, run.fired)]
+    reached = last.marks | last.possible_marks if last else frozenset()
     return CheckResult(
-        engine=engine,
+        engine=last.engine if last else run.engine,
         timing=run.system.timing,
         properties=(*results, *verification_results(verified)),
         verified=str(verified) if verified is not None and verified.succeeded else "",
-        seconds=seconds,
-        explorations=tuple(run.summary.explorations),
-        assumptions=tuple(dict.fromkeys((*assumptions_of(run.whole), *run.summary.assumptions))),
+        seconds=time.monotonic() - run.time.started,
+        explorations=tuple(run.explorations),
+        assumptions=tuple(dict.fromkeys(assumptions)),
         never_fired=run.never_fired(fault=False),
         never_struck=run.never_fired(fault=True),
-        marks=tuple(sorted(run.summary.marks)),
-        marks_missing=tuple(
-            m for m in declared_marks(run.whole) if m not in run.summary.marks | run.summary.possible_marks
-        ),
-        diagnostics=tuple(dict.fromkeys(run.summary.diagnostics)),
+        marks=tuple(sorted(last.marks if last else ())),
+        marks_missing=tuple(mark for mark in declared_marks(whole) if mark not in reached),
+        diagnostics=tuple(dict.fromkeys(last.diagnostics if last else ())),
         warnings=tuple(dict.fromkeys(warnings)),
-        statistics=joined_statistics(run.summary.statistics),
+        statistics=joined_statistics(last.statistics if last else ()),
         unmerged=tuple(dict.fromkeys(run.unmerged)),
-        peak_mib=max(run.summary.peak_mib, peak_mib()),
+        peak_mib=peak_mib(),
     )
 
 

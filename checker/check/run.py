@@ -13,14 +13,13 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.check.constraint import (
-    constraint_assumptions,
     refuse_empty_constraint,
     with_leaving,
     without_leaving,
 )
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.omitted_states import for_all_initial_states
-from clusterproof.checker.check.reduced_start import holds_in, switched_off, switched_on, unreduced
+from clusterproof.checker.check.restriction import Restriction, holds_in
 from clusterproof.checker.check.selection import (
     OnRefuted,
     instances_of,
@@ -30,9 +29,9 @@ from clusterproof.checker.check.selection import (
     with_traces,
 )
 from clusterproof.checker.check.single_faults import TIME_SHARE, Results, SingleFaults, search_stepwise
-from clusterproof.checker.check.summary import SearchSummary, unused_symmetry
+from clusterproof.checker.check.summary import explorations_of
 from clusterproof.checker.results.reasons import Hint, joined_reasons
-from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.result import Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import (
     ALL_DECIDED,
     FIRST_REFUTATION,
@@ -42,11 +41,11 @@ from clusterproof.checker.results.stop_reason import (
     stopped_by,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.engines.choice import Engine, engine_named
+from clusterproof.checker.search.engines.choice import AUTO, engine_named
 from clusterproof.checker.search.engines.verification import Verification, verify_engine
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory, Checkpoints
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.checker.search.symmetry.declared import check_symmetry
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
@@ -72,21 +71,27 @@ class Run:
     """One check of a system."""
 
     system: System[Any]
-    engine: Engine
+    chosen: Sequence[str] | None
+    """The names of the properties to check; None for all."""
+    engine: str
     options: Options
     on_refuted: OnRefuted | None
     fewer_faults: bool
     """Whether to remove faults that only make a counterexample shorter."""
     whole: Compiled = field(init=False)
-    summary: SearchSummary = field(factory=SearchSummary)
+    last: EngineRun | None = None
+    """The last search, apart from those that only look for more answers after it."""
+    explorations: list[Exploration] = field(factory=list)
     unmerged: list[str] = field(factory=list)
     """The obstacles to partial-order reduction."""
     answers: Results = field(factory=dict)
     """The result for each obligation, once the check has ended."""
     time: TimeLeft = field(init=False)
     single_faults: SingleFaults = field(init=False)
+    _engine: Engine = field(init=False)
 
     def __attrs_post_init__(self) -> None:
+        self._engine = engine_named(self.engine)
         self.time = TimeLeft(self.options.bounds.seconds, self.options.more_seconds)
         self.system = with_exchanged_states(self.system, always=not self.options.reductions)
         self.begin(ticks=False)
@@ -97,11 +102,11 @@ class Run:
         """Forget all searches so far. Without ticks, the next ones raise TimeIsRead if a function needs them."""
         self.whole = Compiled(self.system, ticks_at_first=ticks)
         self.whole.schema.restarts = True
-        self.single_faults, self.summary, self.unmerged = SingleFaults(self.whole), SearchSummary(), []
+        self.single_faults, self.last, self.explorations, self.unmerged = SingleFaults(self.whole), None, [], []
         self.time.share, self.time.refuted_at = 1.0, None
 
-    def use_checkpoints(self, wanted: Checkpoints | None, chosen: Sequence[str] | None, engine: str) -> None:
-        """Save checkpoints from now on, if they are wanted. engine: the name of the engine."""
+    def use_checkpoints(self, wanted: Checkpoints | None) -> None:
+        """Save checkpoints from now on, if they are wanted."""
         if wanted is None:
             return
         if self.system.constraint is not None:
@@ -110,11 +115,11 @@ class Run:
         from clusterproof.checker.search.engines.learned.machine_code.model_hash import model_hash  # noqa: PLC0415  (few runs need it)
 
         options = self.options
-        settings = (engine, options.reductions, options.stop_at_first, options.symmetry, options.fingerprint_bits)
-        check = model_hash(self.whole, instances_of(self.whole, selected(self.system, chosen)), settings)
+        settings = (self.engine, options.reductions, options.stop_at_first, options.symmetry, options.fingerprint_bits)
+        check = model_hash(self.whole, instances_of(self.whole, selected(self.system, self.chosen)), settings)
         self.options = attrs.evolve(options, checkpoints=CheckpointDirectory.opened(wanted, check))
 
-    def check(self, chosen: Sequence[str] | None) -> list[PropertyResult]:
+    def check(self) -> list[PropertyResult]:
         """The results, in the declared order of the properties."""
         if self.system.constraint is not None:
             refuse_empty_constraint(self.whole)
@@ -122,7 +127,7 @@ class Run:
             self.single_faults.are_several and self.options.bounds.seconds and self.options.checkpoints is None
         ):
             self.time.share = 1.0 - TIME_SHARE
-        obligations = Obligations.of(self.whole, chosen)
+        obligations = Obligations.of(self.whole, self.chosen)
         results: Results = {}
         if obligations.open or not any(result.needs for result in obligations.skipped.values()):
             with contextlib.suppress(UserCodeError):  # the search finds it too, and says after which steps
@@ -130,8 +135,8 @@ class Run:
                 apart = self.options.checkpoints and Compiled(self.system, ticks_at_first=self.whole.ticks)
                 check_symmetry(apart or self.whole, until=self.options.until)
             results = self._answer(obligations.open)
-        if not obligations.open and self.summary.error:  # with a property, the property reports it
-            return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.summary.error)]
+        if not obligations.open and self.last and self.last.error:  # with a property, the property reports it
+            return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.last.error)]
         self.answers = obligations.results(for_all_initial_states(self.whole, results).get)
         return list(self.answers.values())
 
@@ -160,13 +165,9 @@ class Run:
         """Report the obstacle of the system at once, beside the bugs that the first states show."""
         obstacle, options = self.system.obstacle, self.options
 
-        def limit_to(states: int) -> None:
-            bounds = attrs.evolve(options.bounds, states=min(options.bounds.states or states, states))
-            self.options = attrs.evolve(options, bounds=bounds)
-
-        limit_to(BRIEF_STATES)
+        self.options = options.with_at_most(BRIEF_STATES)
         results = self._search(property_instances)[1]
-        limit_to(BRIEF_CALM_STATES)
+        self.options = options.with_at_most(BRIEF_CALM_STATES)
         for fault in self.single_faults.names if self._is_stepwise else ():
             left = [each for each in property_instances if results[each].verdict is not Verdict.REFUTED]
             results |= self._search_calmly(left, fault) if left else {}
@@ -186,7 +187,7 @@ class Run:
             self._search_calmly,
             stop_at_first=self.options.stop_at_first,
         )
-        cut, self.time.share = self.summary.explorations[-1].cut, 1.0
+        cut, self.time.share = self.explorations[-1].cut, 1.0
         if not is_whole:
             self._call_unfinished(cut or (FIRST_REFUTATION if self.options.stop_at_first else ALL_DECIDED))
         unknown = [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
@@ -198,7 +199,7 @@ class Run:
             for found in random_findings(self.whole, unknown, bounds, steps or MAX_RANDOM_STEPS):
                 results[next(each for each in unknown if each.key == found.key)] = found
                 report_refuted([found], self.on_refuted)
-        if stopped_by(cut) in LIMITS and self.system.to_shrink and not self.summary.explorations[-1].exhausted:
+        if stopped_by(cut) in LIMITS and self.system.to_shrink and not self.explorations[-1].exhausted:
             for instance in (each for each in unknown if results[each].verdict is Verdict.UNDETERMINED):
                 reason = joined_reasons([results[instance].reason, Hint(f"for fewer states, {self.system.to_shrink}")])
                 results[instance] = attrs.evolve(results[instance], reason=reason)
@@ -211,16 +212,12 @@ class Run:
         seconds = self.time.left()
         if self.system.calm_switch is None or self._stop_reason():
             return {}
-        switch, part = self.system.calm_switch[0], self.single_faults.only([fault])
-        bounds = attrs.evolve(self.options.bounds, seconds=seconds and seconds / 2)
+        calm = self.single_faults.only([fault]).switched_on(self.system.calm_switch[0])
         is_reduced = may_reduce and self.options.reductions and self.system.reduction_switch
-        part = switched_on(switched_on(part, self.system.reduction_switch) if is_reduced else part, switch)
-        wanted = with_leaving(self.whole, property_instances)
-        run = without_leaving(self.engine(part, wanted, attrs.evolve(self.options, bounds=bounds)))
-        found = (self.single_faults.with_all_budgets(each, [fault]) for each in run.answers)
-        answers = [switched_off(part, unreduced(part, each) if is_reduced else each, switch) for each in found]
-        confirmed = [each for each in answers if holds_in(self.whole, each)]
-        if is_reduced and len(confirmed) < len(answers):
+        options = self.options.bounded(seconds=seconds and seconds / 2)
+        run = self._ask_engine(property_instances, options, calm.reduced() if is_reduced else calm)
+        confirmed = [each for each in run.answers if holds_in(self.whole, each)]
+        if is_reduced and len(confirmed) < len(run.answers):
             return self._search_calmly(property_instances, fault, may_reduce=False)
         decided = [each for each in confirmed if each.verdict in (Verdict.PROVED, Verdict.REFUTED)]
         self.time.note(refuted=any(each.verdict is Verdict.REFUTED for each in decided), resumed=False)
@@ -229,7 +226,7 @@ class Run:
         return results
 
     def _call_unfinished(self, why: StopReason) -> None:
-        self.summary.explorations = [attrs.evolve(one, cut=why) for one in self.summary.explorations]
+        self.explorations = [attrs.evolve(one, cut=why) for one in self.explorations]
 
     def _search(
         self,
@@ -242,30 +239,33 @@ class Run:
         seconds = self.time.left()
         if seconds and faults == () and self.single_faults.names:
             seconds /= 2  # if it needs more, no larger search can finish, and random runs use the time better
-        options = attrs.evolve(self.options, bounds=attrs.evolve(self.options.bounds, seconds=seconds))
+        options, only = self.options.bounded(seconds=seconds), None
+        is_reduced = may_reduce and faults is not None and options.reductions and self.system.reduction_switch
         if faults is None:
             options = attrs.evolve(options, on_refuted=partial(self._report_early, property_instances))
-        part = self.whole if faults is None else self.single_faults.only(faults)
-        is_reduced = may_reduce and faults is not None and options.reductions and self.system.reduction_switch
-        part = switched_on(part, self.system.reduction_switch) if is_reduced else part
-        part.shared_cache = SharedCache() if self.system.recomputes else None  # such a system is searched several times
-        run = without_leaving(self.engine(part, with_leaving(self.whole, property_instances), options))
-        part.shared_cache = None
-        if faults is not None:
-            answers = tuple(self.single_faults.with_all_budgets(answer, faults) for answer in run.answers)
-            run = attrs.evolve(run, answers=tuple(unreduced(part, each) for each in answers) if is_reduced else answers)
+        else:
+            only = self.single_faults.only(faults).reduced() if is_reduced else self.single_faults.only(faults)
+        run = self._ask_engine(property_instances, options, only)
         if is_reduced and not all(holds_in(self.whole, each) for each in run.answers):
             return self._search(property_instances, faults, may_reduce=False)
         self.unmerged += run.unmerged
         self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in run.answers), resumed=run.resumed)
-        earlier, self.summary = self.summary.explorations, SearchSummary.of(self.whole, run)
+        earlier, self.last, self.explorations = self.explorations, run, explorations_of(self.whole, run)
         if stopped_by(run.cut) in LIMITS and earlier and earlier[-1].states > run.states:  # report the largest search
-            self.summary.explorations = [attrs.evolve(earlier[-1], cut=run.cut)]
-        self.summary.warnings = [*self.summary.warnings, *unused_symmetry(self.whole, run, self.options)]
-        self.summary.assumptions[:0] = constraint_assumptions(self.whole, run)
+            self.explorations = [attrs.evolve(earlier[-1], cut=run.cut)]
         results = {answer.instance: self._with_traces(answer, run.states_behind(answer)) for answer in run.answers}
         report_refuted(results.values(), self.on_refuted)
         return run, results
+
+    def _ask_engine(
+        self, property_instances: Sequence[PropertyInstance], options: Options, only: Restriction | None
+    ) -> EngineRun:
+        """Search the system, or a restriction of it. The executions in the answers are those of the whole."""
+        part = self.whole if only is None else only.system()
+        part.shared_cache = SharedCache() if self.system.recomputes else None  # such a system is searched several times
+        run = without_leaving(self._engine(part, with_leaving(self.whole, property_instances), options))
+        part.shared_cache = None
+        return run if only is None else only.undone(run)
 
     def _with_traces(self, answer: EngineAnswer, states_seen: int) -> PropertyResult:
         return with_traces(self.whole, answer, states_seen, fewer_faults=self.fewer_faults)
@@ -282,18 +282,13 @@ class Run:
         """Use the remaining time to check the undetermined properties with one kind of fault at a time."""
         self.time.share = 1.0
         unknown = [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
-        if (
-            not unknown
-            or self._stop_reason()
-            or not any(stopped_by(one.cut) in LIMITS for one in self.summary.explorations)
-        ):
+        if not unknown or self._stop_reason() or not any(stopped_by(one.cut) in LIMITS for one in self.explorations):
             return
 
         def search(part: Compiled, property_instances: Sequence[PropertyInstance], later: int) -> EngineRun:
             seconds = (self.time.left() or 0.0) / (later + 1)
-            bounds = attrs.evolve(self.options.bounds, seconds=seconds)
-            own = attrs.evolve(self.options, bounds=bounds, until=time.monotonic() + seconds, postpones=False)
-            return self.engine(part, property_instances, own)
+            own = attrs.evolve(self.options.bounded(seconds=seconds), until=time.monotonic() + seconds, postpones=False)
+            return self._engine(part, property_instances, own)
 
         decided, notes = self.single_faults.search(unknown, search)
         for instance, text in notes.items():
@@ -305,17 +300,28 @@ class Run:
 
     def _stop_reason(self) -> str:
         """The reason why no further search may start; empty if one may."""
-        if self.summary.interrupted:
+        if self.is_interrupted:
             return INTERRUPTED
         if self.options.stop_at_first and self.time.refuted_at is not None:
             return FIRST_REFUTATION
         return self.time.over() if self.time.left() == 0 else ""
 
-    def verify(self, chosen: Sequence[str] | None, states: int, engine: str) -> Verification:
-        """Compare an engine with the reference engine on the first states, without partial-order reduction."""
-        inside = Obligations.of(self.whole, chosen).open
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether the user has ended the last search."""
+        return self.last is not None and stopped_by(self.last.cut) is StoppedBy.USER
+
+    def verify(self, states: int) -> Verification:
+        """Compare the engine with the reference engine on the first states, without partial-order reduction."""
+        name = self.last.engine if self.last and self.engine == AUTO else self.engine
+        inside = Obligations.of(self.whole, self.chosen).open
         options = attrs.evolve(self.options, until=math.inf, postpones=False)
-        return verify_engine(self.whole, inside, options, states=states, engine=engine_named(engine), called=engine)
+        return verify_engine(self.whole, inside, options, states=states, engine=engine_named(name), called=name)
+
+    @property
+    def fired(self) -> set[str]:
+        """The actions that changed a state, as `component.action`."""
+        return {f"{each.component}.{each.name}" for each in self.last.fired} if self.last else set()
 
     def never_fired(self, *, fault: bool) -> tuple[str, ...]:
         """The actions (or faults) that never changed anything."""
@@ -325,7 +331,8 @@ class Run:
             if action.fault is fault and self.system.budgets.get(action) != 0 and not is_built_in(action.function):
                 empty = any(self.system.domains.get(hint) == () for hint in action.parameters.values())
                 names |= {str(action): None} if empty else {}  # it has no instances
-        return tuple(name for name in names if name not in self.summary.fired) if self.summary.explorations else ()
+        fired = self.fired
+        return tuple(name for name in names if name not in fired) if self.last else ()
 
 
 def _unless_hindered(instance: PropertyInstance, result: PropertyResult) -> PropertyResult:

@@ -39,8 +39,6 @@ MIN_SAMPLE = 1_500
 STATEMENTS_PER_CALL = 20
 """So many single statements take as long as the call of a whole function."""
 
-OVERTIME = 0.05
-"""If the search for other properties has used up the time limit, the kernel may take this share of it in addition."""
 
 REPORT_IT = "please report this as a bug of clusterproof"
 
@@ -62,16 +60,14 @@ def with_second_opinion(
 
     Raises TimeIsRead if the check has let the clock jump, but a function reads the time left.
     """
-    started = time.monotonic()
-    seconds = None if bounds.seconds is None else max(bounds.seconds, OVERTIME * result.seconds)
-    until = math.inf if seconds is None else started + seconds
+    started, options = time.monotonic(), Options.after_check(bounds, result.seconds)
     results = {Obligation(each.prop, each.arguments): one for each, one in answers.items()}
     watched = [each for each, one in answers.items() if one.verdict is Verdict.PROVED or one.vacuous]
     opinion, summary, mistakes, constant = _Opinion(compiled, results), None, list[str](), list[str]()
     try:
-        summary = _ask(opinion, result, Options(bounds=attrs.evolve(bounds, seconds=seconds), until=until))
+        summary = _ask(opinion, result, options)
         if opinion.proved and not summary.cut:
-            mistakes, constant = constant_conditions(compiled, watched, until)
+            mistakes, constant = constant_conditions(compiled, watched, options.until)
     except Exception as error:  # noqa: BLE001  (a bug in a safeguard says nothing against the proofs)
         opinion.warnings[_ERROR] = f"the kernel could not repeat the check: {error!r}; {REPORT_IT}"
     known = (line for line in result.warnings if line != STOPPED_CLOCK or _TIMELOCK not in opinion.warnings)
@@ -98,7 +94,7 @@ def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpin
         def poll() -> None:
             if semantics.is_time_read and not semantics.ticks:
                 raise TimeIsRead
-            watchdog.poll(states=0, frontier=0, depth=0, refuted=False)
+            watchdog.poll()
 
         try:
             if opinion.proved or opinion.unreached:

@@ -14,13 +14,14 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.violation import claims_at_the_end
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, alternatives, plain
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.claims import Property
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import PropertyInstance, Step
+from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Representatives, System
 
 OnRefuted = Callable[[Sequence[PropertyResult]], object]
@@ -156,17 +157,6 @@ def _path_with(compiled: Compiled, found: Counterexample, kept_steps: Sequence[S
         if kept is not None:
             left.pop(0)
         path = path.then((step.instance, step.label), step.row)
-        if _is_broken(compiled, found, row, step):
+        if found.says in claims_at_the_end(compiled, found.instance, path, holds=False):
             return path
     return None
-
-
-def _is_broken(compiled: Compiled, found: Counterexample, before: str, step: Step) -> bool:
-    """Whether the claim is false for a step, or in the state after it."""
-    instance = found.instance
-    if instance.prop.kind == "step":
-        info = step.instance.info if instance.prop.wants_step else None
-        claims = compiled.judge(instance, before, step.raw, info).claims
-    else:
-        claims = compiled.judge(instance, step.row).claims
-    return any(not made.holds and made.says == found.says for made, _ in claims)

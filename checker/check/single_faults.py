@@ -7,22 +7,20 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from copy import copy
-from typing import NamedTuple
 
 import attrs
 from attrs import field
 
+from clusterproof.checker.check.restriction import Restriction
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun, plain
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, plain
 from clusterproof.checker.search.shared.fixed_claims import may_claim_more
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
-from clusterproof.runtime.schema import patch
 
 TIME_SHARE = 0.1
 """The fraction of the time limit that is reserved for these searches."""
@@ -96,15 +94,14 @@ class SingleFaults:
             left = [instance for instance in property_instances if instance not in decided]
             if not left:
                 break
-            run = search(self.only([fault]), left, len(self._slots) - number)
+            alone = self.only([fault])
+            run = alone.undone(search(alone.system(), left, len(self._slots) - number))
             for answer in run.answers:
                 prop = answer.instance.prop
                 if decides(answer):
-                    decided[answer.instance] = self.with_all_budgets(answer, [fault])
+                    decided[answer.instance] = answer
                 elif prop.kind != "reachable" and answer.verdict in (Verdict.PROVED, None):
-                    harmless.setdefault(answer.instance, []).append(
-                        fault
-                    )  # without a verdict there was nothing to break
+                    harmless.setdefault(answer.instance, []).append(fault)  # None: there was nothing to break
                     proved |= {prop.name} if answer.verdict else set()
             if stopped_by(run.cut) is StoppedBy.USER:
                 break
@@ -118,26 +115,9 @@ class SingleFaults:
             return "PROVED for each fault alone"
         return f"PROVED if the only fault is {' or '.join(faults)}"
 
-    def _others(self, faults: Collection[str]) -> Iterator[int]:
-        return (slot for name, slot in self._slots.items() if name not in faults)
-
-    def only(self, faults: Collection[str]) -> Compiled:
-        """The system in which only these faults can happen."""
-        used_up = tuple((slot, self.whole.schema.encode(slot, 0)) for slot in self._others(faults))
-        part = copy(self.whole)
-        part.starts = tuple(dict.fromkeys(patch(row, used_up) for row in self.whole.initial_rows()))
-        return part
-
-    def with_all_budgets(self, answer: EngineAnswer, faults: Collection[str]) -> EngineAnswer:
-        """The same executions in the whole system, where the other faults could happen but do not."""
-        first = self.whole.initial_rows()[0]
-        unused = tuple((slot, first[slot]) for slot in self._others(faults))
-
-        def whole(found: Counterexample) -> Counterexample:
-            rows = tuple(patch(row, unused) for row in found.path.rows)
-            return attrs.evolve(found, path=attrs.evolve(found.path, rows=rows))
-
-        return attrs.evolve(answer, counterexamples=tuple(map(whole, answer.counterexamples)))
+    def only(self, faults: Collection[str]) -> Restriction:
+        """The restriction under which only these faults can happen."""
+        return Restriction(self.whole, {slot: 0 for name, slot in self._slots.items() if name not in faults})
 
 
 def decides(answer: EngineAnswer) -> bool:
@@ -153,12 +133,6 @@ def decides(answer: EngineAnswer) -> bool:
 
 # ---------------------------------------------------------------- one fault after the other
 # Without faults, then with each alone, then with all, so that a bound leaves a partial answer.
-class Steps(NamedTuple):
-    """The outcome of all searches."""
-
-    results: Results
-    is_whole: bool
-    """Whether the last search had all faults."""
 
 
 def search_stepwise(
@@ -168,8 +142,11 @@ def search_stepwise(
     search_calmly: CalmSearch,
     *,
     stop_at_first: bool,
-) -> Steps:
-    """Search for each property until it is decided, and say what holds for those that stay undecided."""
+) -> tuple[Results, bool]:
+    """Search for each property until it is decided, and say what holds for those that stay undecided.
+
+    Returns the results, and whether the last search had all faults.
+    """
     stages = [*dict.fromkeys([(), *((name,) for name in faults.names), tuple(faults.names)])]
     results: Results = {}
     held: dict[PropertyInstance, list[tuple[str, ...]]] = {each: [] for each in instances}
@@ -204,7 +181,7 @@ def search_stepwise(
             notes = _describe(faults, held[instance], held_calmly[instance])
             result = attrs.evolve(result, reason=joined_reasons([result.reason, *notes]))
         results[instance] = result
-    return Steps(results, stage == stages[-1])
+    return results, stage == stages[-1]
 
 
 def _describe(faults: SingleFaults, stages: Sequence[tuple[str, ...]], calm: Sequence[str]) -> Iterator[str]:

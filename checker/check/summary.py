@@ -2,18 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Self
-
-from attrs import field
-
 from clusterproof.checker.results.result import Exploration
-from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.variety import most_varied
 from clusterproof.checker.search.shared.answers import EngineRun
-from clusterproof.checker.search.shared.memory import peak_mib
 from clusterproof.checker.search.shared.options import Options
-from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 
 
@@ -23,73 +16,37 @@ class SpeedWarning(str):
     __slots__ = ()
 
 
-@define(eq=False)
-class SearchSummary:
-    """A summary of the searches of a check. CheckResult explains the fields that it shares."""
-
-    explorations: list[Exploration] = field(factory=list)
-    diagnostics: list[str] = field(factory=list)
-    warnings: list[str] = field(factory=list)
-    fired: set[str] = field(factory=set)
-    """The actions that changed a state, as `component.action`."""
-    marks: set[str] = field(factory=set)
-    possible_marks: set[str] = field(factory=set)
-    """The marks that may have been reached in orders that the search skipped."""
-    assumptions: list[str] = field(factory=list)
-    """The assumptions that the searches add to those of the system."""
-    statistics: list[FunctionStatistics] = field(factory=list)
-    engine: str = ""
-    error: str = ""
-    """The exception that an action raised."""
-    interrupted: bool = False
-    peak_mib: float = 0.0
-
-    @classmethod
-    def of(cls, part: Compiled, run: EngineRun) -> Self:
-        """The summary of an engine's run."""
-        explorations = [
-            Exploration(
-                properties=tuple(dict.fromkeys(answer.instance.prop.name for answer in one.answers)),
-                symmetry=one.symmetry,
-                full_states=one.full_states,
-                states=one.states,
-                transitions=one.transitions,
-                stuttering=one.stuttering,
-                depth=one.depth,
-                seconds=one.seconds,
-                cut=one.cut,
-                exhausted=one.exhausted,
-                first_look=one.first_look,
-                chance_missed=one.chance_missed,
-                resumed=one.resumed,
-                beyond=one.beyond,
-                disk_bytes=one.disk_bytes,
-                merged=one.postponed,
-                varied=most_varied(part.schema) if _is_too_large(one) and not part.system.opaque else (),
-            )
-            for one in (*run.earlier, run)
-        ]
-        return cls(
-            explorations=explorations,
-            diagnostics=list(run.diagnostics),
-            warnings=[*part.schema.types.warnings, *_without_actions(part)],
-            fired={f"{instance.component}.{instance.name}" for instance in run.fired},
-            marks=set(run.marks),
-            possible_marks=set(run.possible_marks),
-            assumptions=_promised_symmetry(part, run),
-            statistics=list(run.statistics),
-            engine=run.engine,
-            error=run.error,
-            interrupted=stopped_by(run.cut) is StoppedBy.USER,
-            peak_mib=peak_mib(),
+def explorations_of(compiled: Compiled, run: EngineRun) -> list[Exploration]:
+    """The counts of each search of an engine's run."""
+    return [
+        Exploration(
+            properties=tuple(dict.fromkeys(answer.instance.prop.name for answer in one.answers)),
+            symmetry=one.symmetry,
+            full_states=one.full_states,
+            states=one.states,
+            transitions=one.transitions,
+            stuttering=one.stuttering,
+            depth=one.depth,
+            seconds=one.seconds,
+            cut=one.cut,
+            exhausted=one.exhausted,
+            first_look=one.first_look,
+            chance_missed=one.chance_missed,
+            resumed=one.resumed,
+            beyond=one.beyond,
+            disk_bytes=one.disk_bytes,
+            merged=one.postponed,
+            varied=most_varied(compiled.schema) if _is_too_large(one) and not compiled.system.opaque else (),
         )
+        for one in (*run.earlier, run)
+    ]
 
 
 def _is_too_large(run: EngineRun) -> bool:
     return not run.first_look and stopped_by(run.cut) in (StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.STATES)
 
 
-def _without_actions(part: Compiled) -> list[str]:
+def without_actions(part: Compiled) -> list[str]:
     """A warning if the system has components but no action, as when a component is created again below its actions."""
     components = list(part.system.components)
     if not components or any(component.actions for component in components):
@@ -97,7 +54,7 @@ def _without_actions(part: Compiled) -> list[str]:
     return ["no component has an action, so the state never changes; create each component once, above its actions"]
 
 
-def _promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:
+def promised_symmetry(part: Compiled, run: EngineRun) -> list[str]:
     """An assumption for each declared symmetry that was used: large sets of ids have too many orders to test."""
     names = _declared(part, run, merged=True)
     return [f"no function depends on the order of {name}s, as symmetric=[{name}] says" for name in names]

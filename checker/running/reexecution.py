@@ -21,7 +21,7 @@ from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.results.trace import DRILL, Trace, Why
 from clusterproof.checker.search.replay.building import RUN, as_run, build_trace
 from clusterproof.checker.search.replay.differences import state_values
-from clusterproof.checker.search.replay.pinned import found_along
+from clusterproof.checker.search.replay.pinned import found_along, properties_named
 from clusterproof.checker.search.replay.replay import START_SEED, ReplayError, replay_steps, start_of, steps_named
 from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation
 from clusterproof.checker.search.shared.answers import Counterexample
@@ -170,20 +170,12 @@ def _with_files(request: Request, run: Mapping[str, Any], beside: Path) -> Reque
 
 def _parts_of_property(recorded: Trace, whole: Compiled) -> list[PropertyInstance]:
     """The part of the property that the trace is about; if its text has changed, all candidates."""
-    if recorded.property_name == NO_DEADLOCK.name:
-        return [PropertyInstance(prop=NO_DEADLOCK)]
     if recorded.kind == RUN_KIND:
         return [PropertyInstance(prop=RUN)]
-    found = [
-        instance
-        for prop in whole.system.properties
-        if (prop.name, prop.kind) == (recorded.property_name, recorded.kind)
-        for instance in whole.property_instances(prop)
-        if instance.object_name == recorded.object_name
-    ]
-    if not found:
-        shown = f"{recorded.property_name} [{recorded.object_name}]".removesuffix(" []")
-        raise ReplayError(f"the system no longer has a property {shown}; run the check again")
+    try:
+        found = properties_named(whole, recorded.property_name, recorded.object_name, recorded.kind)
+    except ReplayError as error:
+        raise ReplayError(f"{error}; run the check again") from None
     return [instance for instance in found if instance.prop.doc == recorded.doc] or found
 
 

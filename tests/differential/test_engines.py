@@ -16,12 +16,12 @@ from support.strategies.worlds import system_of, worlds
 
 from clusterproof import Bounds, Claims, System, always, claim
 from clusterproof.checker.check.selection import instances_of, selected
-from clusterproof.checker.search.engines.choice import ENGINES, Engine
+from clusterproof.checker.search.engines.choice import ENGINES
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
 from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.radix_trees import insert
 

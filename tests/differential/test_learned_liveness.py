@@ -21,8 +21,8 @@ from clusterproof.checker.search.engines.learned.graphs import compiled_liveness
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.engines.learned.graphs.distances import depths
 from clusterproof.checker.search.graphs import liveness as in_python
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.liveness import FairLoop
+from clusterproof.fairness import Fairness
 
 Promises = Mapping[int, Fairness]
 Flags = NDArray[np.uint8]

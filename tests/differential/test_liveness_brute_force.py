@@ -15,7 +15,6 @@ from support.harness.effort import scaled
 from support.harness.fair_runs import Edge, Promises, check_is_fair_run, is_fair
 from support.strategies.graphs import explore, graphs, promises, state_sets
 
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.liveness import (
     FairLoop,
@@ -24,6 +23,7 @@ from clusterproof.checker.search.graphs.liveness import (
     find_eventually_always_violation,
     find_leads_to_violation,
 )
+from clusterproof.fairness import Fairness
 
 
 def all_edges(graph: Graph) -> list[Edge]:

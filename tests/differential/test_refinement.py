@@ -20,8 +20,8 @@ from clusterproof import Component, Property, System, choose, require, state, st
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.choice import ENGINES
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.shared.options import Options
+from clusterproof.fairness import Fairness
 from clusterproof.refinement import implements
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance

@@ -18,6 +18,7 @@ from support.kubernetes.clusters import CLAIMED, daemon_set, job, manifests, quo
 
 from clusterproof.checker.search.cluster_simulator import proxy_representatives, scheduler_index
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
+from clusterproof.checker.search.replay.building import build_run
 from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
@@ -219,7 +220,9 @@ def test_a_run_is_an_execution_of_the_check() -> None:
     assert simulated.scope.webhooks
     assert is_state_of(compiled, rows[-1], simulated.frozen())
     assert not [step for step in compiled.steps(rows[-1]).steps if step.instance.urgent]
-    assert {"complete", "count_lost_pods", "taint_no_execute"} <= {step.action for step in simulated.trace().steps}
+    assert {"complete", "count_lost_pods", "taint_no_execute"} <= {
+        step.action for step in build_run(*simulated.path(), is_replayed=False).steps
+    }
 
 
 @pytest.mark.slow
@@ -237,4 +240,6 @@ def test_a_run_with_needs_is_an_execution_of_the_check() -> None:
     compiled, path = simulated.path()
 
     assert is_state_of(compiled, replay_steps(compiled, path.rows[0], path.steps)[-1], simulated.frozen())
-    assert {"go_away", "fail_probes", "kill_unhealthy_container"} <= {step.action for step in simulated.trace().steps}
+    assert {"go_away", "fail_probes", "kill_unhealthy_container"} <= {
+        step.action for step in build_run(*simulated.path(), is_replayed=False).steps
+    }

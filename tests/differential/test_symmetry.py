@@ -40,11 +40,11 @@ from clusterproof.checker.check.selection import instances_of, out_of_scope, sel
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.choice import run_learned
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun, fairness_of
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Options
+from clusterproof.fairness import Fairness
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
 from clusterproof.runtime.compiled import Compiled
 

@@ -11,12 +11,12 @@ from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.lasso import short_fair_loop
 from clusterproof.checker.search.graphs.liveness import (
-    Fairness,
     Starved,
     find_always_eventually_violation,
     find_eventually_always_violation,
     find_leads_to_violation,
 )
+from clusterproof.fairness import Fairness
 
 A, B, C = 0, 1, 2
 WEAK, STRONG = Fairness.WEAK, Fairness.STRONG

@@ -6,9 +6,10 @@ import pytest
 from hypothesis import given
 from support.strategies.graphs import explore, graphs, promises
 
-from clusterproof.checker.search.graphs.fairness import Fairness, FairnessConstraints
+from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.strongly_connected import cycles_within, fair_components, nontrivial_components
+from clusterproof.fairness import Fairness
 
 
 def as_sets(components):

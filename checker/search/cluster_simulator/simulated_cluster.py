@@ -9,10 +9,8 @@ from typing import Any
 import attrs
 
 from clusterproof import Action, Map, System, evolve, unbounded
-from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.cluster_simulator.proxy_representatives import ProxyRepresentatives
 from clusterproof.checker.search.cluster_simulator.scheduler_index import SchedulerIndex
-from clusterproof.checker.search.replay.building import build_run
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator import Simulator
 from clusterproof.checker.search.simulator.tasks import FOLLOWERS, Order, draw
@@ -158,10 +156,6 @@ class SimulatedCluster(Simulator[Cluster]):
         rows = Rows(compiled, began=began, partly=(kube_proxy.program_rules,))
         rows.follow(self.history, self.now)
         return compiled, rows.path()
-
-    def trace(self) -> Trace:
-        """The history as a trace: see `path`."""
-        return build_run(*self.path(), is_replayed=False)
 
 
 def _priorities(scope: ClusterScope) -> dict[PodId, int]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 
 import attrs
@@ -15,13 +15,10 @@ from clusterproof.checker.search.engines.searches import Searches
 from clusterproof.checker.search.shared.answers import EngineRun
 from clusterproof.checker.search.shared.memory import address_limit, no_memory
 from clusterproof.checker.search.shared.monitor import needs_every_state
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
-
-Engine = Callable[[Compiled, Sequence[PropertyInstance], Options], EngineRun]
-"""An engine searches one compiled system and answers each property instance."""
 
 AUTO = "auto"
 """The name of `run_auto`."""
@@ -86,9 +83,8 @@ def run_auto(compiled: Compiled, properties: Sequence[PropertyInstance], options
 
 def _while_small(compiled: Compiled, options: Options) -> Options:
     """The options for a search that stops as soon as the learned engine would be faster."""
-    bounds = attrs.evolve(options.bounds, states=SMALL_STATES)
     calls = None if compiled.system.recomputes else MANY_CALLS
-    return attrs.evolve(options, bounds=bounds, max_calls=calls, max_in_level=SMALL_LEVEL)
+    return attrs.evolve(options.bounded(states=SMALL_STATES), max_calls=calls, max_in_level=SMALL_LEVEL)
 
 
 def _is_unfinished(run: EngineRun) -> bool:
@@ -162,8 +158,7 @@ def _start_again(compiled: Compiled, properties: Sequence[PropertyInstance], sea
             if not is_given_up:
                 return
         options = options.after(time.monotonic() - started)
-        bounds = attrs.evolve(options.bounds, states=min(UNMERGED_STATES, options.bounds.states or UNMERGED_STATES))
-        unmerged = attrs.evolve(options, symmetry=False, bounds=bounds, max_calls=UNMERGED_CALLS)
+        unmerged = attrs.evolve(options.with_at_most(UNMERGED_STATES), symmetry=False, max_calls=UNMERGED_CALLS)
         run = run_learned(compiled, properties, unmerged)
         searches.add(run, repeated=_is_unfinished(run))
         if not _is_unfinished(run):

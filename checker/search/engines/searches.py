@@ -94,7 +94,7 @@ class Searches:
 
     def remaining(self) -> Options:
         """The options with the remaining seconds, of the time limit and after the first counterexample."""
-        return attrs.evolve(self.options, bounds=attrs.evolve(self.options.bounds, seconds=self.time.left()))
+        return self.options.bounded(seconds=self.time.left())
 
     def with_time_limit(self, run: EngineRun) -> EngineRun:
         """If a search ran out of its remaining seconds, name the overall limit as its reason to stop."""

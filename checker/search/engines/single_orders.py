@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 import random
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from copy import copy
 
@@ -18,7 +18,7 @@ import attrs
 from clusterproof.checker.results.stop_reason import StoppedBy, states_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance
@@ -38,8 +38,6 @@ SHORTENING_STATES = 1_000
 SAFETY = "always", "step"
 """The kinds of properties that one order can refute. An endless run in one order may be unfair."""
 
-Engine = Callable[[Compiled, Sequence[PropertyInstance], Options], EngineRun]
-
 
 def refute(
     whole: Compiled, property_instances: Sequence[PropertyInstance], options: Options, engine: Engine
@@ -47,9 +45,7 @@ def refute(
     """Search in a few single orders. The results have answers only for refuted properties of states and steps."""
     started = time.monotonic()
     left = [instance for instance in property_instances if instance.prop.kind in SAFETY]
-    options = attrs.evolve(
-        options, bounds=attrs.evolve(options.bounds, states=MAX_STATES), states_if_near=0, symmetry=False
-    )
+    options = attrs.evolve(options.bounded(states=MAX_STATES), states_if_near=0, symmetry=False)
     for part in _in_single_orders(whole):
         if not left:
             return

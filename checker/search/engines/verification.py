@@ -14,18 +14,17 @@ import attrs
 
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.engines.choice import Engine
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
 from clusterproof.checker.search.replay.building import RUN
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, has_clock, located
 from clusterproof.checker.search.shared.breadth_first import Search
 from clusterproof.checker.search.shared.memo import remember
-from clusterproof.checker.search.shared.monitor import LIVENESS
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.monitor import LIVENESS, Monitor
+from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import Instance, PropertyInstance, Step
+from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.system import Bounds
 
 
@@ -72,18 +71,9 @@ def verify_engine(
     options: the options of the engine's run; their bounds on states and time are ignored.
     states: the approximate number of states to compare. The first level is always compared.
     """
-    comparison = _Comparison(
-        compiled, [*property_instances, PropertyInstance(prop=RUN)], _without_limits(options), engine, called
-    )
-    return comparison.verification(states)
-
-
-def _without_limits(options: Options) -> Options:
-    """The options for a run that stops only at its depth."""
-    bounds = Bounds(depth=options.bounds.depth)
-    return attrs.evolve(
+    only_to_depth = attrs.evolve(
         options,
-        bounds=bounds,
+        bounds=Bounds(depth=options.bounds.depth),
         stop_at_first=False,
         more_seconds=math.inf,
         progress=None,
@@ -91,21 +81,8 @@ def _without_limits(options: Options) -> Options:
         checkpoints=None,
         symmetry=False,
     )
-
-
-class _NoProperties:
-    """The monitor of a search that only collects states."""
-
-    wants_steps = wants_graph = refuted = decided = False
-
-    def on_states(self, search: Search, states: range) -> None:
-        """Check nothing."""
-
-    def on_step(self, search: Search, source: int, step: Step) -> None:
-        """Check nothing."""
-
-    def on_deadlock(self, search: Search, state: int) -> None:
-        """Check nothing."""
+    instances = [*property_instances, PropertyInstance(prop=RUN)]
+    return _Comparison(compiled, instances, only_to_depth, engine, called).verification(states)
 
 
 @define(eq=False)
@@ -148,11 +125,11 @@ class _Comparison:
 
     def _survey(self, states: int) -> Search:
         """A search for about this many states, which gives the depth of the comparison and the path to each state."""
-        compiled, bounds = self.compiled, attrs.evolve(self.options.bounds, states=states)
+        compiled = self.compiled
         before = compiled.evaluate_with, compiled.enabled_with
         remember(compiled)
         try:
-            search = Search(compiled, _NoProperties(), attrs.evolve(self.options, bounds=bounds))
+            search = Search(compiled, Monitor((), compiled.judge), self.options.bounded(states=states))
             search.run()
         finally:
             compiled.evaluate_with, compiled.enabled_with = before

@@ -1,24 +1,15 @@
-"""Weak and strong fairness: decides whether a run that visits some states forever is fair."""
+"""Weak and strong fairness: decides whether a run that visits some states forever is fair.
+
+A run may ignore a label without fairness forever. Source: L. Lamport, "Specifying Systems", chapter 8 (WF and SF).
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from enum import Enum
 
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.data_classes import frozen
-
-
-class Fairness(Enum):
-    """The fairness of a label. A run may ignore a label without fairness forever.
-
-    Source: L. Lamport, "Specifying Systems", chapter 8 (WF and SF).
-    """
-
-    WEAK = "weak"
-    """If the label stays enabled from some point on, it is taken infinitely often."""
-    STRONG = "strong"
-    """If the label is enabled infinitely often, it is taken infinitely often."""
+from clusterproof.fairness import Fairness
 
 
 @frozen

@@ -19,24 +19,12 @@ from itertools import pairwise
 
 from attrs import evolve
 
-from clusterproof.checker.search.graphs.fairness import Fairness, FairnessConstraints
+from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.checker.search.graphs.graph import Graph, StateSet
 from clusterproof.checker.search.graphs.lasso import LabelledEdges, Steps, rotated, short_fair_loop
-from clusterproof.checker.search.graphs.strongly_connected import fair_components, nontrivial_components
+from clusterproof.checker.search.graphs.strongly_connected import fair_components
 from clusterproof.data_classes import frozen
-
-__all__ = [
-    "FairLoop",
-    "Fairness",
-    "Starved",
-    "find_again_and_again_violation",
-    "find_always_eventually_violation",
-    "find_eventually_always_violation",
-    "find_leads_to_violation",
-    "nontrivial_components",
-    "starved_labels",
-    "steps_along",
-]
+from clusterproof.fairness import Fairness
 
 # A shorter counterexample is worth some attempts, but not one for each state of a huge component.
 LOOPS_TRIED = 16

@@ -16,6 +16,7 @@ from clusterproof.checker.search.replay.differences import Differences, objects_
 from clusterproof.checker.search.replay.messages import follow_messages
 from clusterproof.checker.search.replay.narrated import arrows_of, narrated, with_line
 from clusterproof.checker.search.replay.replay import TICKS, replay_steps
+from clusterproof.checker.search.replay.violation import judged_at_the_end
 from clusterproof.checker.search.replay.whole_states import Serials, serial_names, state_parts
 from clusterproof.checker.search.shared.answers import Counterexample, has_clock, plain
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
@@ -187,15 +188,8 @@ class _TraceBuilder:
 
     def _evaluate_last_step(self) -> Judgement:
         """Evaluate the property on the last step again, before its serial numbers were renumbered."""
-        found, compiled = self.found, self.compiled
-        before, after = found.path.rows[-2:]
-        instance, label = found.path.steps[-1]
-        info = instance.info if found.instance.prop.wants_step else None
-        judgements = [
-            compiled.explained(found.instance, before, step.raw, info)
-            for step in compiled.steps(before).steps
-            if step.instance is instance and step.label == label and step.row == after
-        ]
+        found = self.found
+        judgements = judged_at_the_end(self.compiled, self.compiled.explained, found.instance, found.path)
         broken = [j for j in judgements if any(not made.holds and made.says == found.says for made, _ in j.claims)]
         return (broken or judgements)[0]
 

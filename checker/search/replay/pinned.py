@@ -19,25 +19,25 @@ from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
+from clusterproof.wording import with_object
 
 MAX_STEPS = 10_000
 """The maximum length of a completed run."""
 
 
-def properties_named(whole: Compiled, name: str, object_name: str) -> list[PropertyInstance]:
-    """The parts of a property for one object. Raises ReplayError if there are none."""
+def properties_named(whole: Compiled, name: str, object_name: str, kind: str = "") -> list[PropertyInstance]:
+    """The parts of a property for one object, of any kind by default. Raises ReplayError if there are none."""
     if name == NO_DEADLOCK.name:
         return [PropertyInstance(prop=NO_DEADLOCK)]
     found = [
         instance
         for prop in whole.system.properties
-        if prop.name == name
+        if prop.name == name and kind in ("", prop.kind)
         for instance in whole.property_instances(prop)
         if instance.object_name == object_name
     ]
     if not found:
-        shown = f"{name} [{object_name}]".removesuffix(" []")
-        raise ReplayError(f"the system no longer has a property {shown}")
+        raise ReplayError(f"the system no longer has a property {with_object(name, object_name)}")
     return found
 
 

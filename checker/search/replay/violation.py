@@ -10,8 +10,9 @@ from clusterproof.checker.search.graphs.liveness import Starved
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, fairness_of, still_starved
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, is_pending
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, JudgeFunction, is_pending
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import PropertyInstance
 
 
@@ -30,20 +31,19 @@ def require_violation(compiled: Compiled, found: Counterexample) -> None:
 
 def claims_at_the_end(compiled: Compiled, property_instance: PropertyInstance, path: Path, *, holds: bool) -> list[str]:
     """The claims about the last state or the last step that are true (or false)."""
-    rows = path.rows
-    if property_instance.prop.kind != "step":
-        return [made.says for made, _ in compiled.judge(property_instance, rows[-1]).claims if made.holds is holds]
+    judgements = judged_at_the_end(compiled, compiled.judge, property_instance, path)
+    return [made.says for judgement in judgements for made, _ in judgement.claims if made.holds is holds]
+
+
+def judged_at_the_end(compiled: Compiled, judge: JudgeFunction, about: PropertyInstance, path: Path) -> list[Judgement]:
+    """Evaluate a property on the last state, or on each outcome that the last step may have been."""
+    if about.prop.kind != "step":
+        return [judge(about, path.rows[-1])]
     if not path.steps:
         return []
-    instance, label = path.steps[-1]
-    info = instance.info if property_instance.prop.wants_step else None
-    return [
-        made.says
-        for step in compiled.steps(rows[-2]).steps
-        if step.instance is instance and step.label == label and step.row == rows[-1]
-        for made, _ in compiled.judge(property_instance, rows[-2], step.raw, info).claims
-        if made.holds is holds
-    ]
+    (instance, label), (before, after) = path.steps[-1], path.rows[-2:]
+    steps = (s for s in compiled.steps(before).steps if s.instance is instance and (s.label, s.row) == (label, after))
+    return [judge(about, before, step.raw, instance.info if about.prop.wants_step else None) for step in steps]
 
 
 def _loop(found: Counterexample) -> tuple[str, ...]:

@@ -13,7 +13,7 @@ from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.graphs import fairness, liveness
+from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path, StepName
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE
 from clusterproof.checker.search.shared.growth import growing_field
@@ -24,6 +24,7 @@ from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import frozen
 from clusterproof.errors import ImpureError, UnsupportedStep
+from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance
 
@@ -354,11 +355,10 @@ def statement_of(instance: PropertyInstance) -> str:
     return instance.prop.doc or instance.prop.name
 
 
-def fairness_of(compiled: Compiled) -> dict[int, fairness.Fairness]:
+def fairness_of(compiled: Compiled) -> dict[int, Fairness]:
     """The fairness of each instance and group. Faults have none; the clock is weakly fair."""
     faults = {instance.number for instance in compiled.instances if instance.fault}
-    promised = {each.number: each.fairness for each in compiled.promised if each.number not in faults}
-    return {number: fairness.Fairness(promise.value) for number, promise in promised.items() if promise is not None}
+    return {each.number: each.fairness for each in compiled.promised if each.fairness and each.number not in faults}
 
 
 def still_starved(

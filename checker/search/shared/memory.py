@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import ctypes
+import mmap
 import re
 import sys
-from functools import cache
 from pathlib import Path
 
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
@@ -27,7 +27,7 @@ _SIZE = re.compile(rf"([0-9]{{1,18}})(\.[0-9]{{1,9}})? ?({'|'.join(UNITS)})?", r
 def resident_bytes() -> int:
     """The current memory of this process. If the system does not report it, the largest amount so far."""
     try:
-        return int(_STATM.read_text().split()[1]) * _page_bytes()
+        return int(_STATM.read_text().split()[1]) * mmap.PAGESIZE
     except (OSError, IndexError, ValueError):
         return int(peak_mib() * (1 << 20))
 
@@ -117,10 +117,3 @@ def size_text(size_bytes: int) -> str:
     """
     unit = next(unit for unit, each in UNITS.items() if size_bytes % each == 0)
     return f"{size_bytes // UNITS[unit]} {unit}"
-
-
-@cache
-def _page_bytes() -> int:
-    import resource  # noqa: PLC0415  (not on Windows)
-
-    return resource.getpagesize()

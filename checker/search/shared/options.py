@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from clusterproof.checker.search.shared.answers import EngineAnswer, RunningSearch
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, RunningSearch
 from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory
 from clusterproof.checker.search.shared.search_options import SearchOptions
 from clusterproof.data_classes import frozen
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 
 
 def _ignore(*_: object) -> None:
@@ -56,3 +58,7 @@ class Options(SearchOptions):
     """Whether the learned engine may try to split large sets."""
     merge_at_once: bool = True
     """Whether to use symmetry reduction even if a small system would be faster without it."""
+
+
+Engine = Callable[[Compiled, Sequence[PropertyInstance], Options], EngineRun]
+"""An engine searches one compiled system and answers each property instance."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable
-from typing import Self
+from typing import Any, Self
 
 from attrs import Factory, evolve
 
@@ -45,11 +45,25 @@ class SearchOptions:
     max_in_level: int | None = None
     """The reference engine stops when a level has more states than this, or the next level is expected to."""
 
+    @classmethod
+    def after_check(cls, bounds: Bounds, check_seconds: float = 0.0) -> Self:
+        """The options for testing the verdicts of a check, from now on. It gets some time even if none is left."""
+        if bounds.seconds is None:
+            return cls(bounds=bounds)
+        seconds = max(bounds.seconds, SHARE_AFTER_SEARCH * check_seconds)
+        return cls(bounds=evolve(bounds, seconds=seconds), until=time.monotonic() + seconds)
+
+    def bounded(self, **bounds: Any) -> Self:
+        """The same options with some other bounds."""
+        return evolve(self, bounds=evolve(self.bounds, **bounds))
+
+    def with_at_most(self, states: int) -> Self:
+        """The same options with this bound on states, unless theirs is lower."""
+        return self.bounded(states=min(self.bounds.states or states, states))
+
     def after(self, seconds: float) -> Self:
         """The options for the next search, after an earlier one has used these seconds."""
-        if self.bounds.seconds is None:
-            return self
-        return evolve(self, bounds=evolve(self.bounds, seconds=max(self.bounds.seconds - seconds, 0.0)))
+        return self if self.bounds.seconds is None else self.bounded(seconds=max(self.bounds.seconds - seconds, 0.0))
 
     @property
     def is_late(self) -> bool:

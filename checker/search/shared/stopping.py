@@ -59,7 +59,7 @@ class Watchdog:
     def __attrs_post_init__(self) -> None:
         self._reported = (self.started, 0)
 
-    def poll(self, *, states: int, frontier: int, depth: int, refuted: bool) -> None:
+    def poll(self, *, states: int = 0, frontier: int = 0, depth: int = 0, refuted: bool = False) -> None:
         """Report the progress from time to time. Raises Cut at a limit on time or memory, or after an interruption."""
         self.check_deadline()
         now = time.monotonic()

@@ -183,10 +183,7 @@ class _Collection(Live, Countable[Any]):
     ) -> int:
         return sum([amount(key, *arguments) for key in self._among(among)])
 
-    def count(
-        self, where: Callable[[Any, *Arguments], bool], /, *arguments: *Arguments, among: Iterable[Any] | None = None
-    ) -> int:
-        return sum([where(key, *arguments) for key in self._among(among)])
+    count = total  # of booleans
 
     def __copy__(self) -> Any:
         return self._frozen()

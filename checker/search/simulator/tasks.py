@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import enum
 import hashlib
 import heapq
 import typing
@@ -14,6 +13,7 @@ from clusterproof.components import Action
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.errors import SpecError
 from clusterproof.runtime.records import hints_of_fields
+from clusterproof.runtime.slot_roles import enumerated
 from clusterproof.state_class import is_state_class
 
 FOLLOWERS, ACTIONS, LAST_ACTIONS, WATCHERS = range(4)
@@ -126,11 +126,7 @@ def values_of(hint: Any, known: dict[Any, tuple[Any, ...]], whose: str) -> tuple
     """The values of a parameter type. Raises SpecError if they are unknown."""
     if hint in known:
         return known[hint]
-    if hint is bool:
-        return False, True
-    if isinstance(hint, type) and issubclass(hint, enum.Enum):
-        return tuple(hint)
-    if typing.get_origin(hint) is typing.Literal:
-        return typing.get_args(hint)
+    if (values := enumerated(hint)) is not None:
+        return values
     name = getattr(hint, "__name__", hint)
     raise SpecError(f"{whose}: which values may it take?\n  write System(..., domains={{{name}: [...]}})")

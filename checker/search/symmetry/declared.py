@@ -23,7 +23,7 @@ MAX_EVALUATIONS = 20_000
 """The approximate limit on evaluations of actions. A system with many instances is tested on fewer states."""
 
 
-def check_symmetry(compiled: Compiled, *, samples: int = 24, until: float = math.inf, seed: int = 0) -> None:
+def check_symmetry(compiled: Compiled, *, samples: int = 24, until: float = math.inf) -> None:
     """Test the declared symmetry on some reachable states. Raises SpecError with the action and the ids.
 
     samples: the number of states.
@@ -32,7 +32,7 @@ def check_symmetry(compiled: Compiled, *, samples: int = 24, until: float = math
     universes = {hint: _universe(compiled, hint) for hint in compiled.system.symmetric}
     if not any(len(ids) > 1 for ids in universes.values()):
         return
-    rng = random.Random(seed)  # noqa: S311  (a sample, not a secret)
+    rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
     affordable = 1 + MAX_EVALUATIONS // (1 + len(compiled.instances))
     for row in sampled_rows(compiled, min(samples, affordable), rng, until):
         renaming = {hint: _shuffled(ids, rng) for hint, ids in universes.items()}

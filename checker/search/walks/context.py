@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable, Sequence
 
 from attrs import field
 
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.shared.answers import fairness_of, has_clock
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.checker.search.shared.memo import Memo, Projection, remember
@@ -18,6 +17,7 @@ from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation,
 from clusterproof.checker.search.walks.schedule import Schedule
 from clusterproof.checker.search.walks.visited import VisitedStates
 from clusterproof.data_classes import define
+from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.runtime.outcomes import ActionOutcome

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.liveness import FairLoop
+from clusterproof.fairness import Fairness
 
 Edge = tuple[int, int, int]
 Promises = Mapping[int, Fairness]

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 
 from hypothesis import strategies as st
 
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.fairness import Fairness
 
 
 def explore(

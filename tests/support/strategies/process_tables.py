@@ -15,8 +15,8 @@ from support.strategies.compressed_graphs import chunk
 from support.strategies.graphs import explore
 
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.fairness import Fairness
 
 FREE = -1
 State = tuple[tuple[int, ...], int]

@@ -20,7 +20,8 @@ from clusterproof.checker.search.engines.learned.graphs.compressed_graph import 
 from clusterproof.checker.search.engines.learned.graphs.fair_components import fair_components, fairness_codes
 from clusterproof.checker.search.engines.learned.graphs.livelocks import Livelock, livelocks
 from clusterproof.checker.search.graphs import strongly_connected as plain_components
-from clusterproof.checker.search.graphs.fairness import Fairness, FairnessConstraints
+from clusterproof.checker.search.graphs.fairness import FairnessConstraints
+from clusterproof.fairness import Fairness
 
 LABELS = (0, 1, 2, 64, 129)
 

@@ -11,8 +11,8 @@ from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import
     find_leads_to_violation,
 )
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.liveness import Starved
+from clusterproof.fairness import Fairness
 
 A, B, MANY = 0, 1, 200
 WEAK, STRONG = Fairness.WEAK, Fairness.STRONG

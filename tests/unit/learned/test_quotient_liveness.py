@@ -19,8 +19,8 @@ from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import
     find_leads_to_violation,
     renamed_inside,
 )
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.errors import SpecError
+from clusterproof.fairness import Fairness
 
 COMES, GOES, LEAVES = 0, 1, 2
 

@@ -6,7 +6,7 @@ import attrs
 import pytest
 from support.operators.checking import answers, new
 
-from clusterproof.checker.check.reduced_start import switched_on
+from clusterproof.checker.check.restriction import Restriction
 from clusterproof.models.operators.examples import systems
 from clusterproof.models.operators.history import operator_model
 from clusterproof.models.operators.oracle.comparable_state import comparable_state
@@ -64,8 +64,8 @@ def ends(system, *, postpones=False, merges=True, is_calm=False):
     """The ends of all runs, and the number of states."""
     model, compiled = operator_model(system), Compiled(system)
     model.reduces_orders = merges
-    start = switched_on(compiled, "is_calm") if is_calm else compiled
-    rows = [*(switched_on(start, "is_reduced") if postpones else start).initial_rows()]
+    start = Restriction(compiled, {}).switched_on("is_calm") if is_calm else Restriction(compiled, {})
+    rows = [*(start.reduced() if postpones else start).system().initial_rows()]
     seen = {*rows}
     for row in rows:
         following = {step.row for step in compiled.steps(row).steps} - seen

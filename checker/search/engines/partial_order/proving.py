@@ -20,10 +20,9 @@ from clusterproof.checker.search.engines.partial_order.reduced_system import (
     ReducedSystem,
     fields_of,
 )
-from clusterproof.checker.search.engines.single_orders import Engine
 from clusterproof.checker.search.shared.answers import EngineRun
 from clusterproof.checker.search.shared.marks import marks_named_by
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.components import Action
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance

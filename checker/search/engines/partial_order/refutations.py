@@ -11,10 +11,10 @@ from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.search.expected import expected_states
 from clusterproof.checker.search.engines.searches import Searches
-from clusterproof.checker.search.engines.single_orders import SAFETY, Engine, refute, replayed_refutation
+from clusterproof.checker.search.engines.single_orders import SAFETY, refute, replayed_refutation
 from clusterproof.checker.search.shared.answers import Counterexample, EngineRun, RunningSearch, counterexamples_of
 from clusterproof.checker.search.shared.monitor import LIVENESS
-from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled

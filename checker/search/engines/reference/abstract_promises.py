@@ -13,10 +13,10 @@ from functools import partial
 import attrs
 
 from clusterproof.checker.search.graphs import liveness
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.shared.breadth_first import Search
 from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction
+from clusterproof.fairness import Fairness
 from clusterproof.runtime.instances import PropertyInstance
 
 

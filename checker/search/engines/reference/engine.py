@@ -6,14 +6,13 @@ compiled system, checks every state and step, and looks for liveness violations 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import partial
 
 from clusterproof.checker.search.engines.reference.abstract_promises import broken_promise
 from clusterproof.checker.search.engines.reference.diagnostics import MAX_LIVELOCKS, livelock_line, recurrence_line
 from clusterproof.checker.search.engines.reference.purity import functions_of
 from clusterproof.checker.search.graphs import liveness
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.strongly_connected import nontrivial_components
 from clusterproof.checker.search.shared.answers import EngineRun, answers, error_of, fairness_of, has_clock
@@ -22,6 +21,7 @@ from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction, Monitor
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows
+from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 
@@ -97,19 +97,14 @@ def _diagnostics(compiled: Compiled, graph: Graph | None) -> list[str]:
 def _livelocks(compiled: Compiled, graph: Graph) -> list[str]:
     """Cycles of urgent steps, which may repeat forever while the clock stands still."""
     urgent = {instance.number for instance in compiled.instances if instance.urgent}
-    urgent_graph = _only(graph, urgent.__contains__)
+    urgent_graph = Graph()
+    for _ in range(graph.states):
+        urgent_graph.add_state()
+    for state in range(graph.expanded):
+        urgent_graph.expand(state, [(label, target) for label, target in graph.edges(state) if label in urgent])
     lines = []
     for component in nontrivial_components(urgent_graph)[:MAX_LIVELOCKS]:
         inside = set(component)
         taken = {label for state in component for label, target in urgent_graph.edges(state) if target in inside}
         lines.append(livelock_line(compiled, len(component), taken))
     return lines
-
-
-def _only(graph: Graph, wanted: Callable[[int], bool]) -> Graph:
-    part = Graph()
-    for _ in range(graph.states):
-        part.add_state()
-    for state in range(graph.expanded):
-        part.expand(state, [(label, target) for label, target in graph.edges(state) if wanted(label)])
-    return part

@@ -26,10 +26,11 @@ from clusterproof.checker.search.engines.learned.graphs.fair_components import (
     fairness_codes,
     nearest_terminal,
 )
-from clusterproof.checker.search.graphs.fairness import Fairness, FairnessConstraints
+from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.checker.search.graphs.lasso import Steps, fair_loop, rotated
 from clusterproof.checker.search.graphs.liveness import FairLoop, starved_labels, steps_along
 from clusterproof.data_classes import frozen
+from clusterproof.fairness import Fairness
 
 # A shorter counterexample is worth some attempts, but not one for each state of a huge component.
 LOOPS_TRIED = 64

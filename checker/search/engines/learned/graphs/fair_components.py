@@ -14,7 +14,7 @@ from numpy.typing import NDArray
 from clusterproof.checker.search.engines.learned.graphs.compiled_components import Components, cycles_within
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import Adjacency, CompressedGraph
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import compiled
-from clusterproof.checker.search.graphs.fairness import Fairness
+from clusterproof.fairness import Fairness
 
 WEAK, STRONG = 1, 2
 """The fairness of a label, in arrays; 0 means none."""

@@ -33,10 +33,10 @@ from clusterproof.checker.search.engines.learned.graphs.compressed_graph import 
 from clusterproof.checker.search.engines.learned.graphs.distances import Pending, depths
 from clusterproof.checker.search.engines.learned.graphs.fair_components import fairness_codes, nearest_terminal
 from clusterproof.checker.search.engines.learned.graphs.unfolding import FullStates, Key, Unfolded, check_symmetric
-from clusterproof.checker.search.graphs.fairness import Fairness
 from clusterproof.checker.search.graphs.lasso import Steps
 from clusterproof.checker.search.graphs.liveness import Starved, steps_along
 from clusterproof.data_classes import frozen
+from clusterproof.fairness import Fairness
 
 UNFOLDED_AT_ONCE = 20_000
 """The number of quotient states that are unfolded in one batch."""
