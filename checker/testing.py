@@ -13,6 +13,7 @@ A failure raises PropertyFailed. Its text shows the steps, the reason, and the c
 
 from __future__ import annotations
 
+import os
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
 from os import PathLike
@@ -113,8 +114,6 @@ def explore(
         SpecError: if the specification is wrong.
     """
     __tracebackhide__ = True
-    import os  # noqa: PLC0415  (with the explorer, which only this function needs)
-
     from hypothesis import settings  # noqa: PLC0415
 
     from clusterproof.checker.explore import explore_system  # noqa: PLC0415  (Hypothesis is slow to load)

@@ -12,6 +12,11 @@ def counted(number: int, noun: str) -> str:
     return f"{number:,} {noun}{'s' * (number != 1)}"
 
 
+def dashed(name: str) -> str:
+    """A name with dashes, as in commands and verdicts."""
+    return name.replace("_", "-")
+
+
 def listed(names: Iterable[str], limit: int = 4) -> str:
     """A list of at most `limit` items. If there are more names, its last item is the number of the others.
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 from typing import Any
 
 from clusterproof.assumption_kinds import BudgetAssumption
-from clusterproof.checker.search.shared.answers import has_clock, plain
+from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.marks import marks_named_by
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import purity_assumptions
 from clusterproof.runtime.user_code import user_functions
 from clusterproof.system import System
+from clusterproof.wording import dashed
 
 TIMED_ASSUMPTIONS = (
     "every component acts as soon as it can",
@@ -31,7 +32,7 @@ def assumptions_of(compiled: Compiled) -> tuple[str, ...]:
         lines += [SLOW_STEPS] if is_slow and compiled.schema.is_own and not compiled.ticks else []
     budgets = system.budgets.items()
     lines += (
-        BudgetAssumption(f"budget {plain(action.name)}: {getattr(budget, 'value', budget)}")
+        BudgetAssumption(f"budget {dashed(action.name)}: {getattr(budget, 'value', budget)}")
         for action, budget in budgets
     )
     return tuple(dict.fromkeys(lines))

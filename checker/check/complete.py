@@ -101,16 +101,19 @@ def check_system(
         reductions=reductions,
     )
     chosen = None if properties is None else list(properties)
-    run = Run(
-        system=system, chosen=chosen, engine=engine, options=options, on_refuted=on_refuted, fewer_faults=fewer_faults
-    )
+    run = Run(system, chosen, engine, options, on_refuted=on_refuted, fewer_faults=fewer_faults)
     run.use_checkpoints(checkpoints)
-    while True:
-        try:
-            result = _result_of(run, run.check(), verify)
-            return _tested(result, run, system) if audit else result
-        except TimeIsRead:  # a function reads the time left on a timer, so everything is done again
-            run.begin(ticks=True)
+    return _checked(run, system, verify, audit=audit)
+
+
+def _checked(run: Run, system: System[Any], verify: int, *, audit: bool) -> CheckResult:
+    """Search, and test the verdicts. If a function reads the time left on a timer, do it all again with ticks."""
+    try:
+        result = _result_of(run, run.check(), verify)
+        return _tested(result, run, system) if audit else result
+    except TimeIsRead:
+        run.begin(ticks=True)
+    return _checked(run, system, verify, audit=audit)
 
 
 def _tested(result: CheckResult, run: Run, system: System[Any]) -> CheckResult:

@@ -66,7 +66,7 @@ BRIEF_STATES, BRIEF_CALM_STATES = 100, 300
 MAX_RANDOM_STEPS = 1_000_000
 
 
-@define(eq=False, kw_only=True)
+@define(eq=False)
 class Run:
     """One check of a system."""
 

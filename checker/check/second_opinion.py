@@ -96,10 +96,11 @@ def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpin
                 raise TimeIsRead
             watchdog.poll()
 
+        has_ended = partial(_has_ended, whole, poll)
         try:
             if opinion.proved or opinion.unreached:
-                is_complete = _may_be_small(result, compiled) and whole.search(_has_ended(whole, poll), early=False)
-            if opinion.proved and not (is_complete and whole.search(_has_ended(whole, poll), early=True)):
+                is_complete = _may_be_small(result, compiled) and whole.search(has_ended, early=False)
+            if opinion.proved and not (is_complete and whole.search(has_ended, early=True)):
                 sample.sample(runs_for(result), poll)
                 if _has_early_steps(compiled):
                     sample.probe_timers(partial(_has_run, semantics, semantics.runs + runs_for(result), poll))
@@ -158,12 +159,9 @@ def _has_run(semantics: Semantics, runs: int, poll: Callable[[], None]) -> bool:
     return semantics.runs >= runs
 
 
-def _has_ended(graph: Graph, poll: Callable[[], None]) -> Callable[[], bool]:
-    def has_ended() -> bool:
-        poll()
-        return max(len(graph.visited), len(graph.starts)) > MAX_STATES or graph.semantics.runs > MAX_RUNS
-
-    return has_ended
+def _has_ended(graph: Graph, poll: Callable[[], None]) -> bool:
+    poll()
+    return max(len(graph.visited), len(graph.starts)) > MAX_STATES or graph.semantics.runs > MAX_RUNS
 
 
 class _Opinion:

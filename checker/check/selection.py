@@ -15,7 +15,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_trace
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.violation import claims_at_the_end
-from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, alternatives, plain
+from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, alternatives
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.claims import Property
@@ -23,6 +23,7 @@ from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Representatives, System
+from clusterproof.wording import dashed
 
 OnRefuted = Callable[[Sequence[PropertyResult]], object]
 """A callback that gets refuted properties before the check has ended."""
@@ -50,11 +51,11 @@ def selected(system: System[Any], chosen: Sequence[str] | None) -> list[Property
     if chosen is None:
         return [prop for parts in known.values() for prop in parts]
     for name in chosen:
-        if plain(name) not in known:
-            near = difflib.get_close_matches(plain(name), known, 1, 0.5)
+        if dashed(name) not in known:
+            near = difflib.get_close_matches(dashed(name), known, 1, 0.5)
             hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(known) or 'none'}"
             raise SpecError(f"there is no property {name!r}.\n  {hint}")
-    names = set(map(plain, chosen))
+    names = set(map(dashed, chosen))
     return [prop for name, parts in known.items() if name in names for prop in parts]
 
 
@@ -72,7 +73,7 @@ def out_of_scope(compiled: Compiled, instance: PropertyInstance) -> PropertyResu
     prop = instance.prop
     if prop.timed_only and compiled.system.timing != "timed":
         return attrs.evolve(result_for(instance, None, "not applicable in untimed scope"), needs="timing: timed")
-    names = set(map(plain, compiled.action_names))
+    names = set(map(dashed, compiled.action_names))
     missing = [need for need in prop.needs if names.isdisjoint(alternatives(need))]
     if missing:
         return attrs.evolve(result_for(instance, None, f"needs {', '.join(missing)}"), needs=", ".join(missing))

@@ -16,11 +16,12 @@ from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, plain
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.fixed_claims import may_claim_more
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.wording import dashed
 
 TIME_SHARE = 0.1
 """The fraction of the time limit that is reserved for these searches."""
@@ -53,7 +54,7 @@ class SingleFaults:
     """The budget slot of each fault; negative for an unlimited fault."""
 
     def __attrs_post_init__(self) -> None:
-        slots = {(each.component, plain(each.name)): each.budget_slot for each in self.whole.instances if each.fault}
+        slots = {(each.component, dashed(each.name)): each.budget_slot for each in self.whole.instances if each.fault}
         uses = Counter(name for _, name in slots)
         self._slots = {
             name if uses[name] == 1 else f"{component}.{name}": slot for (component, name), slot in slots.items()

@@ -56,8 +56,8 @@ class Parser(argparse.ArgumentParser):
     make_epilog: Callable[[], str] | None = None
     """Makes a slow epilog on demand, so that only --help waits for it."""
 
-    def __init__(self, *names: Any, **options: Any) -> None:
-        super().__init__(*names, formatter_class=argparse.RawDescriptionHelpFormatter, **options)
+    def __init__(self, prog: str, **options: Any) -> None:
+        super().__init__(prog, formatter_class=argparse.RawDescriptionHelpFormatter, **options)
 
     def format_help(self) -> str:
         """The text of --help."""

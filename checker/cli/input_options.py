@@ -9,10 +9,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.cli.shared_options import add_list
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts
 from clusterproof.checker.stages import stage
+from clusterproof.wording import dashed
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.workspace import Settings

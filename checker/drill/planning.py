@@ -33,7 +33,7 @@ from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
-from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.checker.inputs.targets.object_names import the_object
 from clusterproof.checker.inputs.targets.omissions import refusal, sentence, summary
@@ -47,6 +47,7 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
+from clusterproof.wording import dashed
 
 EXAMPLE = "shop"
 """The built-in application that is drilled by default."""

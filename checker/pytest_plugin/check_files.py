@@ -20,7 +20,7 @@ from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.pytest_plugin.gaps import gap_items
+from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import with_accepted
@@ -95,9 +95,7 @@ class CheckFile(pytest.File):
             raise self.CollectError(message_and_code(error)[0]) from None
         if self.request.drill is None:
             yield from gap_items(self, omission_gaps(subject.omitted))
-        for name, object_name in dict.fromkeys(
-            (instance.prop.name, instance.object_name) for instance in property_instances
-        ):
+        for name, object_name in dict.fromkeys(instance.key for instance in property_instances):
             shown = f"{name}[{object_name}]" if object_name else name
             yield PropertyItem.from_parent(self, name=printable(shown), key=(name, object_name))
 
@@ -129,7 +127,7 @@ class CheckFile(pytest.File):
         return None if cache is None else Path(cache.mkdir("clusterproof")) / file_stem(self.nodeid)
 
 
-class PropertyItem(pytest.Item):
+class PropertyItem(FileItem):
     """One property and object of a check file."""
 
     parent: CheckFile
@@ -137,8 +135,7 @@ class PropertyItem(pytest.Item):
     def __init__(self, *, key: Key, **options: Any) -> None:
         super().__init__(**options)
         self.key = key
-        if self.config.pluginmanager.hasplugin("xdist"):  # with --dist loadgroup, one process checks the whole file
-            self.add_marker(pytest.mark.xdist_group(self.parent.nodeid))
+        self.stay_in(self.parent.nodeid)
 
     def runtest(self) -> None:
         """Pass or fail by the verdict. Raises PropertyFailed, and skips properties that were not checked."""
@@ -183,7 +180,3 @@ class PropertyItem(pytest.Item):
         if isinstance(excinfo.value, Exception) and not self.config.getoption("fulltrace"):
             return message_and_code(excinfo.value)[0]
         return super().repr_failure(excinfo, style)
-
-    def reportinfo(self) -> tuple[Path, None, str]:
-        """The location for reports: the file, and the name of the item."""
-        return self.path, None, self.name

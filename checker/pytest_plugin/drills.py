@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cached_property
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -19,7 +18,7 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.pytest_plugin.gaps import gap_items
+from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.gaps import omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
@@ -56,14 +55,13 @@ def drill_items(parent: pytest.File, request: Request) -> Iterator[pytest.Item]:
             yield DrillItem.from_parent(parent, name=name, drill=drill, service=service, event=event)
 
 
-class DrillItem(pytest.Item):
+class DrillItem(FileItem):
     """The effect of one event on one Service. The test fails for an outage that the check file does not accept."""
 
     def __init__(self, *, drill: _Drill, service: str, event: Event, **options: Any) -> None:
         super().__init__(**options)
         self.drill, self.service, self.event = drill, service, event
-        if self.config.pluginmanager.hasplugin("xdist"):  # with --dist loadgroup, one process runs the whole drill
-            self.add_marker(pytest.mark.xdist_group(str(self.path)))
+        self.stay_in(str(self.path))
 
     def runtest(self) -> None:
         """Pass or fail by the answer. Raises PropertyFailed, and skips answers that were not checked."""
@@ -93,7 +91,3 @@ class DrillItem(pytest.Item):
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """The outage, without a traceback."""
         return str(excinfo.value) if isinstance(excinfo.value, PropertyFailed) else super().repr_failure(excinfo, style)
-
-    def reportinfo(self) -> tuple[Path, None, str]:
-        """The location for reports: the file, and the name of the item."""
-        return self.path, None, self.name

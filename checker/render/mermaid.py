@@ -30,7 +30,7 @@ MAX_MESSAGES = 25
 MAX_LINES = 6
 _SAFE = re.compile(r"[^A-Za-z0-9 _.,/()='*+\[\]-]")
 _WORD_END = re.compile(r"\b([eE])(?=nd\b)", re.IGNORECASE)
-_FAULT_COLOUR = "rgb(253, 226, 226)"
+_RED_BACKGROUND = "rect rgb(253, 226, 226)"
 
 
 class SequenceDiagram:
@@ -62,18 +62,13 @@ class SequenceDiagram:
         across = lanes[0] if len(lanes) == 1 else f"{lanes[0]},{lanes[-1]}"
         self._add(f"Note over {across}: {_text(lines)}")
 
-    def begin_loop(self, text: str) -> None:
-        """Open a box around repeated steps."""
-        self._add(f"loop {escaped(text)}")
-        self._depth += 1
-
-    def begin_highlight(self) -> None:
-        """Open a red background."""
-        self._add(f"rect {_FAULT_COLOUR}")
+    def begin(self, block: str) -> None:
+        """Open a block around the next steps, such as a loop. block: in Mermaid's notation, and not escaped."""
+        self._add(block)
         self._depth += 1
 
     def close(self) -> None:
-        """Close the box or background that was opened last."""
+        """Close the block that was opened last."""
         self._depth -= 1
         self._add("end")
 
@@ -105,7 +100,7 @@ def sequence_diagram(trace: Trace) -> str:
     repeated = loop_steps(trace)
     for number in range(1, len(trace.steps) + 1):
         if number in repeated[:1]:
-            diagram.begin_loop("forever")
+            diagram.begin("loop forever")
         if network:
             _add_row(diagram, network, network.rows[number])
         else:
@@ -121,7 +116,7 @@ def sequence_diagram(trace: Trace) -> str:
 
 def _add_row(diagram: SequenceDiagram, network: Diagram, row: Row) -> None:
     if row.fault:
-        diagram.begin_highlight()
+        diagram.begin(_RED_BACKGROUND)
     _add_arrows(diagram, network, row.number)
     sent = (each for each in network.messages if each.sent == row.number and each.field and not each.is_copy)
     sends = limited([f"sends {each.text} to {each.to}" for each in sent], MAX_LINES, "more changes")
@@ -152,7 +147,7 @@ def _add_step(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
     if marked:
         lines.append(marked)
     if step.fault:
-        diagram.begin_highlight()
+        diagram.begin(_RED_BACKGROUND)
     if any(map(is_api_object, step.changes)) and not step.fault:
         diagram.message(step.lane, API_SERVER, lines)
     else:

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from functools import cache, partial
 
 import attrs
-from attrs import field
 
 from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.inputs.targets.resolving import resolve
@@ -27,9 +26,8 @@ from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.system import Bounds, System
+from clusterproof.system import Bounds
 from clusterproof.wording import listed
 
 MAX_OBJECTS = 4
@@ -62,10 +60,11 @@ def html_text(report: Report) -> str:
 
 def check_document(outcome: ReportData) -> Document:
     """The page of a check or an exploration."""
-    systems = _Systems(outcome.subject)
+    compiled = cache(partial(_compiled, outcome.subject))
 
     def story_of(trace: Trace) -> Story:
-        return trace_story(trace, outcome.replay_command(trace), systems.compiled(trace))
+        group, drawn = trace.run.get("request", {}).get("group", ()), trace.run.get("drawn") or {}
+        return trace_story(trace, outcome.replay_command(trace), compiled(tuple(group), tuple(drawn.items())))
 
     found = findings(outcome.result.properties)
     stories = {id(trace): story_of(trace) for finding in found for trace in _shown_traces(finding)}
@@ -167,26 +166,9 @@ def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Not checked", tuple(f"{', '.join(dict.fromkeys(names))}: {why}" for why, names in reasons_of.items())
 
 
-@define(eq=False)
-class _Systems:
-    """A cache of the systems of traces: the subject's own, those of its groups, and other scopes of an exploration."""
-
-    subject: Subject
-    _known: dict[str, Compiled] = field(factory=dict)
-
-    def compiled(self, trace: Trace) -> Compiled:
-        """The whole system of a trace."""
-        asked = trace.run.get("request", {})
-        group, drawn = tuple(asked.get("group", ())), trace.run.get("drawn") or {}
-        key = repr((group, drawn))
-        if key not in self._known:
-            self._known[key] = Compiled(self._system(group, drawn))
-        return self._known[key]
-
-    def _system(self, group: tuple[str, ...], drawn: Mapping[str, str]) -> System[Any]:
-        request = self.subject.request
-        drawn = {name: text for name, text in drawn.items() if request.settings.get(name) != text}
-        if not drawn and group == request.group:
-            return self.subject.system
-        scope = attrs.evolve(request, group=group, settings={**request.settings, **drawn})
-        return resolve(scope, Preparation(bounds=REBUILD_BOUNDS)).system
+def _compiled(subject: Subject, group: tuple[str, ...], drawn: tuple[tuple[str, str], ...]) -> Compiled:
+    """The whole system of a trace: the subject's own, that of one of its groups, or another scope of an exploration."""
+    request = subject.request
+    scope = attrs.evolve(request, group=group, settings={**request.settings, **dict(drawn)})
+    is_own = (scope.group, scope.settings) == (request.group, request.settings)
+    return Compiled(subject.system if is_own else resolve(scope, Preparation(bounds=REBUILD_BOUNDS)).system)

@@ -28,7 +28,7 @@ from clusterproof.checker.cli.clusters.story_diagram import (
     story_trace,
 )
 from clusterproof.checker.cli.clusters.story_run import StoryRun, StoryStep
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Subject
@@ -39,6 +39,7 @@ from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import text_of
+from clusterproof.wording import dashed
 
 CREATIONS = ("deployment-controller.create_new_replica_set", *CREATE_POD)
 

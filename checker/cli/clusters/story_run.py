@@ -10,7 +10,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.trace import Change
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.simulator import LimitError, Simulator
@@ -19,6 +19,7 @@ from clusterproof.components import Action
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance
+from clusterproof.wording import dashed
 
 STEPS, STEPS_PER_POD = 5000, 100
 """More steps than any cluster needs until nothing changes."""

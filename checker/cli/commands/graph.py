@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 from pathlib import Path
 
-from attrs import field
+import graphviz  # type: ignore[import-untyped]
 
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.inputs.targets.errors import UsageError, one_line
@@ -22,7 +22,6 @@ from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.whole_states import serial_names, state_parts
 from clusterproof.checker.search.shared.memo import Memo
-from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Step
 from clusterproof.wording import counted
@@ -52,12 +51,7 @@ def run(options: argparse.Namespace) -> int:
         subject = resolve(request, Preparation(bounds=request.all_bounds()), title=options.what)
         if subject.unstarted:
             raise UsageError(f"{subject.title}: no initial state is known: {subject.incomplete}")
-        depth = request.all_bounds(subject.system.bounds).depth
-        space = explored(subject, max_depth=depth)
-        title = f"{subject.title}: {counted(len(space.nodes), 'state')}, {counted(len(space.edges), 'step')}"
-        if space.cut:
-            title += f" (down to depth {depth})"
-        graph = state_space_graph(space.nodes, space.edges, initial=space.initial, bad=space.bad, title=title)
+        graph = _state_space(subject, request.all_bounds(subject.system.bounds).depth)
         stem = f"{subject.title}-states"
         note = f"not all initial states are known: {subject.incomplete}" if subject.incomplete else ""
     pictures = write_graph(graph, directory, stem)
@@ -89,24 +83,14 @@ def _step_text(step: Step) -> str:
     return f"{shown} at {shown.place}" if shown.place else str(shown)
 
 
-@define
-class StateSpace:
-    """A state space, or its beginning: the nodes as lines, the edges, and which states are initial or bad."""
-
-    nodes: list[list[str]] = field(factory=list)
-    edges: list[tuple[int, int, str, bool]] = field(factory=list)
-    initial: list[int] = field(factory=list)
-    bad: list[int] = field(factory=list)
-    cut: bool = False
-
-
-def explored(subject: Subject, max_depth: int | None = None) -> StateSpace:
-    """Every state of a small system. Raises UsageError if there are too many to draw."""
+def _state_space(subject: Subject, max_depth: int | None) -> graphviz.Digraph:
+    """Draw every state of a small system. Raises UsageError if there are too many to draw."""
     compiled = Compiled(subject.system)
     compiled.evaluate_with = Memo(compiled).evaluate
     differences = Differences(compiled)
     rows = compiled.initial_rows()
-    space = StateSpace(initial=list(range(len(rows))))
+    initial, nodes, bad, cut = range(len(rows)), list[list[str]](), list[int](), ""
+    edges: list[tuple[int, int, str, bool]] = []
     numbers = {row: number for number, row in enumerate(rows)}
     depths = [0] * len(rows)
     always = [each for each in subject.system.properties if each.kind == "always"]
@@ -116,11 +100,11 @@ def explored(subject: Subject, max_depth: int | None = None) -> StateSpace:
     for number, row in enumerate(rows):  # it grows during the iteration
         (serials,) = serial_names(compiled, (), [row])  # without a way to the state, the names show only their order
         changed = [change_cells(change) for change in differences.between(rows[0], row, (first, serials))]
-        space.nodes.append([str(cells) for cells in changed] or (["as at the start"] if number else start))
+        nodes.append([str(cells) for cells in changed] or (["as at the start"] if number else start))
         if any(not compiled.judge(instance, row).holds for instance in invariants):
-            space.bad.append(number)
+            bad.append(number)
         if max_depth is not None and depths[number] >= max_depth:
-            space.cut = True
+            cut = f" (down to depth {max_depth})"
             continue
         for step in compiled.steps(row).steps:
             target = numbers.setdefault(step.row, len(rows))
@@ -132,5 +116,6 @@ def explored(subject: Subject, max_depth: int | None = None) -> StateSpace:
                     f"{subject.title} has more than {MAX_NODES} states, too many to draw; "
                     "write --bound depth=3 for its beginning, or draw one trace of it"
                 )
-            space.edges.append((number, target, _step_text(step), step.instance.fault))
-    return space
+            edges.append((number, target, _step_text(step), step.instance.fault))
+    title = f"{subject.title}: {counted(len(nodes), 'state')}, {counted(len(edges), 'step')}{cut}"
+    return state_space_graph(nodes, edges, initial=initial, bad=bad, title=title)

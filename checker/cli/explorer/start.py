@@ -13,7 +13,7 @@ from clusterproof.checker.cli.clusters.instants import read_one_trace, trace_at
 from clusterproof.checker.cli.commands.explore import prepare_for_random_search
 from clusterproof.checker.cli.explorer.visits import Choices, Visits
 from clusterproof.checker.inputs.targets.builtins import DEFAULT, built_in_request
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
@@ -24,6 +24,7 @@ from clusterproof.checker.running.reexecution import Reexecuted, execute_again
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.whole_run import Run, run_of
 from clusterproof.data_classes import frozen
+from clusterproof.wording import dashed
 
 FAULTS = ("crash-node", "reboot-node", "partition-node", "stop-control-plane", "crash-container")
 """The faults that may happen in a cluster, unless the user names others."""

@@ -9,7 +9,7 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs, modelled
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
@@ -23,6 +23,7 @@ from clusterproof.models.kubernetes.manifests.limits import REPLACED_TWICE
 from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
 from clusterproof.properties.catalogue import NEED_DELAYS
+from clusterproof.wording import dashed
 
 DRAIN_FLAGS = ("ignore_daemonsets", "delete_emptydir_data", "force")
 """The flags of `kubectl drain`. Each is on unless its setting is false."""

@@ -19,7 +19,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
     with_assumed_nodes,
     with_enough_workers,
 )
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import quoting
@@ -41,6 +41,7 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
 from clusterproof.properties.catalogue import CATALOGUE, CLUSTER_WIDE, OPT_IN
 from clusterproof.properties.shares import is_about_services, keeps_to_its_share
 from clusterproof.system import Bounds, System
+from clusterproof.wording import dashed
 
 if TYPE_CHECKING:
     from clusterproof.claims import Property

@@ -33,7 +33,7 @@ from clusterproof.checker.inputs.targets.check_file_keys import (
     SWITCH,
     UNDETERMINED,
 )
-from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.request import (
     ActionChoice,
     DeclaredNeed,
@@ -45,6 +45,7 @@ from clusterproof.checker.inputs.targets.request import (
     parse_budget,
 )
 from clusterproof.data_classes import define
+from clusterproof.wording import dashed
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.isolation.border import Border

@@ -6,6 +6,7 @@ import difflib
 from collections.abc import Iterable
 
 from clusterproof.checker.render.escape import printable
+from clusterproof.wording import dashed
 
 MAX_WORD_LENGTH = 100
 """A longer word gets no suggestion, because the time grows with the square of the length."""
@@ -64,11 +65,6 @@ def unknown(kind: str, word: str, known: Iterable[str], place: str = "") -> Usag
     many = f"there are {len(names)}, such as {', '.join(names[: MAX_NAMES // 3])}"
     hint = f"did you mean {near[0]}?" if near else few if len(names) <= MAX_NAMES else many
     return UsageError.at(place, f"there is no {kind} {word!r}; {hint}")
-
-
-def dashed(name: str) -> str:
-    """A name with dashes, as in commands and verdicts."""
-    return name.replace("_", "-")
 
 
 def one_line(error: BaseException) -> str:

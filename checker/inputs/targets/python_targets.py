@@ -18,7 +18,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.check.assumptions import impurities_of
-from clusterproof.checker.inputs.targets.errors import Place, UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.request import FaultChoice, Request, is_number, times
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.inputs.targets.unused import unused_definitions
@@ -28,6 +28,7 @@ from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.instances import text_of
 from clusterproof.system import System
+from clusterproof.wording import dashed
 
 
 def python_subject(title: str, request: Request, make: Any) -> Subject:

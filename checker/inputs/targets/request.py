@@ -13,12 +13,13 @@ import attrs
 from attrs import Factory, field
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.search.shared.memory import parse_bytes
 from clusterproof.components import unbounded
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
+from clusterproof.wording import dashed
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed

@@ -15,12 +15,13 @@ import attrs
 
 from clusterproof.checker.inputs.targets import builtins, startup
 from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
-from clusterproof.checker.inputs.targets.errors import UsageError, dashed, unknown
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, refuse_unused_options, render, texts_of
 from clusterproof.checker.inputs.targets.python_targets import loaded_subject, python_subject
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
 from clusterproof.checker.inputs.targets.request import Request, merged, paths_in
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.wording import dashed
 
 
 def expanded(request: Request) -> Request:

@@ -18,7 +18,7 @@ from clusterproof.checker.search.replay.narrated import arrows_of, narrated, wit
 from clusterproof.checker.search.replay.replay import TICKS, replay_steps
 from clusterproof.checker.search.replay.violation import judged_at_the_end
 from clusterproof.checker.search.replay.whole_states import Serials, serial_names, state_parts
-from clusterproof.checker.search.shared.answers import Counterexample, has_clock, plain
+from clusterproof.checker.search.shared.answers import Counterexample, has_clock
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.claims import RESPONSES, Claim, Claims, Property
@@ -29,6 +29,7 @@ from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance, PropertyInstance, text_of
 from clusterproof.system import BrokenClaim
+from clusterproof.wording import dashed
 
 
 def build_trace(compiled: Compiled, found: Counterexample, states_seen: int = 0) -> Trace:
@@ -273,7 +274,7 @@ def trace_step(step_name: StepName, changes: tuple[Change, ...] = (), seconds: i
     return TraceStep(
         lane=instance.lane,
         component=instance.component,
-        action=plain(instance.name) if instance.fault else instance.name,
+        action=dashed(instance.name) if instance.fault else instance.name,
         arguments=tuple(map(text_of, instance.arguments if whole else instance.arguments[1:])),
         choices=label,
         fault=instance.fault,

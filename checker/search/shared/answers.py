@@ -27,6 +27,7 @@ from clusterproof.errors import ImpureError, UnsupportedStep
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance
+from clusterproof.wording import dashed
 
 
 @frozen(kw_only=True)
@@ -311,8 +312,8 @@ def located(error: Exception, steps: Sequence[StepName]) -> str:
 
 def never_fired(compiled: Compiled, fired_instances: Iterable[Instance], property_instance: PropertyInstance) -> str:
     """The first action that the property needs, that the system has, and that never happened; else empty."""
-    able = set(map(plain, compiled.action_names))
-    fired = {plain(instance.name) for instance in fired_instances}
+    able = set(map(dashed, compiled.action_names))
+    fired = {dashed(instance.name) for instance in fired_instances}
     for need in property_instance.prop.needs:
         names = alternatives(need)
         if names & able and not names & fired:
@@ -322,12 +323,7 @@ def never_fired(compiled: Compiled, fired_instances: Iterable[Instance], propert
 
 def alternatives(need: str) -> set[str]:
     """The action names in an entry of `needs`, such as `drain` or `cordon or drain`."""
-    return {plain(name) for name in need.split(" or ")}
-
-
-def plain(name: str) -> str:
-    """A name with dashes, as in commands and verdicts."""
-    return name.replace("_", "-")
+    return {dashed(name) for name in need.split(" or ")}
 
 
 def _loops(search: Explored, finding: Finding, found: liveness.FairLoop | FairRun | None) -> list[Counterexample]:

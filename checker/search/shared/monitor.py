@@ -163,7 +163,8 @@ class Monitor:
     wants_steps: bool = field(init=False)
     wants_graph: bool = field(init=False)
     _groups: list[_StepGroup] = field(init=False)
-    _broken: bool = field(init=False, default=False)
+    refuted: bool = field(init=False, default=False)
+    """Whether a claim was broken."""
 
     def __attrs_post_init__(self) -> None:
         self.wants_steps = any(finding.kind == "step" for finding in self.findings)
@@ -173,11 +174,6 @@ class Monitor:
                 by_object.setdefault(finding.instance.arguments[-1:], []).append(finding)
         self._groups = [_StepGroup(findings) for findings in by_object.values()]
         self.wants_graph = self.always_graph or any(finding.kind in LIVENESS for finding in self.findings)
-
-    @property
-    def refuted(self) -> bool:
-        """Whether a claim was broken."""
-        return self._broken
 
     @property
     def decided(self) -> bool:
@@ -230,7 +226,7 @@ class Monitor:
         return judgement
 
     def _note(self, finding: Finding, says: str, location: Location) -> None:
-        self._broken = self._broken or finding.kind != "reachable"
+        self.refuted = self.refuted or finding.kind != "reachable"
         finding.note(says, location)
 
     def on_deadlock(self, search: Search, state: int) -> None:

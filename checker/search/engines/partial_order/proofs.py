@@ -17,7 +17,7 @@ from clusterproof.checker.search.engines.partial_order.fresh_ids import FreshIds
 from clusterproof.checker.search.engines.partial_order.merged_ids import MergedIds
 from clusterproof.checker.search.engines.partial_order.reduced_system import ReducedSystem
 from clusterproof.checker.search.engines.partial_order.settling import Settling
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, alternatives, plain
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, alternatives
 from clusterproof.checker.search.shared.memo import KnownReads, Memo, read_by_any
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.shared.rows import JoinedRows, Rows, distinct_by_reads
@@ -29,6 +29,7 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.schema import patch
+from clusterproof.wording import dashed
 
 HYPOTHETICAL_ERRORS = UserCodeError, SpecError, ImpureError, TooManyRenamingsError
 """The errors that a hypothetical step or a renamed state may raise. They only prevent the proof."""
@@ -151,7 +152,7 @@ class Proofs:
 
     def _is_open(self, answer: EngineAnswer) -> bool:
         """Whether an answer may differ in other orders, where a postponed action that never ran may run."""
-        names = {plain(action.name) for action in self.system.actions}
+        names = {dashed(action.name) for action in self.system.actions}
         return answer.verdict not in (Verdict.PROVED, None) or not names.isdisjoint(alternatives(answer.needs))
 
     @property

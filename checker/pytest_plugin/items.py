@@ -1,4 +1,4 @@
-"""An item for each part of the manifests that the other items say nothing about."""
+"""The base of all items, and an item for each part of the manifests that the others say nothing about."""
 
 from __future__ import annotations
 
@@ -12,13 +12,26 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.gaps import Gap
 
 
+class FileItem(pytest.Item):
+    """A test of a check file."""
+
+    def stay_in(self, group: str) -> None:
+        """With xdist's `--dist loadgroup`, run in one process with the other items that need the same result."""
+        if self.config.pluginmanager.hasplugin("xdist"):
+            self.add_marker(pytest.mark.xdist_group(group))
+
+    def reportinfo(self) -> tuple[Path, None, str]:
+        """The location for reports: the file, and the name of the item."""
+        return self.path, None, self.name
+
+
 def gap_items(parent: pytest.File, gaps: Iterable[Gap]) -> Iterator[GapItem]:
     """An item for each gap."""
     for gap in gaps:
         yield GapItem.from_parent(parent, name=printable(f"{gap.name}[{gap.about}]"), gap=gap)
 
 
-class GapItem(pytest.Item):
+class GapItem(FileItem):
     """Fails for an object that Kubernetes would refuse, and is skipped for anything else that was left out."""
 
     def __init__(self, *, gap: Gap, **options: Any) -> None:
@@ -30,7 +43,3 @@ class GapItem(pytest.Item):
         if self.gap.fails:
             pytest.fail(printable(self.gap.text), pytrace=False)
         pytest.skip(printable(self.gap.text))
-
-    def reportinfo(self) -> tuple[Path, None, str]:
-        """The location for reports: the file, and the name of the item."""
-        return self.path, None, self.name
