@@ -128,7 +128,7 @@ def decides(answer: EngineAnswer) -> bool:
     """
     prop = answer.instance.prop
     if prop.kind == "reachable":
-        return answer.verdict is Verdict.PROVED and not may_claim_more(prop)
+        return answer.verdict is Verdict.PROVED and not may_claim_more(prop, len(answer.counterexamples))
     return answer.verdict is Verdict.REFUTED
 
 

@@ -112,7 +112,8 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
     claims = {claim for status in statuses for claim in status.claims}
     if instance.prop.kind == "reachable":
         missing = sorted(claims - {finding.example.says for finding in found})
-        if claims and not missing and not any(may_claim_more(one.instance.prop) for one in statuses):
+        may_be_more = any(may_claim_more(one.instance.prop, len(one.claims or claims)) for one in statuses)
+        if claims and not missing and not may_be_more:
             return _with_traces(exploration, instance, Verdict.PROVED, found)
         if not exploration.error:
             reason = MAY_CLAIM_MORE if claims and not missing else f"not met: {'; '.join(missing) or 'no claim made'}"

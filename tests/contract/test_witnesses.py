@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Literal
 
 import pytest
 
 import clusterproof
-from clusterproof import Claims, Component, Property, System, claim, reachable, require, state
+from clusterproof import Claims, Component, Map, Property, System, claim, reachable, require, state
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.fixed_claims import makes_fixed_claims
+from clusterproof.checker.search.shared.fixed_claims import fixed_claims_of
 
 PROVED, REFUTED, UNDETERMINED = Verdict.PROVED, Verdict.REFUTED, Verdict.UNDETERMINED
 
@@ -115,6 +115,31 @@ def test_later_claims_count(check, prop):
     assert "in no reachable state" in result.reason
 
 
+Side = Literal["front", "back"]
+
+
+@state
+class OneDoor(Lift):
+    """A lift without a door at the back."""
+
+    is_open: Map[Side, bool] = Map({"front": False})
+
+
+@reachable
+def door_opens(s: OneDoor, side: Side) -> Claims:
+    """On the ground floor it ends before its second claim if the door is missing."""
+    yield claim(s.floor == 0, "it is on the ground floor")
+    yield claim(s.floor == 0 and s.is_open[side], "the door is open there")
+
+
+def test_claims_after_a_missing_id_count(check):
+    """A claim that the first state skips, because it looks up an argument that is no id, is still a goal."""
+    system = System(OneDoor(), components=[lift], properties=[door_opens], domains={Side: ["back"]})
+
+    assert check(system, audit=False).verdict is REFUTED
+    assert explore_system(system, examples=1).verdict is UNDETERMINED
+
+
 @pytest.mark.slow
 def test_walks_do_not_prove_what_may_claim_more():
     """Random walks prove nothing about a property that may make further claims."""
@@ -132,5 +157,5 @@ def test_functions_without_source_may_claim_more():
     names: dict[str, Any] = {"claim": claim}
     exec(code, names)
 
-    assert makes_fixed_claims(second_floor.function)
-    assert not makes_fixed_claims(names["f"])
+    assert fixed_claims_of(second_floor.function) == 1
+    assert fixed_claims_of(names["f"]) is None

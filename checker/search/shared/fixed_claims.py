@@ -20,29 +20,32 @@ MAY_CLAIM_MORE = "its claims came true, but other states may make more; yield th
 """The reason why a `reachable` property is not proved before all states are known."""
 
 
-def may_claim_more(prop: Property[Any]) -> bool:
-    """Whether a `reachable` property may make claims in some states that it does not make in others."""
-    return prop.kind == "reachable" and not makes_fixed_claims(prop.function)
+def may_claim_more(prop: Property[Any], made: int) -> bool:
+    """Whether a `reachable` property may make other claims than those that it has made so far.
+
+    made: their number. Even a function without conditions ends early if it looks up an argument that is no id.
+    """
+    return prop.kind == "reachable" and made != fixed_claims_of(prop.function)
 
 
 @lru_cache(maxsize=4096)
-def makes_fixed_claims(function: Callable[..., Any]) -> bool:
-    """Whether a function yields each of its claims once, under no condition, and with a constant text.
+def fixed_claims_of(function: Callable[..., Any]) -> int | None:
+    """The number of claims of a function that yields each once, under no condition, and with a constant text.
 
-    False also for a function without source code, or one that does this in another way than the documentation shows.
+    None for others, also if there is no source code, or it does this in another way than the documentation shows.
     """
     code = getattr(function, "__code__", None)
     if not isinstance(code, CodeType):
-        return False
+        return None
     try:
         (written,) = ast.parse(textwrap.dedent(inspect.getsource(code))).body
     except (OSError, SyntaxError, ValueError):
-        return False
+        return None
     if not isinstance(written, ast.FunctionDef):
-        return False
+        return None
     yields = [each for each in written.body if _is_fixed_claim(each, function.__globals__)]
     leaving = [each for each in ast.walk(written) if isinstance(each, ast.Yield | ast.YieldFrom | ast.Return)]
-    return len(yields) == len(leaving)
+    return len(yields) if len(yields) == len(leaving) else None
 
 
 def _is_fixed_claim(statement: ast.stmt, names: Mapping[str, Any]) -> bool:

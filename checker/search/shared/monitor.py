@@ -124,7 +124,7 @@ class Finding:
         """Whether more states can change neither the verdict nor the broken claims."""
         if self.error is not None:
             return True
-        if self.kind in LIVENESS or may_claim_more(self.instance.prop):
+        if self.kind in LIVENESS or may_claim_more(self.instance.prop, len(self.claims)):
             return False
         return bool(self.claims) and self.claims == self.locations.keys()
 

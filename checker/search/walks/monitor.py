@@ -50,7 +50,7 @@ class PropertyStatus:
         """Whether more walks can show nothing new."""
         if self.error is not None or self.kind in LIVENESS:
             return self.error is not None or bool(self.broken)
-        if may_claim_more(self.instance.prop):
+        if may_claim_more(self.instance.prop, len(self.claims)):
             return False
         return bool(self.claims) and self.claims == self.broken
 
