@@ -19,7 +19,7 @@ NO_FAULTS = ("--fault", "stop-control-plane=0", "--fault", "crash-container=0", 
 
 def run_of(path: Path, *words: str) -> tuple[int, dict[str, Any]]:
     """Return the exit code and the JSON of a check."""
-    code = main(["check", *words, "--json", str(path / "run.json")])
+    code = main(["check", *words, "--try-fixes=off", "--json", str(path / "run.json")])
     return code, json.loads((path / "run.json").read_text())
 
 

@@ -27,7 +27,7 @@ def _in_a_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def run_of(*words: str) -> tuple[int, dict[str, Any]]:
     """Return the exit code and the JSON of a check."""
-    code = main(["check", *words, "--json", "run.json"])
+    code = main(["check", *words, "--try-fixes=off", "--json", "run.json"])
     return code, json.loads(Path("run.json").read_text())
 
 
@@ -39,7 +39,7 @@ def write(*documents: str) -> None:
 def test_more_placements_than_can_be_listed(capsys: pytest.CaptureFixture[str]) -> None:
     """Twenty workloads, which have a million placements together, are proved separately."""
     write(*(document for n in range(20) for document in (workload(f"w{n}"), service(f"w{n}"))))
-    code, data = run_of("-f", "k8s.yaml", "--fault", "stop-control-plane=0", "-v")
+    code, data = run_of("-f", "k8s.yaml", "--fault", "stop-control-plane=0", "--bound", "seconds=600", "-v")
     text = capsys.readouterr().out
 
     verdicts = Counter((one["name"], one["verdict"]) for one in data["properties"])

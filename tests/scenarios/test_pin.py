@@ -33,7 +33,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("project")
     lay_out(folder)
     break_it(folder)
-    words = ["--set", "workers=2", "--property", "replicas-converge", "--out", "traces"]
+    words = ["--set", "workers=2", "--property", "replicas-converge", "--try-fixes=off", "--out", "traces"]
     with chdir(folder):
         assert main(["check", "-f", "k8s", *words]) == 1
     return folder

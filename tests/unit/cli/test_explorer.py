@@ -134,7 +134,7 @@ def test_a_trace_of_a_cluster_may_go_on_with_more_faults(here: Path, command: Ca
     """In a trace of a cluster, more faults can follow than the check allowed."""
     (here / "web.yaml").write_text(CLUSTER)
     lost = ("--fault", "crash-node=1", "--property", "service-available", "--out", "found")
-    command("check", "-f", "web.yaml", "--workers", "2", *lost)
+    command("check", "-f", "web.yaml", "--workers", "2", "--try-fixes=off", *lost)
     options = parse(["explorer", "found/service-available-Service-web.json"])
     options.began = 0.0
     begun = start_of(options)

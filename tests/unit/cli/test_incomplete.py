@@ -61,7 +61,7 @@ def test_no_initial_state_is_no_empty_cluster(command: Any) -> None:
 @pytest.mark.slow
 def test_a_check_that_a_refutation_ended_proposes_the_rest(command: Any) -> None:
     """If only a refutation has ended the check of a cluster, the first screen says how to get the other answers."""
-    ran = command("check", "--fault", "crash-node=1", "--stop-at-first")
+    ran = command("check", "--fault", "crash-node=1", "--stop-at-first", "--try-fixes=off")
 
     assert "check the rest, without --stop-at-first" in ran.out
     assert "clusterproof drill" not in ran.out

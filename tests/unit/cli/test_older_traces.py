@@ -36,7 +36,9 @@ def test_a_trace_from_before_replays(
         earlier.setattr(equal_pods, "MIN_POOL_SIZE", 1_000)
         earlier.setattr(clusters, "with_assumed_nodes", lambda inputs, _: inputs)
         earlier.setattr(cluster, "counted_as_reachable", lambda c: c)
-        command("check", "-f", "web.yaml", *LOST, "--property", "service-available", "--out", "traces")
+        command(
+            "check", "-f", "web.yaml", *LOST, "--property", "service-available", "--try-fixes=off", "--out", "traces"
+        )
     (path,) = Path("traces").glob("*.json")
     trace = json.loads(path.read_text())
     del trace["#meta"]["run"]["request"]["older"]

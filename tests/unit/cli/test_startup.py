@@ -77,7 +77,7 @@ def test_a_trace_from_before_the_setting_replays(tmp_path: Path) -> None:
     """A trace from before this setting replays, with containers that listen as soon as they are ready."""
     (tmp_path / "web.yaml").write_text(PROBED.replace("replicas: 2", "replicas: 1"))
     (tmp_path / "check.yaml").write_text(CHECK)
-    assert main(["check", "check.yaml", "--set", "startup=when-ready", "--out", "traces"]) == 1
+    assert main(["check", "check.yaml", "--set", "startup=when-ready", "--try-fixes=off", "--out", "traces"]) == 1
     path = next((tmp_path / "traces").glob("*.json"))
     data = json.loads(path.read_text())
     assert data["#meta"]["run"]["request"]["settings"].pop("startup") == "when-ready"
