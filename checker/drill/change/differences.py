@@ -4,14 +4,14 @@ No list of kinds or fields decides this. A difference is simulated if undoing it
 Whatever cannot be shown to be simulated counts as not checked.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
 import attrs
 
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
-from clusterproof.checker.drill.plan.comparison import Change, overlaps
+from clusterproof.checker.drill.plan.comparison import Change, differing, overlaps
 from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.drill.planning import plan_of
 from clusterproof.checker.drill.run import DrillPlan
@@ -23,13 +23,13 @@ from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_resources
+from clusterproof.models.kubernetes.manifests.load import Parsed, load_resources
 from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 IMAGE = "image"
 MAX_READS = 10_000
-"""Each trial reads all objects again, and the trials end after this many."""
+"""Each trial plans the drill of all objects again, and the trials end after this many."""
 _WRAPPERS = ("spec", "template", "jobTemplate", "containers", "initContainers")
 """The keys that the name of a field leaves out."""
 
@@ -90,6 +90,7 @@ class _Trials:
     reads: int = 0
     without_effect: list[_Place] = attrs.field(factory=list)
     """These stay undone, because a volume can be taken out only after its mount."""
+    parsed: dict[int, Parsed] = attrs.field(factory=dict)
 
     def places(self) -> Iterator[_Place]:
         """The smallest parts that differ. What an operator is assumed to make follows from its custom object."""
@@ -97,19 +98,23 @@ class _Trials:
         for ref in (*change.updated, *change.added, *change.deleted, *change.unpruned):
             if not (change.new.objects.get(ref) or change.old.objects[ref]).written.made_by:
                 real = [_keys(path) for path in change.updated.get(ref, ())]  # without defaults and random values
-                found = [path for path in _differing(*self._versions(ref), ()) if overlaps(_keys(path), real)]
+                found = [path for path in differing(*self._versions(ref)) if overlaps(_keys(path), real)]
                 yield from ((ref, path) for path in found or real or [()])
 
-    def simulated(self, places: Sequence[_Place]) -> Iterator[_Place]:
-        """Those that the simulation depends on. Most have no effect, so they are tried together first."""
+    def simulated(self, places: Sequence[_Place], tried: object = None) -> Iterator[_Place]:
+        """Those that the simulation depends on. Most have no effect, so they are tried together first.
+
+        tried: what the simulation gets without them, if that is known.
+        """
         if not places or self.reads > MAX_READS:
             return
-        found = self._simulated_with([*self.without_effect, *places])
+        found = tried or self._simulated_with([*self.without_effect, *places])
         if found == self._as_it_is:
             self.without_effect += places
         elif len(places) > 1:
-            yield from self.simulated(places[: len(places) // 2])
-            yield from self.simulated(places[len(places) // 2 :])
+            half, before = len(places) // 2, len(self.without_effect)
+            yield from self.simulated(places[:half])
+            yield from self.simulated(places[half:], found if len(self.without_effect) == before + half else None)
         elif found is not None and self._as_it_is is not None:
             yield places[0]
 
@@ -124,7 +129,7 @@ class _Trials:
 
     def _simulated_with(self, undone: Sequence[_Place]) -> object:
         """What the simulation gets without some differences; None if that is no valid version."""
-        after, request = self.change.after, self.plan.facts.request
+        after, request, kinds = self.change.after, self.plan.facts.request, self.inputs.operator_kinds
         resources = {Ref.to(e): Resource(e.node, e.source.file) for e in after.written if not e.made_by}
         for ref in dict.fromkeys(ref for ref, _ in undone):
             old, value = self._versions(ref)
@@ -133,7 +138,7 @@ class _Trials:
             resources[ref] = Resource.of_value(_unkeyed(value), Source("", 1))
         self.reads += len(resources)
         try:
-            read = load_resources((e for e in resources.values() if e.kind), ROLLOUTS, self.inputs.operator_kinds)
+            read = load_resources((e for e in resources.values() if e.kind), ROLLOUTS, kinds, self.parsed)
             (read,) = with_parameters([attrs.evolve(read, omitted=after.omitted, status=after.status)], request)
             plan = plan_of(request, attrs.evolve(self.inputs, applied=(with_leaders(without_namesakes(read)),)))
         except (ManifestError, UsageError):
@@ -171,14 +176,6 @@ def _unkeyed(value: Any) -> Any:
         return value
     found = {key: _unkeyed(each) for key, each in value.items()}
     return [*found.values()] if any(isinstance(key, tuple) for key in found) else found
-
-
-def _differing(old: Any, new: Any, path: tuple[Step, ...]) -> Iterator[tuple[Step, ...]]:
-    if isinstance(old, Mapping) and isinstance(new, Mapping):
-        for key in {**new, **old}:
-            yield from _differing(old.get(key), new.get(key), (*path, key))
-    elif old != new:
-        yield path
 
 
 def _undone(new: Any, old: Any, path: Sequence[Step]) -> Any:

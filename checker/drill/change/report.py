@@ -1,6 +1,7 @@
 """The words for what differs from an earlier version or an earlier run."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from enum import Enum
 from typing import Any
 
 from clusterproof.checker.drill.change.differences import IMAGE, Difference
@@ -26,11 +27,25 @@ from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import counted, listed
 
 MAX_LISTED = 6
-_SMOOTH, _NOT_PLAYED = "Rollout simulated", "Its rollout was not played"
 _TOOLS = {"kubectl": "kubectl", "helm": "Helm", "flux": "Flux", "flux-helm": "Flux", "argocd": "Argo CD"}
 _LABELS = {Severity.ERROR: "breaks", Severity.MISTAKE: "mistake", Severity.WARNING: "note", Severity.QUESTION: "check"}
 _FIRST_KINDS = ("Namespace", "PersistentVolumeClaim", "StatefulSet", "Deployment", "DaemonSet", "Service")
 """The kinds that a list of objects begins with."""
+
+
+class _Restart(Enum):
+    """How a workload restarts without a new finding."""
+
+    SMOOTH = "Rollout simulated"
+    NOT_PLAYED = "Its rollout was not played"
+    OUTAGE = "Restarts with a known outage of {}"
+    FINDING = "Restarts with a known finding"
+    FEARED = "Restarts, and whether that goes well depends on an assumption (-v)"
+    ERRORS = "Restarts, and some requests fail for {}"
+
+
+_Restarts = dict[tuple[_Restart, str], list[Ref]]
+"""Workloads by how they restart, and for how long their requests fail."""
 
 
 def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[str]) -> Summary:
@@ -68,12 +83,15 @@ def change_summary(found: ChangeResult) -> Summary:
     ]
     remarks = [*_notes(each for each in notes if not each.is_failure and each not in explaining)]
     restarts = _restarts(found)
-    said = {words: f"{words}: {some_names([ref.name for ref in refs])}." for words, refs in restarts.items()}
+    said = [
+        (how, f"{how.value.format(time)}: {some_names([ref.name for ref in refs])}.")
+        for (how, time), refs in restarts.items()
+    ]
     if not (harms or remarks or found.change.uncompared) and (line := _of_images(found, restarts)):
-        context = " ".join(text for words, text in said.items() if words != _SMOOTH)
+        context = " ".join(text for how, text in said if how is not _Restart.SMOOTH)
         return Summary(headline=line, context=context, footer=missing_part(result.coverage))
     items = [*harms, *unchecked[:MAX_LISTED], *remarks, *unchecked[MAX_LISTED:]]
-    context = " ".join([*_extent(found.change, found.since), *_deletions(found.change), *said.values()])
+    context = " ".join([*_extent(found.change, found.since), *_deletions(found.change), *(text for _, text in said)])
     return Summary(
         headline=_headline(found, len(remarks)), context=context, items=items, footer=" ".join(_limits(found))
     )
@@ -143,15 +161,13 @@ def _headline(found: ChangeResult, remarks: int) -> str:
     return f"Not checked: {left} of {counted(total, 'difference')}.{rest * bool(simulated)}"
 
 
-def _of_images(found: ChangeResult, restarts: Mapping[str, Sequence[Ref]]) -> str:
+def _of_images(found: ChangeResult, restarts: _Restarts) -> str:
     """The one line for the most common change, in which only images differ; else empty."""
-    played = [ref for words, refs in restarts.items() if words != _NOT_PLAYED for ref in refs]
+    played = [ref for (how, _), refs in restarts.items() if how is not _Restart.NOT_PLAYED for ref in refs]
     if not played or any(e != Difference(e.about, IMAGE) for e in found.differences) or _unanswered(found.result):
         return ""
-    who, images = (
-        some_names([ref.name for ref in played]),
-        "image was" if len(found.differences) == 1 else "images were",
-    )
+    who = some_names([ref.name for ref in played])
+    images = "image was" if len(found.differences) == 1 else "images were"
     return f"The rollout of {who} was simulated, and brings no new finding. The new {images} not checked."
 
 
@@ -200,12 +216,11 @@ def _deletions(change: Change) -> Iterator[str]:
         yield f"Removed from the files, but not pruned: {_listed(change.unpruned)}."
 
 
-def _restarts(found: ChangeResult) -> dict[str, list[Ref]]:
-    """The workloads that restart without a new finding, by the words for how that goes."""
+def _restarts(found: ChangeResult) -> _Restarts:
     change, failing = found.change, {each.about for each in findings(found.result.answers) if each.name == CHANGE.name}
     in_doubt = {Ref.to(each.new) for each in change.refused}
     in_doubt |= {each.objects[0] for each in found.notes if each.rule == "lost-name" and not each.accepted}
-    groups: dict[str, list[Ref]] = {}
+    groups: _Restarts = {}
     for ref in map(Ref.to, workloads_of(change.after)):
         rows = [row.own for row in found.result.rows if str(ref) in row.workloads]
         is_restarted = change.changes(ref, "spec", "template") and ref not in in_doubt
@@ -215,17 +230,15 @@ def _restarts(found: ChangeResult) -> dict[str, list[Ref]]:
     return groups
 
 
-def _restart(row: ServiceResult) -> str:
+def _restart(row: ServiceResult) -> tuple[_Restart, str]:
     cell = row.outcomes[CHANGE.name]
     if cell.is_outage:
-        return (
-            f"Restarts with a known {f'outage of {duration(cell.seconds)}' if cell.grade is Grade.DOWN else 'finding'}"
-        )
+        return (_Restart.OUTAGE, duration(cell.seconds)) if cell.grade is Grade.DOWN else (_Restart.FINDING, "")
     if ROLLOUT in row.outcomes and row.outcomes[ROLLOUT].feared:
-        return "Restarts, and whether that goes well depends on an assumption (-v)"
+        return _Restart.FEARED, ""
     if cell.grade is Grade.SOME:
-        return f"Restarts, and some requests fail for {duration(cell.partly_seconds)}"
-    return _SMOOTH if cell.grade is Grade.OK else _NOT_PLAYED
+        return _Restart.ERRORS, duration(cell.partly_seconds)
+    return _Restart.SMOOTH if cell.grade is Grade.OK else _Restart.NOT_PLAYED, ""
 
 
 def _limits(found: ChangeResult) -> Iterator[str]:

@@ -7,9 +7,10 @@ it in a part that was not read.
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import Any
+from typing import Any, NamedTuple
 
 import attrs
 from attrs import Factory
@@ -17,7 +18,7 @@ from attrs import Factory
 from clusterproof.checker.drill.plan.appliers import Delivery, deliveries, deployers_in
 from clusterproof.checker.drill.plan.unread import files_of_unrendered
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.units import Skipped, Unit
+from clusterproof.checker.inputs.repository.units import BASE, Skipped, Unit
 from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
 from clusterproof.data_classes import frozen
@@ -33,6 +34,18 @@ from clusterproof.models.kubernetes.setup.workloads import replicas_of, workload
 Path = tuple[str, ...]
 """The keys that lead to a field, and the positions in lists."""
 _ACCOUNT = ("spec", "template", "spec", "serviceAccountName")
+_VERSION = re.compile(r"[?&](?:ref|version)=[^&]*|(?<![a-z])v?\d+(?:\.\d+)+(?:-(?:alpha|beta|rc)[.\d]*)?|[0-9a-f]{40}")
+"""Matches the version in the URL of a remote base."""
+
+
+class MissingUnit(NamedTuple):
+    """A unit or a file that was not read."""
+
+    kind: str
+    name: str
+    """The same in all versions."""
+    settings: str
+    """All else that is known about what it would deploy."""
 
 
 @frozen(kw_only=True, eq=False, slots=False)
@@ -60,13 +73,16 @@ class Version:
         return any(stored) and 2 * sum(stored) >= len(stored)
 
     @cached_property
-    def gaps(self) -> Mapping[tuple[object, ...], Omission]:
-        """The units and files that were not read, each by all that is known about what they would deploy."""
-        deployers, found = deployers_in(self.folders.values()), dict[tuple[object, ...], Omission]()
+    def gaps(self) -> Mapping[MissingUnit, Omission]:
+        """The units and files that were not read."""
+        deployers, found = deployers_in(self.folders.values()), dict[MissingUnit, Omission]()
         for each in self.manifests.omitted:
-            if not is_one_object(each):
+            if each.kind == BASE:
+                found[MissingUnit(BASE, _VERSION.sub("", each.name), each.name)] = each
+            elif not is_one_object(each):
                 deployer = deployers.get((each.kind, each.name))
-                found[each.kind, self._relative(each.name), deployer and str(deployer.value("spec"))] = each
+                settings = str(deployer and deployer.value("spec"))
+                found[MissingUnit(each.kind, self._relative(each.name), settings)] = each
         return found
 
     def gaps_beside(self, other: Version) -> list[Omission]:
@@ -84,14 +100,19 @@ class Version:
 
     @cached_property
     def unread(self) -> Mapping[Ref, object]:
-        """The content of all else that is deployed: objects of Flux and Argo CD, encrypted ones, unrendered files."""
-        found = dict[Ref, object]()
-        for each in self.unread_objects:
-            found[Ref(each.kind, each.name, each.namespace or "default")] = plain(each.node)
-        for folder in self.folders.values():
-            for unit, files in files_of_unrendered(folder, deployers_in([folder]).values()):
-                found[Ref(unit.kind.lower(), self._relative(unit.name))] = files
-        return found
+        """The content of all else that is deployed: objects of Flux and Argo CD, and encrypted ones."""
+        return {
+            Ref(each.kind, each.name, each.namespace or "default"): plain(each.node) for each in self.unread_objects
+        }
+
+    @cached_property
+    def unread_files(self) -> Mapping[Ref, object]:
+        """The checksums of the files that were not rendered, by their unit."""
+        return {
+            Ref(unit.kind.lower(), self._relative(unit.name)): files
+            for folder in self.folders.values()
+            for unit, files in files_of_unrendered(folder, deployers_in([folder]).values())
+        }
 
     @cached_property
     def unread_objects(self) -> Sequence[Resource]:
@@ -130,12 +151,13 @@ class Version:
         return next((os.path.relpath(name, top) for top in inside), name)
 
 
-def _may_make(gap: tuple[object, ...], ref: Ref, unit: Unit | None, others: Collection[tuple[object, ...]]) -> bool:
+def _may_make(gap: MissingUnit, ref: Ref, unit: Unit | None, others: Collection[MissingUnit]) -> bool:
     """Whether a unit that was not read may have an object. One that only has other settings must show a sign of it."""
-    kind, name, spec = map(str, gap)
-    earlier = [str(each[2]) for each in others if each[:2] == gap[:2]]
-    is_named = name in ref.name or (ref.name in spec and not any(ref.name in each for each in earlier))
-    return not earlier or is_named or (unit is not None and (unit.kind, unit.name) == (kind, name))
+    earlier = [each.settings for each in others if each[:2] == gap[:2]]
+    repository = re.search(r"\.\w+[/:][^/]+/([\w-]+)", gap.name) if gap.kind == BASE else None  # host/owner/NAME
+    is_named = (repository[1] if repository else gap.name) in ref.name
+    is_named |= ref.name in gap.settings and not any(ref.name in each for each in earlier)
+    return not earlier or is_named or (unit is not None and (unit.kind, unit.name) == gap[:2])
 
 
 def is_one_object(omission: Omission) -> bool:
@@ -162,7 +184,7 @@ class Change:
     """The objects that leave the files, but stay in the cluster."""
     uncompared: Sequence[Ref]
     unread: Mapping[Ref, Collection[Path]]
-    """The fields and files that differ in `Version.unread`."""
+    """The fields that differ in `Version.unread`, and the files that differ in `Version.unread_files`."""
     refused: Sequence[RefusedUpdate]
     replaced: Sequence[Ref]
     """The updated objects that are deleted and created again."""
@@ -247,10 +269,10 @@ def _unread(old: Version, new: Version, changed: Collection[Ref]) -> dict[Ref, C
     deployers = (side.objects[ref].deployer for side in (old, new) for ref in changed if ref in side.objects)
     shown = {(each.kind, each.name) for each in deployers} - {key[:2] for key in new.gaps}
     shown |= {(ref.kind, ref.name) for ref in (*old.objects, *new.objects)}
-    refs = [] if old.is_cluster else [ref for ref in {**new.unread, **old.unread} if (ref.kind, ref.name) not in shown]
-    found = {ref: [*_differences(old.unread.get(ref), new.unread.get(ref), (), is_stored=False)] for ref in refs}
-    is_in_both = {ref: ref in old.unread and ref in new.unread for ref in refs}
-    return {ref: paths for ref, paths in found.items() if paths and (is_in_both[ref] or ref.kind[0].isupper())}
+    objects = {ref: (old.unread.get(ref), new.unread.get(ref)) for ref in {**new.unread, **old.unread}}
+    pairs = {ref: pair for ref, pair in objects.items() if (ref.kind, ref.name) not in shown}
+    pairs |= {ref: (old.unread_files[ref], files) for ref, files in new.unread_files.items() if ref in old.unread_files}
+    return {} if old.is_cluster else {ref: paths for ref, pair in pairs.items() if (paths := [*differing(*pair)])}
 
 
 def _with_replicas_of(cluster: Manifests, manifests: Manifests) -> Manifests:
@@ -294,19 +316,20 @@ def _fields(old: WrittenObject, new: WrittenObject) -> set[Path]:
     if old.node == new.node:
         return set()
     is_live = old.source.file.startswith(LIVE)
-    found = {*_differences(plain(old.node), plain(new.node), (), is_stored=old.is_stored or is_live)}
+    found = {*differing(plain(old.node), plain(new.node), is_stored=old.is_stored or is_live)}
     found -= {path for path in found if is_live and at(plain(old.node), *path) == ""}  # values are not read
     return {path for path in found if path != ("metadata", "namespace")}
 
 
-def _differences(old: Any, new: Any, path: Path, *, is_stored: bool) -> Iterator[Path]:
+def differing(old: Any, new: Any, path: tuple[Any, ...] = (), *, is_stored: bool = False) -> Iterator[tuple[Any, ...]]:
+    """The paths of the smallest parts in which two plain values differ. is_stored: the old one may have more."""
     if isinstance(old, Mapping) and isinstance(new, Mapping):
         is_whole = not is_stored or path[-1:] in (("selector",), ("matchLabels",))
-        for key in {**old, **new} if is_whole else new:
-            yield from _differences(at(old, key), at(new, key), (*path, key), is_stored=is_stored and not is_whole)
+        for key in {**new, **old} if is_whole else new:
+            yield from differing(old.get(key), new.get(key), (*path, key), is_stored=is_stored and not is_whole)
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for number, pair in enumerate(zip(old, new, strict=True)):
-            yield from _differences(*pair, (*path, str(number)), is_stored=is_stored)
+            yield from differing(*pair, (*path, str(number)), is_stored=is_stored)
     elif old != new and not (is_stored and is_part_of(new, old)):
         yield path
 

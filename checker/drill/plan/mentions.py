@@ -17,7 +17,8 @@ _NO_REFERENCE = re.compile(r"(?i)label|selector|^(?:metadata\.(?!annotations)|st
 def mentions(change: Change, gone: Collection[Ref], staying: Collection[Ref]) -> Iterator[tuple[Ref, Ref, str, Source]]:
     """Each object that still has the name of one that is gone, with that one, the first such field, and its place."""
     new = change.new
-    unread = [ref for ref in change.unread if ref not in new.unread and ref not in staying]
+    left = change.old.unread.keys() - new.unread.keys()
+    unread = [ref for ref in change.unread if ref in left and ref not in staying]
     deleted = [*(ref for ref in gone if ref not in change.unpruned and ref.kind != "Namespace"), *unread]
     shared = {(ref.namespace, ref.name) for ref in (*staying, *new.unread)}
     read = (Resource(each.node, each.source.file) for each in new.manifests.written if not each.made_by)

@@ -31,7 +31,7 @@ from clusterproof.checker.inputs.repository.kustomizations import (
     with_paths,
 )
 from clusterproof.checker.inputs.repository.kustomize_origins import Origins
-from clusterproof.checker.inputs.repository.units import CHART, NotRenderedError, Rendered, Unit
+from clusterproof.checker.inputs.repository.units import BASE, CHART, NotRenderedError, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
@@ -232,7 +232,7 @@ class _Build:
         if text in kustomization.remote:
             if self.workspace.settings.fetch or key not in INCLUDES[:2]:
                 return [text]
-            omission = Omission(kind="base", name=text, reason=Reason.REMOTE, detail=text, source=item.source)
+            omission = Omission(kind=BASE, name=text, reason=Reason.REMOTE, detail=text, source=item.source)
             self.into.omitted.append(omission)
             return []
         if key in PLUGINS and text:

@@ -16,6 +16,8 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 FILES, KUSTOMIZATION, CHART, COMMAND = "files", "kustomization", "chart", "command"
+BASE = "base"
+"""The kind of the omission for a remote base of a kustomization."""
 Applier = Literal["kubectl", "helm", "flux", "flux-helm", "argocd", "unknown"]
 _APPLIERS: Mapping[str, Applier] = {
     FILES: "kubectl",

@@ -61,6 +61,7 @@ from clusterproof.models.kubernetes.manifests.status import StatusReader
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects
 
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
+Parsed = tuple[Fields, ModelledObject | OtherObject, WrittenObject]
 _VARIABLE = re.compile(
     r"\$[{(A-Z]|{{|\(\(\w+\)\)|__[A-Z]\w*__|%[A-Z_]+%"
     r'|"[^" ]*<(?!nil>|no value>)\w[\w -]*>[^" ]*"'  # Go prints these two for a value that is missing
@@ -120,9 +121,14 @@ def load_document_texts(
     return loader.manifests()
 
 
-def load_resources(resources: Iterable[Resource], custom: Readers, operator_kinds: Table) -> Manifests:
-    """The objects of documents that were accepted before, such as patched ones, with what their operators make."""
-    loader = _Loader(custom, "")
+def load_resources(
+    resources: Iterable[Resource], custom: Readers, operator_kinds: Table, parsed: dict[int, Parsed] | None = None
+) -> Manifests:
+    """The objects of documents that were accepted before, such as patched ones, with what their operators make.
+
+    parsed: keeps the objects by the ids of their nodes, for a caller that loads the same documents again and again.
+    """
+    loader = _Loader(custom, "", parsed=parsed)
     for resource in resources:
         loader.add(resource)
     loader.add_generated(operator_kinds)
@@ -134,6 +140,7 @@ class _Loader:
     custom: Readers
     namespace: str
     keep_going: bool = False
+    parsed: dict[int, Parsed] | None = None
     secrets: SecretValues = Factory(SecretValues)
     read: dict[ObjectKey, tuple[ModelledObject | OtherObject, WrittenObject]] = Factory(dict)
     stored: StoredObjects = Factory(StoredObjects)
@@ -230,9 +237,7 @@ class _Loader:
             metadata = evolve(real.metadata, annotations={**assumed.metadata.annotations, **real.metadata.annotations})
             self.read[new.key] = evolve(real, selector=assumed.selector, metadata=metadata), written
 
-    def _parsed(
-        self, resource: Resource, *, is_stored: bool = False
-    ) -> tuple[Fields, ModelledObject | OtherObject, WrittenObject]:
+    def _parsed(self, resource: Resource, *, is_stored: bool = False) -> Parsed:
         top = Fields.of(resource.node, "", Document(resource.file, f"{resource.kind}/{resource.name}"))
         read = read_object(top, self.custom)
         written = WrittenObject(
@@ -264,7 +269,8 @@ class _Loader:
         if (resource.group, resource.kind) == KIND_CONFIG:
             self.notes.append(one_line(f"{resource.source}: the kind cluster configuration is not a manifest."))
             return
-        top, read, written = self._parsed(resource, is_stored=is_stored)
+        known, key = {} if self.parsed is None else self.parsed, id(resource.node)
+        top, read, written = known[key] = known.get(key) or self._parsed(resource, is_stored=is_stored)
         document = top.document
         if written.key in self.read and not self._replaces(top, read, written):
             return

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -243,3 +244,27 @@ def test_a_certain_break(change: Callable[..., Any], before: Files, after: Files
 
     assert says in text
     assert found == code
+
+
+@pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize on the PATH")
+@pytest.mark.parametrize(
+    ("url", "is_deleted"),
+    [
+        ("https://git.invalid/vendor/issuer//config?ref=v1.{}.0", True),
+        ("https://git.invalid/vendor/issuer/releases/v1.{}.0/all.yaml", True),
+        ("https://git.invalid/vendor/login//config?ref=v1.{}.0", False),
+        ("https://git.invalid/vendor/issuer-{}//config", False),
+    ],
+)
+def test_a_new_version_of_a_remote_base(change: Callable[..., Any], url: str, is_deleted: bool) -> None:
+    """It hides a deletion only if it is named like the object, or if it is another base."""
+    reader = workload(container={"envFrom": [{"secretRef": {"name": "login"}}]})
+    old, new = (
+        {"kustomization.yaml": f"resources: [all.yaml, '{url.format(number)}']", "all.yaml": as_text(*objects)}
+        for number, objects in enumerate(([reader, thing("Secret", "login")], [reader]))
+    )
+
+    _, _, data = change(old, new)
+
+    assert data["deleted" if is_deleted else "uncompared"] == ["Secret/login"]
+    assert data["not_checked"]
