@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.assumed_labels import pod_counts
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, pod_requests
-from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
 RESOURCES = ("cpu", "memory")
 MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}
@@ -19,7 +18,7 @@ MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}
 
 def with_capacity(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
     """Keep the nodes if all pods fit. Otherwise enlarge each node until it holds all pods, even during a rollout."""
-    pods = [(Counter(pod_requests(spec)), count) for spec, count in _pods(manifests)]
+    pods = [(Counter(pod_requests(spec)), count) for spec, count in pod_counts(manifests)]
     found = shortage(manifests, topology.nodes)
     if (found is None or found.lost) and all(_fits(requests, node) for requests, _ in pods for node in topology.nodes):
         return topology
@@ -37,13 +36,6 @@ def _larger(node: api.NodeSpec, wanted: Counter[str]) -> dict[str, int]:
     """Twice the CPU and memory of a node, plus the wanted devices such as GPUs."""
     twice = {name: 2 * node.allocatable[name] for name in RESOURCES}
     return {**node.allocatable, **{name: amount for name, amount in wanted.items() if "/" in name}, **twice}
-
-
-def _pods(manifests: api.Manifests) -> Iterator[tuple[api.PodSpec, int]]:
-    """The pod spec of each workload and Job, with the most pods that one node may have to run."""
-    yield from ((template_of(each).spec, replicas_of(each) or 1) for each in workloads_of(manifests))
-    jobs = (*manifests.jobs, *(each.job for each in manifests.cron_jobs))
-    yield from ((each.template.spec, each.parallelism) for each in jobs)
 
 
 def _fits(requests: Counter[str], node: api.NodeSpec) -> bool:

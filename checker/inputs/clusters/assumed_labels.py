@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from typing import Any
 
 import attrs
 
@@ -12,7 +11,14 @@ from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY
-from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, template_of, with_template, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    replicas_of,
+    template_of,
+    with_each_workload,
+    with_pod_spec,
+    workloads_of,
+)
 
 LabelRequirement = tuple[str, tuple[str, ...]]
 """The key of a node label and its allowed values."""
@@ -42,7 +48,7 @@ def with_wanted_labels(topology: api.Topology, manifests: api.Manifests) -> api.
 
 def with_wanted_names(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
     """Give the last workers the names that pods have as their nodeName."""
-    wanted = dict.fromkeys(spec.node_name for spec in _pod_specs(manifests) if spec.node_name)
+    wanted = dict.fromkeys(spec.node_name for spec, _ in pod_counts(manifests) if spec.node_name)
     free = (node.name for node in reversed(topology.nodes) if node.role == "worker" and node.name not in wanted)
     new = dict(zip(free, (name for name in wanted if all(name != each.name for each in topology.nodes)), strict=False))
     nodes = (
@@ -55,7 +61,7 @@ def with_wanted_names(topology: api.Topology, manifests: api.Manifests) -> api.T
 def contested_labels(manifests: api.Manifests) -> frozenset[str]:
     """The label keys for which workloads require different values. These mark node pools of unknown size."""
     wanted: dict[str, set[frozenset[str]]] = {}
-    for spec in _pod_specs(manifests):
+    for spec, _ in pod_counts(manifests):
         for key, values in _pod_requirements(spec):
             wanted.setdefault(key, set()).add(frozenset(values))
     return frozenset(key for key, found in wanted.items() if len(found) > 1 and key not in (HOSTNAME, ZONE))
@@ -74,22 +80,18 @@ def without_labels(manifests: api.Manifests, keys: Collection[str]) -> api.Manif
         return attrs.evolve(term, match_expressions=tuple(e for e in term.match_expressions if e.key not in keys))
 
     def indifferent(workload: Workload) -> Workload:
-        template = template_of(workload)
-        before = template.spec.required_node_affinity
+        spec = template_of(workload).spec
+        before = spec.required_node_affinity
         terms = None if before is None else tuple(map(term_without, before))
         if terms != before and not all(each.match_expressions or each.match_fields for each in terms or ()):
             terms = None  # a term that asked for nothing else is met by every node
-        selector = {key: value for key, value in template.spec.node_selector.items() if key not in keys}
-        preferred = tuple(
-            e for e in template.spec.preferred_node_affinity if term_without(e.preference) == e.preference
+        selector = {key: value for key, value in spec.node_selector.items() if key not in keys}
+        preferred = tuple(e for e in spec.preferred_node_affinity if term_without(e.preference) == e.preference)
+        return with_pod_spec(
+            workload, node_selector=selector, required_node_affinity=terms, preferred_node_affinity=preferred
         )
-        spec = attrs.evolve(
-            template.spec, node_selector=selector, required_node_affinity=terms, preferred_node_affinity=preferred
-        )
-        return with_template(workload, attrs.evolve(template, spec=spec))
 
-    changed: dict[str, Any] = {name: tuple(map(indifferent, getattr(manifests, name))) for name in FIELDS if keys}
-    return attrs.evolve(manifests, **changed)
+    return with_each_workload(manifests, indifferent) if keys else manifests
 
 
 def _pod_requirements(spec: api.PodSpec) -> Iterator[LabelRequirement]:
@@ -97,25 +99,25 @@ def _pod_requirements(spec: api.PodSpec) -> Iterator[LabelRequirement]:
     yield from _term_requirements(spec.required_node_affinity)
 
 
-def _pod_specs(manifests: api.Manifests) -> Iterator[api.PodSpec]:
-    """The specs of all pods, including those of Jobs and CronJobs."""
-    yield from (template_of(each).spec for each in workloads_of(manifests))
-    yield from (each.template.spec for each in manifests.jobs)
-    yield from (each.job.template.spec for each in manifests.cron_jobs)
+def pod_counts(manifests: api.Manifests) -> Iterator[tuple[api.PodSpec, int]]:
+    """The pod spec of each workload and Job, with the most pods that one node may have to run."""
+    yield from ((template_of(each).spec, replicas_of(each) or 1) for each in workloads_of(manifests))
+    jobs = (*manifests.jobs, *(each.job for each in manifests.cron_jobs))
+    yield from ((each.template.spec, each.parallelism) for each in jobs)
 
 
 def _topology_keys(manifests: api.Manifests) -> Iterator[tuple[str, int]]:
     """The topology keys of hard spread constraints and pod affinity, each with the number of domains it needs."""
-    for spec in _pod_specs(manifests):
+    for spec, _ in pod_counts(manifests):
         yield from ((each.topology_key, max(each.min_domains or 0, MIN_DOMAINS)) for each in hard_constraints(spec))
         yield from ((each.topology_key, MIN_DOMAINS) for each in spec.required_pod_affinity)
 
 
 def wanted_labels(manifests: api.Manifests) -> Iterator[LabelRequirement]:
     """The labels without which some pod or its volume fits on no node."""
-    for spec in _pod_specs(manifests):
+    for spec, _ in pod_counts(manifests):
         yield from _pod_requirements(spec)
-    claims = any(spec.claims for spec in _pod_specs(manifests))
+    claims = any(spec.claims for spec, _ in pod_counts(manifests))
     if claims or any(each.volume_claim_templates for each in manifests.stateful_sets):
         for volume in manifests.persistent_volumes:
             yield from _term_requirements(volume.nodes)

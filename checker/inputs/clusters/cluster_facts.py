@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import Any
 
 from clusterproof.checker.inputs.clusters.inputs import Inputs, modelled
@@ -88,10 +89,7 @@ def _nodes_text(topology: Topology) -> str:
 def _workloads_text(inputs: Inputs) -> str:
     found = modelled(inputs.applied[0])
     if len(found) > MAX_NAMES:
-        counts: dict[str, int] = {}
-        for kind, _ in found:
-            counts[kind] = counts.get(kind, 0) + 1
-        return ", ".join(counted(count, kind) for kind, count in counts.items())
+        return ", ".join(counted(count, kind) for kind, count in Counter(kind for kind, _ in found).items())
     return ", ".join(_object_text(kind, each) for kind, each in found)
 
 

@@ -10,12 +10,10 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
-from clusterproof.components import unbounded
 from clusterproof.models.kubernetes.api import Topology
-from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, FaultBudget, Scope
 from clusterproof.models.kubernetes.components import user_commands
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
@@ -65,23 +63,18 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
             raise unknown("fault", name, FAULTS, request.place("faults", name))
         if not choice.heals and name not in HEALS:
             raise UsageError.at(request.place("faults", name), f"{name} never heals; leave heals out")
-        budget = unbounded if choice.budget == "unbounded" else choice.budget
-        faults[name] = FaultBudget(budget=budget, heals=choice.heals)
-    settings = request.settings
-    flags = {
-        flag: checked_choice(request, flag, settings.get(flag, "true"), ("true", "false")) == "true"
-        for flag in DRAIN_FLAGS
-    }
+        faults[name] = FaultBudget(budget=choice.in_language, heals=choice.heals)
+    flags = {flag: request.choice(flag, "true", "false") == "true" for flag in DRAIN_FLAGS}
     allowed = user_actions(request.actions, _object_names(inputs), **flags)
     if _may_replace_twice(request):
         allowed["user_actions"] = attrs.evolve(allowed["user_actions"], pods_per_replica=REPLACED_TWICE)
     needs_delays = not NEED_DELAYS.isdisjoint(map(dashed, request.properties))
     return Scope(
         faults=faults,
-        timing=checked_choice(request, "timing", settings.get("timing", "timed"), ("timed", "untimed")),
-        start=checked_choice(request, "start", settings.get("start", "deployed"), STARTS),
+        timing=request.choice("timing", "timed", "untimed"),
+        start=request.choice("start", *STARTS),
         scheduler=_scheduler(request, inputs.topology),
-        startup_seconds=_startup_seconds(request),
+        startup_seconds=startup_seconds(request.settings.get("startup", DEFAULT), request.place_of_setting("startup")),
         traffic=traffic_of(request, inputs.applied, default_on=needs_delays),
         as_in_first_release=request.older,
         reductions=request.reductions,
@@ -114,20 +107,11 @@ def _object_names(inputs: Inputs) -> dict[str, list[str]]:
 
 def _scheduler(request: Request, topology: Topology) -> SchedulerChoice:
     """How the scheduler chooses among the feasible nodes."""
-    given: SchedulerChoice = checked_choice(
-        request, "scheduler", request.settings.get("scheduler", SCHEDULERS[0]), SCHEDULERS
-    )
+    given: SchedulerChoice = request.choice("scheduler", *SCHEDULERS)
     why = why_not_scored(len(topology.nodes), topology.kubernetes_version)
     if given == "highest-score" and why:
-        place = request.place("scope", "scheduler") or f"--set scheduler={given}"
-        raise UsageError.at(place, f"{why}; write any-feasible-node")
+        raise UsageError.at(request.place_of_setting("scheduler"), f"{why}; write any-feasible-node")
     return given
-
-
-def _startup_seconds(request: Request) -> int:
-    """The seconds that a container needs before it listens, unless its workload has its own setting."""
-    text = request.settings.get("startup", DEFAULT)
-    return startup_seconds(text, request.place("scope", "startup") or f"--set startup={text}")
 
 
 def _namespaces(inputs: Inputs) -> list[str]:
@@ -144,10 +128,5 @@ def _autoscaled_workloads(inputs: Inputs) -> list[str]:
 
 def _names(inputs: Inputs, kind: str) -> list[str]:
 
-    found = [
-        qualified(each.metadata.namespace, each.metadata.name)
-        for manifests in inputs.applied
-        for each_kind, each in modelled(manifests)
-        if each_kind == kind
-    ]
-    return list(dict.fromkeys(found))
+    found = (each for manifests in inputs.applied for own, each in modelled(manifests) if own == kind)
+    return list(dict.fromkeys(Ref.to(each).qualified_name for each in found))

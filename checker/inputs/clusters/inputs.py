@@ -27,7 +27,6 @@ from clusterproof.checker.inputs.repository.guessing.search import folders_among
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import choices, headline, refusal, sentence
 from clusterproof.checker.inputs.targets.programs import STANDARD_INPUT
-from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
@@ -172,7 +171,7 @@ def _nothing_to_check(request: Request, skipped: Sequence[str]) -> str:
 
 def read_topology(request: Request, nodes: Sequence[ParsedDocument] = ()) -> Topology:
     """The nodes: those that were found among the manifests, or else from a file or from the settings."""
-    given = checked_choice(request, "control_plane", request.settings.get("control_plane", "kind"), CONTROL_PLANES)
+    given = request.choice("control_plane", *CONTROL_PLANES)
     version, is_exact = _version(request), request.drill is None  # a proof must be about the real version
     if nodes:
         topology = topology_of(nodes, version, is_exact=is_exact)
@@ -203,8 +202,7 @@ def _version(request: Request) -> str:
     try:
         return known_version(text)
     except ValueError as error:
-        place = request.place("scope", "kubernetes_version") or f"--set kubernetes_version={text}"
-        raise UsageError.at(place, f"{error}") from None
+        raise UsageError.at(request.place_of_setting("kubernetes_version"), f"{error}") from None
 
 
 def modelled(manifests: Manifests) -> list[tuple[str, Any]]:

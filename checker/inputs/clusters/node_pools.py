@@ -11,7 +11,6 @@ from typing import Any, Literal
 import attrs
 
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.data_classes import frozen
@@ -92,7 +91,8 @@ def pools_of(request: Request, nodes: Sequence[NodeSpec], written: Sequence[Writ
         described = [_karpenter_replacement(each, len(workers)) for each in node_pools.values()]
         how = max(described, key=lambda each: each.at_a_time(len(workers)), default=Replacement())
         found = {node.name: ("", how) for node in workers}
-    chosen, overrides = _chosen_provider(request), _overrides(request)
+    chosen = PROVIDERS[request.choice("replacement", *PROVIDERS)] if "replacement" in request.settings else None
+    overrides = _overrides(request)
     found = {name: (pool, attrs.evolve(chosen or how, **overrides)) for name, (pool, how) in found.items()}
     return {name: (pool, how) for name, (pool, how) in found.items() if how.at_a_time(1)}
 
@@ -124,27 +124,13 @@ def _amount(text: str) -> int | str:
     return text if text.endswith("%") else int(text)
 
 
-def _choice(request: Request, key: str, known: tuple[str, ...]) -> Any:
-    return checked_choice(request, key, request.settings[key], known)
-
-
-def _chosen_provider(request: Request) -> Replacement | None:
-    if "replacement" not in request.settings:
-        return None
-    return PROVIDERS[_choice(request, "replacement", tuple(PROVIDERS))]
-
-
 def _overrides(request: Request) -> dict[str, Any]:
     """The fields that the user sets."""
-    settings, found = request.settings, dict[str, Any]()
-
-    def place(key: str) -> str:
-        return request.place("scope", key) or f"--set {key}={settings[key]}"
-
+    settings, place, found = request.settings, request.place_of_setting, dict[str, Any]()
     if "new_nodes_first" in settings:
-        found["new_nodes_first"] = _choice(request, "new_nodes_first", ("all", "each", "none"))
+        found["new_nodes_first"] = request.choice("new_nodes_first", "all", "each", "none")
     if "force_drain" in settings:
-        found["force_drain"] = _choice(request, "force_drain", ("true", "false")) == "true"
+        found["force_drain"] = request.choice("force_drain", "true", "false") == "true"
     if "drain_limit" in settings:
         text = settings["drain_limit"]
         found["drain_limit"] = None if text == "none" else duration_seconds(text, place("drain_limit"))

@@ -13,49 +13,31 @@ import attrs
 
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import KINDS, name_among
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import Request, is_number
 from clusterproof.checker.inputs.targets.startup import startup_seconds
-from clusterproof.models.kubernetes.api import Manifests, NodeSpec, PodSpec, Topology
+from clusterproof.models.kubernetes.api import Manifests, NodeSpec, Topology
 from clusterproof.models.kubernetes.api.pods import MemoryUse
 from clusterproof.models.kubernetes.api.quantity import resource_amount
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, with_pod_spec
 from clusterproof.wording import counted
 
 SIZES = {"node_cpu": "cpu", "node_memory": "memory"}
 """The settings for the resources of each node."""
 MAX_WORKERS = 5000
 MAX_REPLICAS = 1000
-_KINDS = {
-    "deployment": "deployments",
-    "replicaset": "replica_sets",
-    "statefulset": "stateful_sets",
-    "daemonset": "daemon_sets",
-    "poddisruptionbudget": "pod_disruption_budgets",
-    "pod": "pods",
-}
+_KINDS = {kind.lower(): name for name, kind in (FIELDS | {"pod_disruption_budgets": "PodDisruptionBudget"}).items()}
+"""The fields of Manifests, by the kinds that have parameters."""
 _FIELDS = {
-    "deployment": {
-        "replicas": "replicas",
-        "maxSurge": "max_surge",
-        "maxUnavailable": "max_unavailable",
-        "minReadySeconds": "min_ready_seconds",
-    },
-    "replicaset": {"replicas": "replicas", "minReadySeconds": "min_ready_seconds"},
-    "statefulset": {
-        "replicas": "replicas",
-        "partition": "partition",
-        "maxUnavailable": "max_unavailable",
-        "minReadySeconds": "min_ready_seconds",
-    },
-    "daemonset": {
-        "maxSurge": "max_surge",
-        "maxUnavailable": "max_unavailable",
-        "minReadySeconds": "min_ready_seconds",
-    },
-    "poddisruptionbudget": {"minAvailable": "min_available", "maxUnavailable": "max_unavailable"},
-    "pod": {},
+    "deployment": ("replicas", "maxSurge", "maxUnavailable", "minReadySeconds"),
+    "replicaset": ("replicas", "minReadySeconds"),
+    "statefulset": ("replicas", "partition", "maxUnavailable", "minReadySeconds"),
+    "daemonset": ("maxSurge", "maxUnavailable", "minReadySeconds"),
+    "poddisruptionbudget": ("minAvailable", "maxUnavailable"),
+    "pod": (),
 }
+"""The model has the same names in snake case."""
 _OF_PODS = ("startup", "memory")
 """The parameters of every kind with pods: the seconds until a container listens, and the memory that a pod uses."""
 
@@ -90,10 +72,10 @@ def _parts(key: str) -> tuple[str, str, str]:
 
 
 def _with_parameter(applied: list[Manifests], request: Request, key: str, text: str) -> list[Manifests]:
-    place = request.place("scope", key) or f"--set {key}={text}"
+    place = request.place_of_setting(key)
     kind, name, field = _parts(key)
-    if kind not in _KINDS:
-        raise unknown("kind with parameters", key.partition("/")[0], _KINDS, place)
+    if kind not in _FIELDS:
+        raise unknown("kind with parameters", key.partition("/")[0], _FIELDS, place)
     fields = (*_FIELDS[kind], *(_OF_PODS if kind != "poddisruptionbudget" else ()))
     if field not in fields:
         raise unknown(f"parameter of a {kind}", field, fields, place)
@@ -112,21 +94,19 @@ def _with_parameter(applied: list[Manifests], request: Request, key: str, text: 
 
 def _with_field(each: Any, kind: str, field: str, text: str, place: str) -> Any:
     """Set one field of an object, or a parameter of its pods."""
-    if field in _OF_PODS:
-        pods = each if kind == "pod" else each.template
-        pods = attrs.evolve(pods, spec=_with_behaviour(pods.spec, field, text, place))
-        return pods if kind == "pod" else attrs.evolve(each, template=pods)
-    changed: dict[str, int | str | None] = {_FIELDS[kind][field]: _value(field, text, place)}
+    if field == "startup":
+        return with_pod_spec(each, startup_seconds=startup_seconds(text, place))
+    if field == "memory":
+        return with_pod_spec(each, memory_use=MemoryUse(anywhere=_amount("memory", text, place)))
+    changed: dict[str, int | str | None] = {re.sub("([A-Z])", r"_\1", field).lower(): _value(field, text, place)}
     if kind == "poddisruptionbudget":  # one of the two is set, never both
         changed = {"min_available": None, "max_unavailable": None, **changed}
     return attrs.evolve(each, **changed)
 
 
-def _with_behaviour(spec: PodSpec, field: str, text: str, place: str) -> PodSpec:
-    if field == "startup":
-        return attrs.evolve(spec, startup_seconds=startup_seconds(text, place))
+def _amount(resource: str, text: str, place: str) -> int:
     try:
-        return attrs.evolve(spec, memory_use=MemoryUse(anywhere=resource_amount("memory", text)))
+        return resource_amount(resource, text)
     except ValueError as error:
         raise UsageError.at(place, f"{text!r} {error}") from None
 
@@ -139,21 +119,21 @@ def _qualified(each: Any) -> str:
 def _value(field: str, text: str, place: str) -> int | str:
     if _PERCENT.fullmatch(text) and field not in ("replicas", "partition", "minReadySeconds"):
         return text
-    if not text.isascii() or not text.isdecimal() or len(text) > 9 or int(text) > MAX_REPLICAS:
+    if not is_number(text) or int(text) > MAX_REPLICAS:
         raise UsageError.at(place, f"invalid {field} {text!r}; use a number up to {MAX_REPLICAS}")
     return int(text)
 
 
 def with_workers(topology: Topology, request: Request) -> Topology:
     """The topology with the number of workers in the setting `workers`: the first ones, or copies of the last one."""
-    text = request.settings.get("workers")
-    if text is None:
+    if "workers" not in request.settings:
         return topology
-    wanted = _count(request, "workers", text, MAX_WORKERS)
+    wanted = _count(request, "workers")
     workers = [node for node in topology.nodes if node.role == "worker"]
     if not workers:
-        place = request.place("scope", "workers") or f"--set workers={text}"
-        raise UsageError.at(place, "the cluster has no workers, so their number cannot change")
+        raise UsageError.at(
+            request.place_of_setting("workers"), "the cluster has no workers, so their number cannot change"
+        )
     others = [node for node in topology.nodes if node.role != "worker"]
     prefix = "worker-" if topology.is_managed else f"{topology.name}-worker"
     copies = [_copy(workers[-1], f"{prefix}{number}") for number in range(len(workers) + 1, wanted + 1)]
@@ -165,16 +145,8 @@ def with_workers(topology: Topology, request: Request) -> Topology:
 
 def with_node_size(topology: Topology, request: Request) -> Topology:
     """The topology with the `node_cpu` and `node_memory` of the settings for every node."""
-    size: dict[str, int] = {}
-    for setting, resource in SIZES.items():
-        text = request.settings.get(setting)
-        if text is None:
-            continue
-        place = request.place("scope", setting) or f"--set {setting}={text}"
-        try:
-            size[resource] = resource_amount(resource, text)
-        except ValueError as error:
-            raise UsageError.at(place, f"{text!r} {error}") from None
+    given = (key for key in SIZES if key in request.settings)
+    size = {SIZES[key]: _amount(SIZES[key], request.settings[key], request.place_of_setting(key)) for key in given}
     nodes = (attrs.evolve(node, allocatable={**node.allocatable, **size}) for node in topology.nodes)
     return attrs.evolve(topology, nodes=tuple(nodes))
 
@@ -184,7 +156,7 @@ def with_zones(topology: Topology, request: Request) -> Topology:
     text = request.settings.get("zones")
     if text is None:
         return topology
-    zones = _count(request, "zones", text, MAX_WORKERS)
+    zones = _count(request, "zones")
     place = request.place("scope", "zones") or f"--zones {text}"
     workers = [node for node in topology.nodes if node.role == "worker"]
     if any(ZONE in node.labels for node in workers):
@@ -200,10 +172,10 @@ def with_zones(topology: Topology, request: Request) -> Topology:
     return attrs.evolve(topology, nodes=nodes)
 
 
-def _count(request: Request, key: str, text: str, limit: int) -> int:
-    if not text.isascii() or not text.isdecimal() or not 1 <= int(text[:9]) <= limit:
-        place = request.place("scope", key) or f"--set {key}={text}"
-        raise UsageError.at(place, f"invalid number of {key} {text!r}; use 1 to {limit}")
+def _count(request: Request, key: str) -> int:
+    text = request.settings[key]
+    if not is_number(text) or not 1 <= int(text) <= MAX_WORKERS:
+        raise UsageError.at(request.place_of_setting(key), f"invalid number of {key} {text!r}; use 1 to {MAX_WORKERS}")
     return int(text)
 
 

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.inputs.targets.errors import unknown
-from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.models.kubernetes.api import Manifests
@@ -36,13 +35,9 @@ def traffic_of(request: Request, applied: Sequence[Manifests], *, default_on: bo
     for key in request.settings:
         if "." in key and "/" not in key and key not in TIMES:
             raise unknown("setting", key, TIMES, request.place("scope", key) or f"--set {key}")
-    seconds = {
-        key: duration_seconds(text, request.place("scope", key) or f"--set {key}={text}")
-        for key, text in request.settings.items()
-        if key in TIMES
-    }
-    switch = request.settings.get(DELAYS, "on" if default_on or seconds else "off")
-    if checked_choice(request, DELAYS, {"true": "on", "false": "off"}.get(switch, switch), ("on", "off")) == "off":
+    given = {key: text for key, text in request.settings.items() if key in TIMES}
+    seconds = {key: duration_seconds(text, request.place_of_setting(key)) for key, text in given.items()}
+    if not request.is_on(DELAYS, default=default_on or bool(seconds)):
         return None
     senders = dict(SENDERS)
     for key in seconds.keys() - {KEEPS_LISTENING}:

@@ -15,10 +15,9 @@ from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
-from clusterproof.checker.inputs.repository.environments import Environments
 from clusterproof.checker.inputs.repository.gitops import UnitTree, rendered
 from clusterproof.checker.inputs.repository.isolation.processes import Limits, ProgramError, run_program
-from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations, kustomization_in
+from clusterproof.checker.inputs.repository.kustomizations import NAMES, kustomization_in
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
 from clusterproof.checker.inputs.repository.plain_files import PlainFiles, is_check_file
 from clusterproof.checker.inputs.repository.sources import Declaration, DeclaredSource
@@ -36,10 +35,8 @@ from clusterproof.checker.inputs.repository.units import (
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.omissions import Reason
-from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES, files_in
-from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.resources import Resource, in_default_namespace, with_lines_of
 
 COMMAND_LIMITS = Limits()
@@ -50,7 +47,8 @@ MAX_ERROR_LENGTH = 600
 def read_declared(declaration: Declaration, settings: Settings) -> Deployed:
     """Render the sources, and all that their Flux and Argo CD objects deploy. Raises ManifestError for a wrong path."""
     with closing(Workspace(declaration.file.parent, settings)) as workspace:
-        tree = _DeclaredTree(Kustomizations(workspace), Environments(workspace.folder), excluded=declaration.excluded)
+        tree = _DeclaredTree.of(workspace)
+        tree.excluded = declaration.excluded
         reader = _Reader(workspace, tree, PlainFiles(workspace))
         roots = [unit for source in declaration.sources for unit in reader.units(source)]
         for each in roots:
@@ -258,8 +256,7 @@ def _printed_by(workspace: Workspace, source: DeclaredSource) -> list[Resource]:
         text = run_program([*shell, source.text], workspace.folder, limits=COMMAND_LIMITS)
     except ProgramError as error:
         raise _failure(error, shell[0]) from None
-    documents = parse_manifests(text, "its output", workspace.allowance)
-    nodes = (node for each in documents for node in flatten(each, "its output"))
+    nodes = workspace.objects_in(text, "its output")
     found = [Resource(with_lines_of(each, None, source.place.line), source.place.file) for each in nodes]
     if not any(each.kind for each in found):
         raise NotRenderedError(Reason.FAILED, "it printed no manifests on standard output")

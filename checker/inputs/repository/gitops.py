@@ -7,6 +7,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
+from typing import Self
 
 from attrs import Factory, field
 
@@ -27,6 +28,7 @@ from clusterproof.checker.inputs.repository.units import (
     Unit,
 )
 from clusterproof.checker.inputs.repository.variants import WORKLOADS, repeated_by, rewritten_by
+from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
@@ -74,6 +76,11 @@ class UnitTree:
     _objects: dict[Key, tuple[Resource, Rendered]] = field(init=False, factory=dict)
     _pending: list[tuple[Resource, Rendered]] = field(init=False, factory=list)
     _followed: dict[Key, Rendered] = field(init=False, factory=dict)
+
+    @classmethod
+    def of(cls, workspace: Workspace) -> Self:
+        """A tree without units."""
+        return cls(Kustomizations(workspace), Environments(workspace.folder))
 
     def add(self, new: Rendered, parent: Rendered | None = None) -> None:
         """Accept a unit, unless it is a variant of an earlier one. A chart with workloads replaces plain Services."""

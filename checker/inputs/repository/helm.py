@@ -23,15 +23,13 @@ from clusterproof.checker.inputs.repository.helm_origins import Templates
 from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.checker.inputs.repository.hooks import is_installed_by_helm
 from clusterproof.checker.inputs.repository.isolation.schemas import may_load_more
-from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered
+from clusterproof.checker.inputs.repository.units import CHART, NotRenderedError, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
+from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import READERS
-from clusterproof.models.kubernetes.manifests.lists import flatten
 from clusterproof.models.kubernetes.manifests.resources import Resource, in_default_namespace
 
 API_VERSIONS = (*(f"{version}/{kind}" for version, kind in READERS), "networking.k8s.io/v1/Ingress")
@@ -102,15 +100,12 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
     into.warnings += assembly.warnings
     into.folders |= {*assembly.folders.values()}
     for each in missing:
-        name, source = each.dependency.text("name"), each.dependency.source
-        into.omitted.append(
-            Omission(kind="chart", name=name, reason=Reason.REMOTE, detail=str(_remote(each)), source=source)
-        )
+        unit = Unit(CHART, each.dependency.text("name"))
+        into.omitted.append(NotRenderedError(Reason.REMOTE, str(_remote(each))).omission(unit, each.dependency.source))
     _, *parts = _SOURCE.split(text)
     for template, printed in zip(parts[::2], parts[1::2], strict=True):
         try:
-            documents = parse_manifests(printed, template, workspace.allowance)
-            placed = [templates.placed(node, template) for each in documents for node in flatten(each, template)]
+            placed = [templates.placed(node, template) for node in workspace.objects_in(printed, template)]
         except ManifestError as error:
             into.errors.append(ManifestError(templates.file_of(template), 1, error.field, error.message))
         else:

@@ -32,6 +32,7 @@ WORKLOAD = re.compile(
 _YTT = re.compile(r"""^#@ *load\("|^#@overlay/|^[^#"'\n]*: +#@ """, re.MULTILINE)
 """The templates of ytt are valid YAML, because their code stands in comments."""
 _BEGINNING_BYTES = 4096
+_RENDER_IT = "a template; render it, for example with helm template"
 
 
 @define(eq=False)
@@ -55,12 +56,8 @@ class PlainFiles:
 
     def warnings(self) -> list[str]:
         """The warnings about skipped files, one line for each reason."""
-        lines = (
-            [f"skipped {listed(self._templates)}: a template; render it, for example with helm template."]
-            if self._templates
-            else []
-        )
-        return [*lines, *([f"skipped {listed(self._skipped)}: not a manifest."] if self._skipped else [])]
+        reasons = ((self._templates, _RENDER_IT), (self._skipped, "not a manifest"))
+        return [f"skipped {listed(files)}: {why}." for files, why in reasons if files]
 
     def _objects(self, file: Path, into: Rendered) -> list[Resource]:
         name = self.workspace.shown(file)
@@ -78,9 +75,8 @@ class PlainFiles:
             if not is_template and _TOP_LEVEL_TYPE.search(text):
                 raise
         if is_template and WORKLOAD.search(text):
-            detail = "a template; render it, for example with helm template"
             into.omitted.append(
-                Omission(kind="file", name=name, reason=Reason.VARIABLE, detail=detail, source=Source(name, 1))
+                Omission(kind="file", name=name, reason=Reason.VARIABLE, detail=_RENDER_IT, source=Source(name, 1))
             )
         elif is_template and _TOP_LEVEL_TYPE.search(text):
             self._templates.append(name)

@@ -6,17 +6,11 @@ from contextlib import closing
 from pathlib import Path
 
 from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
-from clusterproof.checker.inputs.repository.environments import Environments
 from clusterproof.checker.inputs.repository.gitops import UnitTree
 from clusterproof.checker.inputs.repository.isolation.border import repository_of
-from clusterproof.checker.inputs.repository.kustomizations import Kustomizations, kustomization_in
+from clusterproof.checker.inputs.repository.kustomizations import kustomization_in
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
-from clusterproof.checker.inputs.repository.units import (
-    FILES,
-    KUSTOMIZATION,
-    Rendered,
-    Unit,
-)
+from clusterproof.checker.inputs.repository.units import FILES, KUSTOMIZATION, Rendered, Unit
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
@@ -24,7 +18,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 def read_kustomization(folder: Path, settings: Settings) -> Deployed:
     """Render one kustomization. Raises NotRenderedError and ManifestError if it cannot be built."""
     with closing(Workspace(folder, settings)) as workspace:
-        tree, file = _tree_of(workspace), kustomization_in(workspace.folder)
+        tree, file = UnitTree.of(workspace), kustomization_in(workspace.folder)
         if file is None:
             raise ManifestError(str(folder), 1, "file", f"has no kustomization.yaml; write -f {folder}")
         workspace.admits_bases = repository_of(workspace.folder) is None
@@ -37,11 +31,7 @@ def read_deployers(file: Path, settings: Settings) -> Deployed:
     """Read a file, and render everything that its Flux and Argo CD objects deploy. Raises ManifestError."""
     with closing(Workspace(file.parent, settings)) as workspace:
         resources = workspace.resources(workspace.folder / file.name)
-        return _alone(_tree_of(workspace), Rendered(Unit(FILES, str(file)), resources))
-
-
-def _tree_of(workspace: Workspace) -> UnitTree:
-    return UnitTree(Kustomizations(workspace), Environments(workspace.folder))
+        return _alone(UnitTree.of(workspace), Rendered(Unit(FILES, str(file)), resources))
 
 
 def _alone(tree: UnitTree, unit: Rendered) -> Deployed:

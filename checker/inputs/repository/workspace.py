@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.repository.isolation.renderers import Renderers
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Unit
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.yaml_nodes import Node
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -134,10 +135,14 @@ class Workspace:
         if path not in self._resources:
             self.inside(path)
             file = self.shown(path)
-            documents = parse_manifests(self.text(path) if text is None else text, file, self.allowance)
-            self._resources[path] = [Resource(node, file) for each in documents for node in flatten(each, file)]
+            nodes = self.objects_in(self.text(path) if text is None else text, file)
+            self._resources[path] = [Resource(node, file) for node in nodes]
             self.secrets.learn(self._resources[path])
         return self._resources[path]
+
+    def objects_in(self, text: str, file: str) -> list[Node]:
+        """The objects in a text, also those in Lists. Raises ManifestError."""
+        return [node for each in parse_manifests(text, file, self.allowance) for node in flatten(each, file)]
 
     def documents(self, path: Path) -> list[Resource]:
         """The whole documents of a file of settings. Raises ManifestError."""

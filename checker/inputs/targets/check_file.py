@@ -32,6 +32,7 @@ from clusterproof.checker.inputs.targets.check_file_keys import (
     KEYS,
     SWITCH,
     UNDETERMINED,
+    refuse_unknown,
 )
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.request import (
@@ -128,8 +129,9 @@ class _Reader:
 
     def request(self, known: Collection[str], whose: str) -> Request:
         top = self.top
-        _refuse_unknown(top, known, whose)
-        self._record_place("target", top, "target")
+        refuse_unknown(top, known, whose)
+        for name in ("target", "accept"):
+            self._record_place(name, top, name)
         self._refuse_empty_paths()
         allowed = top.choice("undetermined", UNDETERMINED, "forbid")
         return Request(
@@ -138,14 +140,14 @@ class _Reader:
             nodes=self._path(top.text("nodes", ""), top, "nodes"),
             cluster=self._path(top.text("cluster", ""), top, "cluster"),
             manifests=tuple(self._path(each, top, "manifests") for each in self._texts("manifests")),
-            actions=self._actions(),
+            actions=tuple(map(self._action, top.items("actions"))),
             faults=self._faults(),
             properties=self._properties(),
             bounds=self._bounds(),
             settings=self._settings(),
             reductions=self._is_on("reductions"),
             allow_undetermined=allowed == "allow",
-            accept=self._accept(),
+            accept=self._texts("accept"),
             drill=self._drill(),
             needs=self._needs(),
             places=self.places,
@@ -167,15 +169,11 @@ class _Reader:
             return entry.node.value
         return bool(self.top.choice(name, SWITCH, "on") == "on")
 
-    def _accept(self) -> tuple[str, ...]:
-        self._record_place("accept", self.top, "accept")
-        return self._texts("accept")
-
     def _drill(self) -> DrillChoice | None:
         fields = self.top.fields("drill")
         if fields is None:
             return DrillChoice() if self.top.has("drill") else None
-        _refuse_unknown(fields, DRILL, "a drill")
+        refuse_unknown(fields, DRILL, "a drill")
         for name in DRILL:
             self._record_place(f"drill.{name}", fields, name)
         lists: dict[str, Any] = {name: self._texts(name, fields) for name in DRILL if name != "fail_on"}
@@ -240,9 +238,9 @@ class _Reader:
         """The values of a mapping, as they would be typed after an option."""
         from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
 
-        fields = self.top.fields(name)
+        fields = self.top.fields_or_empty(name)
         texts: dict[str, str] = {}
-        for key in () if fields is None else fields.names():
+        for key in fields.names():
             node = fields.node.entries[key].node
             if not isinstance(node, ScalarNode):
                 fields.fail(key, "must be one value, such as 3, 30s or false")
@@ -261,10 +259,8 @@ class _Reader:
 
     def _bounds(self) -> dict[str, float | None]:
         texts = self._scalars("bounds")
-        fields = self.top.fields("bounds")
-        if fields is None:
-            return {}
-        _refuse_unknown(fields, BOUNDS, "bounds")
+        fields = self.top.fields_or_empty("bounds")
+        refuse_unknown(fields, BOUNDS, "bounds")
         found: dict[str, float | None] = {}
         for name, text in texts.items():
             try:
@@ -274,9 +270,7 @@ class _Reader:
         return found
 
     def _faults(self) -> dict[str, FaultChoice]:
-        fields = self.top.fields("faults")
-        if fields is None:
-            return {}
+        fields = self.top.fields_or_empty("faults")
         found: dict[str, FaultChoice] = {}
         for name in fields.names():
             self._record_place(f"faults.{dashed(name)}", fields, name)
@@ -289,7 +283,7 @@ class _Reader:
         if not isinstance(fields.node.entries[name].node, MapNode):
             return FaultChoice(budget=self._budget(fields, name))
         nested = fields.fields(name)
-        _refuse_unknown(nested, FAULT, "a fault")
+        refuse_unknown(nested, FAULT, "a fault")
         budget = self._budget(nested, "budget") if nested.has("budget") else 1
         return FaultChoice(budget=budget, heals=nested.boolean("heals", default=True))
 
@@ -300,13 +294,10 @@ class _Reader:
         except UsageError as error:
             fields.fail(name, error.problem)
 
-    def _actions(self) -> tuple[ActionChoice, ...]:
-        return tuple(self._action(fields) for fields in self.top.items("actions"))
-
     def _action(self, fields: Any) -> ActionChoice:
         from clusterproof.models.kubernetes.components.user_commands import COMMANDS, PARAMETERS
 
-        _refuse_unknown(fields, (*COMMANDS, *PARAMETERS, "budget"), "an action")
+        refuse_unknown(fields, (*COMMANDS, *PARAMETERS, "budget"), "an action")
         named = [name for name in fields.node.entries if name in COMMANDS]
         if len(named) != 1:
             raise fields.error(f"says {' and '.join(named) or 'nothing'} to do; write one of {', '.join(COMMANDS)}")
@@ -331,12 +322,3 @@ class _Reader:
             place=Place.of(fields.document.file, fields.line_of(name), fields.place(name)),
             **given,
         )
-
-
-def _refuse_unknown(fields: Any, known: Collection[str], whose: str) -> None:
-    from clusterproof.models.kubernetes.manifests.fields import did_you_mean
-
-    for name in fields.node.entries:
-        if name not in known:
-            hint = did_you_mean(name, known) or f"; write one of {', '.join(known)}"
-            fields.fail(name, f"{whose} has no such key{hint}")

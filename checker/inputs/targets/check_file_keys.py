@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS, Schema
@@ -199,3 +199,13 @@ def check_file_schema(events: Iterable[str]) -> Schema:
         "properties": properties,
         "additionalProperties": False,
     }
+
+
+def refuse_unknown(fields: Any, known: Collection[str], whose: str) -> None:
+    """Raise ManifestError if the Fields of a mapping have another key than the known ones."""
+    from clusterproof.models.kubernetes.manifests.fields import did_you_mean
+
+    for name in fields.node.entries:
+        if name not in known:
+            hint = did_you_mean(name, known) or f"; write one of {', '.join(known)}"
+            fields.fail(name, f"{whose} has no such key{hint}")

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 from clusterproof.checker.inputs.repository.sources import DeclaredSource
-from clusterproof.checker.inputs.targets.check_file_keys import SOURCES
+from clusterproof.checker.inputs.targets.check_file_keys import SOURCES, refuse_unknown
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
-from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
+from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 MAX_DOTS = 50
@@ -37,9 +37,7 @@ def _source(fields: Fields) -> DeclaredSource:
     if len(kinds) != 1:
         raise fields.error(f"has {' and '.join(kinds) or 'no source'}; write one of {', '.join(SOURCES)}")
     kind, known = kinds[0], SOURCES[kinds[0]]
-    for name in (each for each in fields.node.entries if each not in known):
-        hint = did_you_mean(name, known) or f"; write one of {', '.join(known)}"
-        fields.fail(name, f"a {kind} has no such key{hint}")
+    refuse_unknown(fields, known, f"a {kind}")
     if not fields.text(kind, "").strip():
         fields.fail(kind, f"is empty; write {known[kind].description}")
     is_mapping = fields.has("set") and isinstance(fields.node.entries["set"].node, MapNode)

@@ -19,11 +19,11 @@ import attrs
 
 from clusterproof.checker.check.assumptions import impurities_of
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
-from clusterproof.checker.inputs.targets.request import FaultChoice, Request, is_number, times
+from clusterproof.checker.inputs.targets.request import Request, is_number, times
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.inputs.targets.unused import unused_definitions
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
-from clusterproof.components import Action, unbounded
+from clusterproof.components import Action
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.instances import text_of
@@ -185,15 +185,7 @@ def _built(title: str, request: Request, make: Any) -> System[Any]:
         raise UsageError(f"{title} is of type {type(system).__name__}; write a System, or a function that returns one")
     if timing is None:
         return system
-    return attrs.evolve(system, timing=checked_choice(request, "timing", timing, ("timed", "untimed")))
-
-
-def checked_choice(request: Request, key: str, value: str, known: tuple[str, ...]) -> Any:
-    """A setting with a fixed list of values."""
-    if value not in known:
-        place = request.place("scope", key) or f"--set {key}={value}"
-        raise unknown("value", value, known, place)
-    return value
+    return attrs.evolve(system, timing=request.choice("timing", "timed", "untimed"))
 
 
 def _arguments(
@@ -209,7 +201,7 @@ def _arguments(
         with suppress(Exception):  # an annotation that cannot be evaluated stays text
             parameter = parameter.replace(annotation=typing.get_type_hints(make)[key])
         if choices := _choices(parameter):
-            arguments[key] = choices[checked_choice(request, key, settings[key], tuple(choices))]
+            arguments[key] = choices[request.choice(key, *choices)]
         else:
             arguments[key] = _value(title, request, key, _type_of(parameter))
     missing = [n for n, p in parameters.items() if p.default is p.empty and n not in arguments and p.kind <= 1]
@@ -252,7 +244,7 @@ def _value(title: str, request: Request, key: str, kind: type | None) -> object:
     if is_number(text):
         return int(text)
     if kind is bool:
-        return checked_choice(request, key, text, ("true", "false")) == "true"
+        return request.choice(key, "true", "false") == "true"
     if kind is float:
         with suppress(ValueError):
             if not math.isnan(number := float(text)):
@@ -273,11 +265,6 @@ def _budgets(system: System[Any], request: Request) -> dict[Action[Any], Any]:
         if name not in known:
             raise unknown("fault", name, known, request.place("faults", name))
         if not choice.heals:
-            place = request.place("faults", name)
-            raise UsageError.at(place, "heals works only for clusters; leave it out")
-        budgets |= dict.fromkeys(known[name], _budget(choice))
+            raise UsageError.at(request.place("faults", name), "heals works only for clusters; leave it out")
+        budgets |= dict.fromkeys(known[name], choice.in_language)
     return budgets
-
-
-def _budget(choice: FaultChoice) -> Any:
-    return unbounded if choice.budget == "unbounded" else choice.budget

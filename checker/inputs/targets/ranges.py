@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 import re
 from collections.abc import Iterator
 
@@ -18,9 +19,7 @@ _RANGE = re.compile(r"([0-9]{1,9})\.\.([0-9]{1,9})", re.ASCII)
 def scopes_of(request: Request) -> list[Request]:
     """The requests for a request with ranges, the smallest first. Raises UsageError if there are too many."""
     ranges = {key: _values(request, key, text) for key, text in request.settings.items()}
-    count = 1
-    for values in ranges.values():
-        count *= len(values)
+    count = math.prod(map(len, ranges.values()))
     if count > MAX_SCOPES:
         raise UsageError(f"the ranges give {count:,} combinations, more than {MAX_SCOPES}; write smaller ranges")
     drawn = sorted(itertools.product(*ranges.values()), key=_size)
@@ -32,11 +31,10 @@ def _values(request: Request, key: str, text: str) -> list[str]:
     if match is None:
         return [text]
     low, high = int(match[1]), int(match[2])
+    place = request.place_of_setting(key)
     if low > high:
-        place = request.place_of_setting(key)
         raise UsageError.at(place, f"{text!r}: write the smaller number first")
     if high - low >= MAX_SCOPES:
-        place = request.place_of_setting(key)
         raise UsageError.at(place, f"{text!r} contains more than {MAX_SCOPES} numbers; write a smaller range")
     return [str(number) for number in range(low, high + 1)]
 

@@ -43,6 +43,11 @@ class FaultChoice:
     budget: Budget = 1
     heals: bool = True
 
+    @property
+    def in_language(self) -> Any:
+        """The budget as a system takes it."""
+        return unbounded if self.budget == "unbounded" else self.budget
+
 
 @frozen(kw_only=True)
 class ActionChoice:
@@ -162,7 +167,20 @@ class Request:
 
     def place_of_setting(self, key: str) -> str:
         """Where a setting was given: its place in the check file, or its option."""
-        return self.place("scope", key) or f"--set {key}={self.settings[key]}"
+        return self.place("scope", key) or f"--set {key}={self.settings.get(key)}"
+
+    def choice(self, key: str, *known: str) -> Any:
+        """A setting with a fixed list of values, the first of which is the default. Raises UsageError."""
+        value = self.settings.get(key, known[0])
+        if value not in known:
+            raise unknown("value", value, known, self.place_of_setting(key))
+        return value
+
+    def is_on(self, key: str, *, default: bool = False) -> bool:
+        """A setting that is `on` or `off`, which YAML reads as booleans. Raises UsageError."""
+        if self.settings.get(key) in ("true", "false"):
+            return self.settings[key] == "true"
+        return self.choice(key, "on", "off") == "on" if key in self.settings else default
 
     @property
     def more_seconds(self) -> float:
@@ -184,8 +202,7 @@ class Request:
 
     def to_json(self) -> dict[str, Any]:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
-        data = attrs.asdict(attrs.evolve(self, rendered={}, rendering=None, declarations=()))
-        del data["rendered"], data["rendering"], data["declarations"], data["is_rendered"]
+        data = attrs.asdict(self, filter=lambda each, _: bool(each.eq))  # without what is only for rendering
         del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
         if not self.needs:
             del data["needs"]
@@ -203,15 +220,14 @@ class Request:
         """
         top = Reader(data, "'request'")
         faults, settings, bounds = top.inner("faults"), top.inner("settings"), top.inner("bounds")
+        texts = Reader({}, "") if top.get("texts") is None else top.inner("texts")
         return cls(
             target=top.text("target"),
             manifests=top.texts("manifests"),
             group=() if top.get("group") is None else top.texts("group"),
             namespace="" if top.get("namespace") is None else top.text("namespace"),
             nodes="" if top.get("nodes") is None else top.text("nodes"),
-            texts={}
-            if top.get("texts") is None
-            else {name: top.inner("texts").text(name) for name in top.inner("texts")},
+            texts={name: texts.text(name) for name in texts},
             cluster=top.text("cluster"),
             faults={name: _fault_from_json(faults.inner(name)) for name in faults},
             actions=tuple(map(_action_from_json, top.inners("actions"))),

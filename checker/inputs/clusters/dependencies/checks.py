@@ -11,7 +11,6 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of, with_needs
 from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.targets.python_targets import checked_choice
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 
@@ -33,8 +32,7 @@ def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
 
     All versions of a workload get the needs of the last one, so that a need alone starts no rollout.
     """
-    switch = request.settings.get(SETTING, "off")
-    is_on = checked_choice(request, SETTING, {"true": "on", "false": "off"}.get(switch, switch), ("on", "off")) == "on"
+    is_on = request.is_on(SETTING)
     parts: dict[str, Any] = {
         name: tuple(each for one in inputs.applied for each in getattr(one, name)) for name in _MERGED_FIELDS
     }

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.setters import setter_of
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.manifests.resources import node_at
 
 MAX_TEXT_LENGTH = 100_000
 """A longer value is ignored. It is a dashboard or a bundle of certificates, and names no dependency."""
@@ -178,10 +179,7 @@ def _source_of(written: WrittenObject, path: tuple[str, ...], node: Node) -> Sou
 
 
 def _child(node: Node | None, *names: str) -> Node | None:
-    for name in names:
-        entry = node.entries.get(name) if isinstance(node, MapNode) else None
-        node = None if entry is None else entry.node
-    return node
+    return node and node_at(node, *names)
 
 
 def _items(node: Node | None, *names: str) -> Sequence[Node]:

@@ -22,9 +22,8 @@ from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import Ref, qualified
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches_labels
-from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
@@ -48,7 +47,7 @@ class Dependencies:
 def find_dependencies(manifests: api.Manifests, request: Request, *, with_guesses: bool = True) -> Dependencies:
     """The dependencies in manifests and in the check file. Raises UsageError for a wrong declaration."""
     workloads = {full_name(each): each for each in workloads_of(manifests)}
-    written = {name: each for each in manifests.written if (name := _name(each)) in workloads}
+    written = {name: each for each in manifests.written if (name := str(Ref.to(each))) in workloads}
     hosts, own = Hosts(manifests.services), _services_of(manifests)
     is_partial = bool(request.namespace or manifests.omitted)
     declared = _ResolvedDeclarations(workloads, hosts, [*map(service_name, manifests.services)])
@@ -70,10 +69,6 @@ def find_dependencies(manifests: api.Manifests, request: Request, *, with_guesse
         needs_quorum=declared.quorums,
         warnings=tuple(declared.warnings),
     )
-
-
-def _name(written: WrittenObject) -> str:
-    return f"{written.kind}/{qualified(written.metadata.namespace, written.metadata.name)}"
 
 
 def _services_of(manifests: api.Manifests) -> dict[str, list[str]]:

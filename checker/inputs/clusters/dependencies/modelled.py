@@ -6,18 +6,15 @@ import re
 from collections import defaultdict
 from collections.abc import Mapping
 
-import attrs
-
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Effect, Need
 from clusterproof.models.kubernetes.setup.workloads import (
-    FIELDS,
     Workload,
     full_name,
-    template_of,
-    with_template,
+    with_each_workload,
+    with_pod_spec,
     workloads_of,
 )
 
@@ -74,10 +71,7 @@ def with_needs(manifests: api.Manifests, needs: Mapping[str, tuple[Need, ...]]) 
     """Add the needs to the pod templates of their workloads."""
 
     def changed(workload: Workload) -> Workload:
-        if full_name(workload) not in needs:
-            return workload
-        template = template_of(workload)
-        spec = attrs.evolve(template.spec, needs=needs[full_name(workload)])
-        return with_template(workload, attrs.evolve(template, spec=spec))
+        own = needs.get(full_name(workload))
+        return workload if own is None else with_pod_spec(workload, needs=own)
 
-    return attrs.evolve(manifests, **{field: tuple(map(changed, getattr(manifests, field))) for field in FIELDS})  # type: ignore[arg-type]  # each field keeps its kind
+    return with_each_workload(manifests, changed)

@@ -8,7 +8,7 @@ from clusterproof.checker.inputs.clusters.dependencies.declarations import NOTHI
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.inputs.clusters.dependencies.service_graph import read_service_graph, traced_dependencies
-from clusterproof.checker.inputs.targets.request import DeclaredNeed, Request
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
@@ -33,14 +33,10 @@ def proposal(manifests: api.Manifests, request: Request, traces: str = "") -> li
         traced, unknown = traced_dependencies(read_service_graph(traces), manifests, found.services_of)
         guesses = [each for each in traced if (each.workload, each.service) not in found.declared]
         notes += [f"Not found in the manifests, or not only once: {', '.join(unknown)}"] if unknown else []
-    entries = [*map(_declared_entry, request.needs), *_guessed_entries(guesses)]
+    # The entries of the existing check file are repeated, so that the output can replace that file.
+    entries = [*((e.workload, e.service, e.purposes, "") for e in request.needs), *_guessed_entries(guesses)]
     remarks = (f"# {line}" for line in (*_certain_remarks(found, request), *notes))
     return [*HEADER.splitlines(), *_check_file(entries), *remarks]
-
-
-def _declared_entry(need: DeclaredNeed) -> _Entry:
-    """An entry of the existing check file. It is repeated so that the output can replace that file."""
-    return need.workload, need.service, need.purposes, ""
 
 
 def _guessed_entries(guesses: Sequence[Dependency]) -> Iterator[_Entry]:

@@ -15,12 +15,12 @@ from attrs import Factory
 from clusterproof.checker.inputs.repository.application_sets import APPLICATION_SET
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
-from clusterproof.checker.inputs.repository.environments import Environments, rank
+from clusterproof.checker.inputs.repository.environments import rank
 from clusterproof.checker.inputs.repository.gitops import UnitTree, rendered
 from clusterproof.checker.inputs.repository.guessing.candidates import Candidate, Candidates, values_of
 from clusterproof.checker.inputs.repository.guessing.chart_values import ChartValues
 from clusterproof.checker.inputs.repository.guessing.other_tools import Tool, tool_of, unit_of
-from clusterproof.checker.inputs.repository.kustomizations import NAMES, Kustomizations
+from clusterproof.checker.inputs.repository.kustomizations import NAMES
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
 from clusterproof.checker.inputs.repository.plain_files import PlainFiles
 from clusterproof.checker.inputs.repository.sources import DeclaredSource
@@ -85,7 +85,7 @@ class Search:
     @classmethod
     def of(cls, workspace: Workspace) -> Search:
         """A search that has not begun."""
-        tree = UnitTree(Kustomizations(workspace), Environments(workspace.folder))
+        tree = UnitTree.of(workspace)
         candidates = Candidates(tree.kustomizations)
         values = ChartValues(workspace, tree.environments, candidates.is_fixture)
         return cls(workspace, candidates, PlainFiles(workspace), tree, values)
@@ -282,10 +282,13 @@ class Search:
             raise NotRenderedError(Reason.VALUES, error.detail) if needs_values else error from None
 
     def weights(self) -> Counter[Rendered]:
-        """The number of workloads of each top-level unit."""
-        failed = {unit: each.files for unit, each in self.read.items() if unit.omitted}
-        texts = {unit: map(self.workspace.text_or_nothing, files) for unit, files in failed.items()}
-        return _weights_of(self.tree, {unit: len(_WORKLOAD.findall("\n".join(each))) for unit, each in texts.items()})
+        """The number of workloads of each top-level unit and of all that it deploys."""
+        weights = _rendered_workloads(self.tree)
+        for top, units in _failed(self.tree).items():  # nothing was rendered, so the workloads in its files count
+            files = self.read[top].files if top.omitted and top in self.read else ()
+            written = _WORKLOAD.findall("\n".join(map(self.workspace.text_or_nothing, files)))
+            weights[top] = max(len(written), sum(len(each.omitted) for each in units))
+        return weights
 
     def _result(self) -> Deployed:
         tree, environments, weights = self.tree, self.tree.environments, self.weights()
@@ -309,17 +312,6 @@ class Search:
 
 
 # ---------------------------------------------------------------- the weights of units
-def _weights_of(tree: UnitTree, written: Mapping[Rendered, int]) -> Counter[Rendered]:
-    """The workloads of each top-level unit and of all that it deploys.
-
-    written: the number of workloads in the files of a unit, which counts if none could be rendered.
-    """
-    weights = _rendered_workloads(tree)
-    for top, units in _failed(tree).items():
-        weights[top] = max(written.get(top, 0), sum(len(each.omitted) for each in units))
-    return weights
-
-
 def _essential_units(tree: UnitTree, weights: Mapping[Rendered, int]) -> list[Rendered]:
     """The units that gave no workload, the largest first, if at least as much is missing as was rendered."""
     failed = _failed(tree)
