@@ -10,6 +10,7 @@ import hashlib
 import json
 import platform
 from collections.abc import Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -99,6 +100,7 @@ def _versions() -> dict[str, object]:
     return {"format": FORMAT, "clusterproof": own, "code": _own_code(), "python": python}
 
 
+@cache
 def _own_code() -> str:
     """A hash of the language and the engines, which may change without a new version. Models have their own hash."""
     whole = hashlib.sha256()
