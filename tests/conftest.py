@@ -98,6 +98,13 @@ def as_in_clusters(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("clusterproof.runtime.schema.Schema._keep_order_of_serials", lambda _: None)
 
 
+@pytest.fixture
+def pure_functions(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Repeat no call more than once, or with other sets and clocks: random systems have thousands of functions."""
+    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
+    monkeypatch.setattr("clusterproof.runtime.purity_check.FIRST_REPEATS", 1)
+
+
 @pytest.fixture(scope="session")
 def checkout() -> Checkout:
     """Return the source tree; the test is skipped if only the tests and an installed package exist."""

@@ -13,6 +13,5 @@ def without_audit(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture(autouse=True)
-def _without_variations(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Do not repeat calls with other sets and clocks: the random functions are pure, and there are thousands."""
-    monkeypatch.setattr("clusterproof.runtime.purity_check.variations_of", lambda _: ())
+def _with_pure_functions(pure_functions: None) -> None:
+    """The functions of all systems in this folder are pure."""

@@ -26,7 +26,7 @@ actions: [{drain: kind-worker}]
 
 def check(path: Path, *words: str) -> dict[str, Any]:
     """Return the JSON of a check of the manifests in k8s.yaml, or of a check file."""
-    main(["check", *(words or ("-f", "k8s.yaml")), "--json", str(path / "run.json")])
+    main(["check", *(words or ("-f", "k8s.yaml")), "--try-fixes=off", "--json", str(path / "run.json")])
     found: dict[str, Any] = json.loads((path / "run.json").read_text())
     return found
 

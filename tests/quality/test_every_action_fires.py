@@ -23,6 +23,7 @@ from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
 from clusterproof.models.kubernetes.cluster import COMPONENTS
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.schema import Schema
 
 MAX_STATES = 5_000
 PLACES_PER_ACTION = scaled(1)
@@ -120,9 +121,11 @@ def test_nothing_goes_round_in_circles_while_time_stands_still(name: str) -> Non
 
 
 @every_system
-def test_actions_are_pure(name: str) -> None:
+def test_actions_are_pure(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """No action changes the state that it gets, and each gives the same result the second time."""
     compiled, run = explored(name)
+    schema = Schema(compiled.system.initial_states[0])  # it fits all states, and takes longer to make than any action
+    monkeypatch.setattr("clusterproof.runtime.action_outcomes.Schema", lambda _: schema)
     memo = Memo(compiled)
     actions = {instance.action for instance in compiled.instances}
     places = [place for action in actions for place in enabled_places(compiled, memo, run, action)]

@@ -359,6 +359,7 @@ CONTRADICTIONS = (never_so, possibly_not, ever_not, settles_low, high_again, low
 
 
 @pytest.mark.parametrize("name", sorted(ENGINES))
+@pytest.mark.usefixtures("pure_functions")
 def test_contradictions_are_not_both_proved(name: str):
     """8: a claim and its opposite are never both proved, and of a claim and its counterexample exactly one is."""
     met: set[tuple[str, Verdict | None]] = set()

@@ -286,6 +286,7 @@ def fleet(chance: random.Random) -> System[Fleet]:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("pure_functions")
 def test_random_fleets():
     """Answers are the same with and without merging, also if ids that are called alike are not."""
     chance, seen, examples = random.Random(2), Counter[object](), scaled(40)

@@ -111,6 +111,7 @@ def test_a_claim_about_an_equal_id_is_enough():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("pure_functions")
 def test_random_crews():
     """Answers about one id, two ids or all of them are those of a search that merges nothing."""
     seen: Counter[object] = Counter()
