@@ -1,5 +1,6 @@
 """The result of a drill, from which all reports are made."""
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 
@@ -15,6 +16,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import Depende
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
@@ -106,17 +108,23 @@ class DrillResult:
         return {row.name: row for row in self.all_rows}
 
     @cached_property
+    def namesakes(self) -> Counter[tuple[str, str]]:
+        """The number of objects of each kind and name."""
+        return Counter((each.kind, each.metadata.name) for each in self.written)
+
+    @cached_property
     def _objects(self) -> Mapping[str, WrittenObject]:
         return {str(Ref.to(each)): each for each in reversed(self.written)}
+
+    @property
+    def proposals(self) -> list[ProposedFix]:
+        """The fixes and then the questions of each application."""
+        return [each for one in self.drilled for each in (*one.fixes, *one.questions)]
 
     @cached_property
     def effects(self) -> Mapping[tuple[str, str], Sequence[tuple[ProposedFix, Effect]]]:
         """By row and event, the fixes and then the questions that change the cell."""
-        found: dict[tuple[str, str], list[tuple[ProposedFix, Effect]]] = {}
-        for fix in (each for one in self.drilled for each in (*one.fixes, *one.questions)):
-            for effect in fix.effects:
-                found.setdefault((effect.service, effect.event), []).append((fix, effect))
-        return found
+        return grouped(((e.service, e.event), (fix, e)) for fix in self.proposals for e in fix.effects)
 
     @cached_property
     def fixed_rows(self) -> Mapping[str, ServiceResult]:

@@ -121,10 +121,10 @@ class DrillPlan:
 
         is_drained = any(each.name == "upgrade" for each in self.events)
         failing, drain = tried_on_real_pods(player, runner, is_drained=is_drained)
-        facts = attrs.evolve(self.facts, failing_replacements=failing)
+        facts = attrs.evolve(self.facts, events=self.events, rows=complete, evictions=found.evictions)
+        notes = notes_of(attrs.evolve(facts, failing_replacements=failing))
 
         def result(results: Sequence[ApplicationResult]) -> DrillResult:
-            notes = notes_of(attrs.evolve(facts, events=self.events, rows=complete, evictions=found.evictions))
             whole = attrs.evolve(self._result(results, shown, found, runner), complete_rows=complete, drain=drain)
             return self.with_notes(whole, by_urgency(notes) if whole.is_running else notes)
 
@@ -135,7 +135,7 @@ class DrillPlan:
         wanted = {*map(full_name, self.facts.workloads)} if wanted is None else wanted
         drill = attrs.evolve(drill, events=shown)
         tried = with_memory_requests(self.cluster, with_fixes(player, rows, drill, wanted), found.evictions, drill)
-        return result([with_settings(each, facts.request) for each in confirmed(self.cluster, tried, drill)])
+        return result([with_settings(each, self.facts.request) for each in confirmed(self.cluster, tried, drill)])
 
     def with_notes(self, result: DrillResult, notes: Sequence[Note]) -> DrillResult:
         """Add notes to a result, and mark those that the user accepts. Who accepts `down-now` accepts its row."""

@@ -28,6 +28,7 @@ from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, render
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -102,9 +103,7 @@ def _why_by_hand(fix: ProposedFix, unit: Rendered | None, result: DrillResult) -
 
 def _groups(fixes: Sequence[ProposedFix], units: Mapping[str, Rendered], directory: Path) -> list[_Group]:
     """Group the fixes by what renders their workloads. If there are several groups, each gets a folder."""
-    groups: dict[Unit | Path | None, list[ProposedFix]] = {}
-    for each in fixes:
-        groups.setdefault(_owner(units.get(each.workload)), []).append(each)
+    groups = grouped((_owner(units.get(each.workload)), each) for each in fixes)
     found: dict[Path, _Group] = {}
     for owner, own in groups.items():
         name = os.path.relpath(owner.parent) if isinstance(owner, Path) else owner.name if owner else "other-manifests"

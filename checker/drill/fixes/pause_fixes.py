@@ -10,6 +10,7 @@ from clusterproof.checker.drill.model.proposals import ApplicationResult, Missin
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
 from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
@@ -31,9 +32,7 @@ def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]
         if outcome.grade is Grade.SOME and BY_NAME[event].kind in (Kind.ROLLOUT, Kind.DRAIN, Kind.SCALE_DOWN)
         for workload in row.workloads
     }
-    senders: dict[str, list[Sender]] = {}
-    for backend in traffic.backends:
-        senders.setdefault(backend.service, []).append(traffic.sender_of(backend))
+    senders = grouped((each.service, traffic.sender_of(each)) for each in traffic.backends)
     found = [
         pause
         for application in cluster.applications

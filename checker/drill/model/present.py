@@ -96,6 +96,10 @@ class Present:
         """Whether the question is about one node or zone with the pods that it has now."""
         return self.has_placement and bool(self.only_nodes)
 
+    def is_asked_about(self, node: str | None) -> bool:
+        """Whether the user's limit on the events includes a node."""
+        return node in self.only_nodes or not self.only_nodes
+
     def without_nodes(self) -> Present:
         """The same workloads, for a simulation on other nodes."""
         return attrs.evolve(self, has_placement=False, dead_nodes=frozenset(), may_run_out_of_memory=False)

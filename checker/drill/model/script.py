@@ -8,6 +8,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof import Action
+from clusterproof.checker.drill.model.present import Present
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.drill.model.transition import Transition
 from clusterproof.checker.inputs.clusters.node_pools import Pools
@@ -73,17 +74,12 @@ class Site:
     pods: Mapping[str, Sequence[PodId]] = Factory(dict)
     """The pods that each workload has now; empty before the cluster is deployed."""
 
-    dead_nodes: frozenset[str] = frozenset()
-    """The nodes that are down before any event."""
-    only_nodes: frozenset[str] = frozenset()
-    """The nodes to which the user limits the events; empty for all."""
-    named_nodes: Sequence[NodeId] = ()
-    """The same, if one command drains them all."""
+    present: Present = Factory(Present)
     transition: Transition | None = None
 
     def struck(self, nodes: Iterable[NodeId]) -> list[NodeId]:
         """Those of some nodes that an event may strike."""
-        return [n for n in nodes if n not in self.dead_nodes and (n in self.only_nodes or not self.only_nodes)]
+        return [n for n in nodes if n not in self.present.dead_nodes and self.present.is_asked_about(n)]
 
     @property
     def deployments(self) -> list[api.Deployment]:

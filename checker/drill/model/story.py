@@ -1,8 +1,8 @@
-"""The records of which stories and explanations consist. Their words are in report/story.py."""
+"""The records of which stories and explanations consist. report/story.py fills in their words."""
 
 from __future__ import annotations
 
-from enum import Enum, auto
+from enum import Enum, auto, unique
 from typing import Any
 
 from attrs import Factory
@@ -18,60 +18,67 @@ EVENT = "event"
 """The kind of a reference to an event."""
 
 
+@unique
 class Happening(Enum):
-    """The kind of a clause in a story."""
+    """The kind of a clause in a story, with its words, and those for {n} at once. {0} is its first object."""
 
     # How the story begins
-    AFTER_EVENT = auto()
-    NEEDS = auto()
-    WHICH_NEEDS = auto()
-    THROUGH_PROXY = auto()
-    BEFORE = auto()
+    AFTER_EVENT = "after {a} {0}"
+    NEEDS = "{0} needs {1} ({evidence})"
+    WHICH_NEEDS = "which needs {1} ({evidence})"
+    THROUGH_PROXY = "its requests pass the proxy {0}"
+    BEFORE = "before"
     # The steps of scripts
-    NODE_LOST = auto()
-    NODE_REBOOTS = auto()
-    NODE_BACK = auto()
-    NODE_DRAINED = auto()
-    NODE_EXCLUDED = auto()
-    NODE_SHUT_DOWN = auto()
-    CONTROL_PLANE_STOPS = auto()
-    CONTROL_PLANE_BACK = auto()
-    REGISTRY_STOPS = auto()
-    REGISTRY_BACK = auto()
-    IMAGES_BREAK = auto()
-    RELEASED = auto()
-    RECREATED = auto()
-    CHANGE_APPLIED = auto()
-    PRUNED = auto()
-    SCALED_DOWN = auto()
-    CONTAINER_CRASHES = auto()
-    POD_LOST = auto()
-    POD_FORCED = auto()
+    NODE_LOST = "{0} is lost", "{n} workers are lost"
+    NODE_REBOOTS = "{0} reboots"
+    NODE_BACK = "{0} is back"
+    NODE_DRAINED = "{0} is drained", "{n} workers are drained"
+    NODE_EXCLUDED = "{0} is taken out of load balancers", "the old workers are taken out of load balancers"
+    NODE_SHUT_DOWN = "{0} is shut down"
+    CONTROL_PLANE_STOPS = "the control plane stops"
+    CONTROL_PLANE_BACK = "the control plane is back"
+    REGISTRY_STOPS = "the registry stops answering"
+    REGISTRY_BACK = "the registry is back"
+    IMAGES_BREAK = "new pods no longer start"
+    RELEASED = "a new release is rolled out"
+    RECREATED = "the release deletes the workload to create it anew"
+    CHANGE_APPLIED = "the change is applied"
+    PRUNED = "the old workload is deleted"
+    SCALED_DOWN = "its autoscaler removes a pod"
+    CONTAINER_CRASHES = "a container of {0} crashes"
+    POD_LOST = "its pod is lost", "its {n} pods are lost"
+    POD_FORCED = (
+        "the drain has waited too long and deletes its pod",
+        "the drain has waited too long and deletes {n} pods",
+    )
     # The reactions of the cluster
-    NODE_NOTICED = auto()
-    POD_EVICTED = auto()
-    POD_OUT_OF_MEMORY = auto()
-    POD_PREEMPTS = auto()
-    POD_DELETED = auto()
-    POD_STOPPED = auto()
-    POD_STARTS = auto()
-    POD_READY = auto()
-    CONTAINER_KILLED = auto()
-    CONTAINER_RESTARTS = auto()
-    LATE_PROBE = auto()
-    NEED_GOES = auto()
-    NEED_BACK = auto()
-    OTHER_REACTION = auto()
+    NODE_NOTICED = "the cluster notices that {0} is gone", "the cluster notices that {n} workers are gone"
+    POD_EVICTED = "its pod is evicted", "its {n} pods are evicted"
+    POD_OUT_OF_MEMORY = "its worker runs out of memory and evicts its pod"
+    POD_PREEMPTS = "{0} has a higher priority and preempts it", "pods with a higher priority preempt it"
+    POD_DELETED = "its pod is deleted", "its {n} pods are deleted"
+    POD_STOPPED = "an old pod is stopped", "{n} old pods are stopped"
+    POD_STARTS = "a new pod starts", "{n} new pods start"
+    POD_READY = "a pod is ready", "{n} pods are ready"
+    CONTAINER_KILLED = "a failed probe restarts its container", "failed probes restart its containers"
+    CONTAINER_RESTARTS = "it is started again", "{n} containers are started again"
+    LATE_PROBE = "a readiness probe succeeds for the first time"
+    NEED_GOES = "{0}, which it needs, stops answering", "{n} Services that it needs stop answering"
+    NEED_BACK = "{0} answers again", "{n} Services that it needs answer again"
+    OTHER_REACTION = "the cluster reacts"
     # The beginning and the end of an outage
-    STOPS_ANSWERING = auto()
-    ANSWERS_AGAIN = auto()
-    SOME_FAIL = auto()
-    ALL_ANSWERED = auto()
-    QUORUM_LOST = auto()
-    QUORUM_BACK = auto()
-    STOPS_RUNNING = auto()
-    RUNS_AGAIN = auto()
-    STANDSTILL = auto()
+    STOPS_ANSWERING = "{0} stops answering"
+    ANSWERS_AGAIN = "{0} answers again"
+    SOME_FAIL = "some requests to {0} fail"
+    ALL_ANSWERED = "every request to {0} is answered again"
+    QUORUM_LOST = "{0} loses its quorum"
+    QUORUM_BACK = "{0} has its quorum again"
+    STOPS_RUNNING = "no pod of {0} runs"
+    RUNS_AGAIN = "{0} runs again"
+    STANDSTILL = "nothing more happens"
+
+    def __init__(self, of_one: str, of_several: str = "") -> None:
+        self.of_one, self.of_several = of_one, of_several or of_one
 
 
 @frozen
@@ -102,57 +109,63 @@ class Scene(Line):
     """Whether this was a fault."""
 
 
+@unique
 class Why(Enum):
-    """The kind of a reason."""
+    """The kind of a reason, with its words. A remedy follows "until you"."""
 
     # Why an event does not end
-    BUDGET_BLOCKS = auto()
-    DRAIN_WAITS = auto()
-    NO_NODE = auto()
-    PENDING = auto()
-    PENDING_WITHOUT_NODE = auto()
-    POD_REFUSED = auto()
-    NOT_MOUNTED = auto()
-    FAILING_NOW = auto()
+    BUDGET_BLOCKS = "the PodDisruptionBudget {0} forbids an eviction"
+    DRAIN_WAITS = "the pods of {0} never leave their worker"
+    NO_NODE = "a new pod fits no node"
+    PENDING = "a new pod stays Pending"
+    PENDING_WITHOUT_NODE = "if you delete the Node, a new pod stays Pending"
+    POD_REFUSED = "the API server refuses a new pod"
+    NOT_MOUNTED = "a new pod never starts"
+    FAILING_NOW = "pods of {0} are not ready, and nothing shows that new ones would be"
     # Why a subject does not work before any event
-    DIAGNOSED = auto()
-    WRONG_SELECTOR = auto()
-    KILLED_WHILE_STARTING = auto()
-    OUTSIDE_LIMIT_RANGE = auto()
-    NEEDS_BROKEN = auto()
-    PROXY_BROKEN = auto()
-    BLOCKED = auto()
-    EXPIRED = auto()
-    DELETED = auto()
+    DIAGNOSED = "its pods do not answer"
+    WRONG_SELECTOR = "it selects no pod, because {full[1]} does not have the labels {data[0]}"
+    KILLED_WHILE_STARTING = (
+        "the {data[0]} of {0} kills the container after {data[1]} seconds, "
+        "but it listens only {data[2]} seconds after its start"
+    )
+    OUTSIDE_LIMIT_RANGE = "LimitRange/{0} refuses new pods: {data[0]}"
+    NEEDS_BROKEN = "it needs {0}, which never answers ({evidence})"
+    PROXY_BROKEN = "its proxy {0} never answers"
+    BLOCKED = "the NetworkPolicy {0} blocks the connection to {1}"
+    EXPIRED = "clients refuse the expired certificate in the Secret {0}"
+    DELETED = "it needs {0}, which is missing after the change"
     # Why there is no answer
-    INTERRUPTED = auto()
-    TOO_LARGE = auto()
-    OUT_OF_NAMES = auto()
-    RESTLESS = auto()
-    HELD_UP = auto()
-    EARLIER_STUCK = auto()
-    LACKS_PODS = auto()
+    INTERRUPTED = "the drill was interrupted"
+    TOO_LARGE = "it has too many pods to be simulated"
+    OUT_OF_NAMES = "a workload needs more pods at once than the model has names for"
+    RESTLESS = "the cluster does not converge"
+    HELD_UP = "another workload keeps the event from going on"
+    EARLIER_STUCK = "the {0} does not end"
+    LACKS_PODS = "its pods do not all run where this event was tried"
     # Why an outage does not count
-    UNAVOIDABLE = auto()
-    SAME_AS = auto()
+    UNAVOIDABLE = "only an outage that does not end counts for this event"
+    SAME_AS = "this counts as the finding of {0}"
     # Why a fix is not confirmed
-    UNTRIED_TOGETHER = auto()
-    NO_GAIN_TOGETHER = auto()
-    NO_ANSWER_TOGETHER = auto()
-    WORSE_TOGETHER = auto()
+    UNTRIED_TOGETHER = "does it help in the whole cluster, too? The drill was interrupted before it could try that."
+    NO_GAIN_TOGETHER = "does it help together with the other changes? The drill could not confirm that."
+    NO_ANSWER_TOGETHER = (
+        "does it help in the whole cluster, too? With all changes together, {0} has no answer ({data[0]})."
+    )
+    WORSE_TOGETHER = "do you have the capacity for it? With all changes together, {0} gets worse ({data[0]})."
 
     # What ended an outage when it was tried
-    ACT = auto()
+    ACT = "act"
     """Nothing did, or nothing was tried."""
-    ROLL_BACK = auto()
-    ROLL_BACK_AND_DELETE = auto()
-    REPAIR_RELEASE = auto()
-    DELETE_NODE = auto()
-    CREATE_POD = auto()
-    DELETE_WEBHOOK = auto()
-    RETURN_WORKER = auto()
-    RETURN_WORKERS = auto()
-    DELETE_PODS = auto()
+    ROLL_BACK = "roll the release back"
+    ROLL_BACK_AND_DELETE = "roll the release back and delete its broken pods"
+    REPAIR_RELEASE = "repair the release"
+    DELETE_NODE = "delete the Node"
+    CREATE_POD = "create the pod again"
+    DELETE_WEBHOOK = "delete the webhook configurations"
+    RETURN_WORKER = "bring the worker back"
+    RETURN_WORKERS = "bring the workers back"
+    DELETE_PODS = "delete the pods that are not ready"
 
 
 class Premise(Enum):

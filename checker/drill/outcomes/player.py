@@ -14,7 +14,7 @@ from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, So
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes, defects_of
-from clusterproof.checker.drill.outcomes.merging import Key, PlacementResult
+from clusterproof.checker.drill.outcomes.merging import PlacementResult
 from clusterproof.checker.drill.outcomes.renaming import Renaming, quotes_the_model
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
@@ -28,6 +28,7 @@ from clusterproof.checker.drill.simulate.twins import twins_in
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
 from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 
 MANY_NEIGHBOURS = 8
@@ -145,9 +146,7 @@ def _may_ignore_sizes(placement: Placement) -> bool:
 
 def _copied(found: PlacementResult, twins: Mapping[Application, Application]) -> PlacementResult | None:
     """Add the facts of twins to those of the others; None if a copy would lack an explanation."""
-    facts: dict[str, list[tuple[Key, Outcome]]] = {}
-    for key, outcome in found.outcomes.items():
-        facts.setdefault(key[0], []).append((key, outcome))
+    facts = grouped((key[0], (key, outcome)) for key, outcome in found.outcomes.items())
     for twin, like in twins.items():
         renaming = Renaming(like, twin)
         for key, outcome in (each for name in renaming.names for each in facts.get(name, ())):

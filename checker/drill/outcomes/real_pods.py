@@ -45,7 +45,7 @@ def _failing_replacements(world: World) -> Iterator[tuple[str, Reason]]:
     c, present = world.state, world.cluster.present
     for name, pods in world.pods_of.items():
         ready = (p for p in pods if p in c.pods and c.pods[p].ready and c.pods[p].owner is not None)
-        p = next((p for p in ready if c.pods[p].node in present.only_nodes or not present.only_nodes), None)
+        p = next((p for p in ready if present.is_asked_about(c.pods[p].node)), None)
         if p is None or (present.is_exact and present.workloads[name].cannot_start == "all"):  # a note says that
             continue
         before = sum(q in c.containers for q in pods)

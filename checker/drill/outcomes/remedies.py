@@ -22,6 +22,7 @@ from clusterproof.checker.drill.simulate.premises import with_premise
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import faults, images, kubectl, kubectl_nodes
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.models.kubernetes.state import Cluster
@@ -53,12 +54,12 @@ def with_remedies(
             if each.remedy == ACT and each.origin is not None and row.broken is None:
                 yield event, each.origin, _Goal(row.name, called, each.lacks_pods)
 
-    runs: dict[Origin, dict[_Goal, None]] = {}
-    for _, origin, goal in (each for row in rows.values() for part in (row, row.own) for each in goals(part)):
-        runs.setdefault(origin, {})[goal] = None
-    tasks = sorted(((origin, [*own]) for origin, own in runs.items()), key=lambda each: repr(each[0]))
-    trials = _Trials(Player(attrs.evolve(cluster, tries_remedies=True)))
-    found = {tasks[number][0]: each for number, each in runner.results(trials.play, tasks, "remedies").items()}
+    runs = grouped(
+        (origin, goal) for row in rows.values() for part in (row, row.own) for _, origin, goal in goals(part)
+    )
+    tasks = sorted(((origin, [*dict.fromkeys(own)]) for origin, own in runs.items()), key=lambda each: repr(each[0]))
+    tried = partial(_tried, Player(attrs.evolve(cluster, tries_remedies=True)))
+    found = {tasks[number][0]: each for number, each in runner.results(tried, tasks, "remedies").items()}
 
     def repaired(row: ServiceResult) -> ServiceResult:
         remedies = {event: found.get(origin, {}).get(goal, ACT) for event, origin, goal in goals(row)}
@@ -69,49 +70,43 @@ def with_remedies(
     return {name: repaired(row) for name, row in rows.items()}
 
 
-@frozen(eq=False)
-class _Trials:
-    """Tries remedies. It is sent to other processes."""
+def _tried(player: Player, task: tuple[Origin, Sequence[_Goal]]) -> dict[_Goal, Reason]:
+    """The remedies for the goals of one run; none if it reaches a limit."""
+    origin, goals = task
+    try:
+        world, script = player.before(origin)
+        pods = {each.name: world.subjects[each.name].running(world.state) for each in goals}
+        world.play(event := BY_NAME[origin.path[-1][0]], script, {}).require_end()
+    except LimitError:
+        return {}
 
-    player: Player
+    def failing(goal: _Goal) -> list[str]:
+        """The workloads that keep a goal from being reached now."""
+        own = world.subjects[goal.name]
+        if goal.lacks_pods:
+            return [*own.workloads] if own.running(world.state) < pods[goal.name] else []
+        needed = (name for workload in own.workloads for name in sorted(world.needs.of(workload)))
+        subjects = filter(None, map(world.subjects.get, (goal.name, *goal.called)))
+        down = [each for each in subjects if each.availability(world.state) is Availability.NONE_ANSWERED]
+        down += [world.subjects[name] for name in needed] if down else []
+        return [name for each in down for name in each.workloads]
 
-    def play(self, task: tuple[Origin, Sequence[_Goal]]) -> dict[_Goal, Reason]:
-        """The remedies for the goals of one run; none if it reaches a limit."""
-        origin, goals = task
-        try:
-            world, script = self.player.before(origin)
-            pods = {each.name: world.subjects[each.name].running(world.state) for each in goals}
-            world.play(event := BY_NAME[origin.path[-1][0]], script, {}).require_end()
-        except LimitError:
-            return {}
-
-        def failing(goal: _Goal) -> list[str]:
-            """The workloads that keep a goal from being reached now."""
-            own = world.subjects[goal.name]
-            if goal.lacks_pods:
-                return [*own.workloads] if own.running(world.state) < pods[goal.name] else []
-            needed = (name for workload in own.workloads for name in sorted(world.needs.of(workload)))
-            subjects = filter(None, map(world.subjects.get, (goal.name, *goal.called)))
-            down = [each for each in subjects if each.availability(world.state) is Availability.NONE_ANSWERED]
-            down += [world.subjects[name] for name in needed] if down else []
-            return [name for each in down for name in each.workloads]
-
-        down = {goal: names for goal in goals if (names := failing(goal))}
-        obstacles = {goal: why_down(world.part(names)) for goal, names in down.items()}
-        found: dict[_Goal, Reason] = {}
-        for kind, acts in _remedies(event, script, world.state):
-            left = [goal for goal in obstacles if goal not in found]
-            with world.undone(), suppress(LimitError):
-                for act in acts if left else ():
-                    act(world)
-                for goal in left:
-                    if not (names := failing(goal)):
-                        found[goal] = Reason(kind, obstacle=obstacles[goal] if kind in _RETURNS else None)
-                    elif kind is Why.DELETE_NODE and (pending := why_unscheduled(world.part(names))):
-                        # Only now does a StatefulSet create the pod that stays Pending.
-                        obstacles[goal] = attrs.evolve(pending, kind=Why.PENDING_WITHOUT_NODE)
-        found = {goal: attrs.evolve(ACT, obstacle=each) for goal, each in obstacles.items()} | found
-        return {goal: with_premise(each, world, down[goal]) for goal, each in found.items()}
+    down = {goal: names for goal in goals if (names := failing(goal))}
+    obstacles = {goal: why_down(world.part(names)) for goal, names in down.items()}
+    found: dict[_Goal, Reason] = {}
+    for kind, acts in _remedies(event, script, world.state):
+        left = [goal for goal in obstacles if goal not in found]
+        with world.undone(), suppress(LimitError):
+            for act in acts if left else ():
+                act(world)
+            for goal in left:
+                if not (names := failing(goal)):
+                    found[goal] = Reason(kind, obstacle=obstacles[goal] if kind in _RETURNS else None)
+                elif kind is Why.DELETE_NODE and (pending := why_unscheduled(world.part(names))):
+                    # Only now does a StatefulSet create the pod that stays Pending.
+                    obstacles[goal] = attrs.evolve(pending, kind=Why.PENDING_WITHOUT_NODE)
+    found = {goal: attrs.evolve(ACT, obstacle=each) for goal, each in obstacles.items()} | found
+    return {goal: with_premise(each, world, down[goal]) for goal, each in found.items()}
 
 
 _RETURNS = Why.RETURN_WORKER, Why.RETURN_WORKERS

@@ -11,6 +11,7 @@ from clusterproof.checker.drill.simulate.timeline import Span
 from clusterproof.checker.drill.simulate.world import Run, World
 from clusterproof.checker.search.simulator.simulator import Taken
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import owners_of
 from clusterproof.models.kubernetes.state.names import pod_name
@@ -118,7 +119,7 @@ def _edges(subject: Subject, outcome: Outcome) -> tuple[Happening, ...]:
 def _steps_about(run: Run, subject: Subject, span: Span, world: World, needed: Sequence[str]) -> set[int]:
     """The positions of the steps that concern the pods of a subject, their nodes, or these Services."""
     about, history = run.steps_about, run.history
-    pods, scope = world.pods_behind(subject), world.sim.scope
+    pods, scope = world.pods_behind(subject.workloads), world.sim.scope
     owners = [owner for name in subject.workloads if name in world.pods_of for owner in owners_of(scope, name)]
     own = {number for name in (*pods, *owners, *needed) for number in about.get(name, ())}
     drained = {history[number].arguments[0] for number in own if str(history[number].action) == _EVICTED}
@@ -151,10 +152,7 @@ def _waited_for_probe(before: Sequence[Moment], steps: Sequence[Taken], seconds:
 
 def _clauses(steps: Sequence[Taken], kinds: Mapping[str, Happening], world: World) -> Iterator[Clause]:
     """The clauses for the steps of an instant, one for each action that has a kind."""
-    alike: dict[str, list[Taken]] = {}
-    for step in steps:
-        if str(step.action) in kinds:
-            alike.setdefault(str(step.action), []).append(step)
+    alike = grouped((str(step.action), step) for step in steps if str(step.action) in kinds)
     return (Clause(kinds[action], _about(same[0], world), len(same)) for action, same in alike.items())
 
 

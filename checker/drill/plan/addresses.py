@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.traffic import Backend
 
 
@@ -28,10 +29,7 @@ class Address:
 
 def addresses_by_service(backends: Iterable[Backend], behind: Mapping[str, Sequence[str]]) -> dict[str, list[Address]]:
     """The addresses by their first Service. behind: the workloads of each Service that counts, by its full name."""
-    shared: dict[str, list[Backend]] = {}
-    for backend in backends:
-        if f"Service/{backend.service}" in behind:
-            shared.setdefault(backend.address, []).append(backend)
+    shared = grouped((each.address, each) for each in backends if f"Service/{each.service}" in behind)
     found: dict[str, list[Address]] = {}
     for name, own in shared.items():
         workloads = dict.fromkeys(workload for each in own for workload in behind[f"Service/{each.service}"])

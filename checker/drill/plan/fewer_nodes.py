@@ -8,6 +8,7 @@ import attrs
 
 from clusterproof.checker.drill.plan.fewer_pods import counts_nodes
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
@@ -63,10 +64,7 @@ class WorkerKinds:
         self._is_used = cache(self._label_matters)
         self._matters = cache(self._taint_matters)
         self._groups: dict[_Kind, list[api.NodeSpec]] = {}
-        alike: dict[Hashable, list[api.NodeSpec]] = {}
-        for node in nodes:
-            if node.role == "worker":
-                alike.setdefault((node.labels.get(ZONE), self._seen(node)), []).append(node)
+        alike = grouped(((node.labels.get(ZONE), self._seen(node)), node) for node in nodes if node.role == "worker")
         usable = [any(may_run_on(spec, group[0]) for spec in self._specs) for group in alike.values()]
         for group, is_usable in zip(alike.values(), usable, strict=True):
             first, zone = group[0], group[0].labels.get(ZONE)

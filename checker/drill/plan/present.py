@@ -16,8 +16,9 @@ from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, ExistingPod, PodStatus
+from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, ExistingPod
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -127,10 +128,7 @@ def with_present_nodes(topology: api.Topology, present: Present) -> api.Topology
         return topology
     own = {(pod.namespace, pod.name) for each in present.workloads.values() for pod in each.pods}
     lowest = min((each.spec.priority for each in present.workloads.values()), default=0)
-    others: dict[str, list[PodStatus]] = {}
-    for pod in present.status.pods:
-        if pod.is_active and (pod.namespace, pod.name) not in own:
-            others.setdefault(pod.node, []).append(pod)
+    others = grouped((e.node, e) for e in present.status.pods if e.is_active and (e.namespace, e.name) not in own)
     in_use = Counter[str]()
     for use in filter(None, (each.memory_use for each in present.workloads.values())):
         in_use.update({node: sum(amounts) for node, amounts in use.measured.items()})

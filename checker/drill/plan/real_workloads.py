@@ -10,6 +10,7 @@ from typing import Literal
 
 from clusterproof.checker.drill.model.present import RealWorkload
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.pods import MemoryUse
 from clusterproof.models.kubernetes.api.selectors import matches
@@ -166,10 +167,8 @@ class Observer:
 
     def _memory_use(self, name: str, pods: Sequence[PodStatus]) -> MemoryUse | None:
         """The use on each node as it was measured. A pod elsewhere uses as much as the largest one."""
-        on: dict[str, list[int]] = {}
-        for pod in pods:
-            if (use := self.status.memory.get((pod.namespace, pod.name))) is not None:
-                on.setdefault(pod.node, []).append(sum(use.values()))
+        uses = ((pod.node, self.status.memory.get((pod.namespace, pod.name))) for pod in pods)
+        on = grouped((node, sum(use.values())) for node, use in uses if use is not None)
         measured = {node: tuple(uses) for node, uses in on.items()}
         return MemoryUse(anywhere=max(map(max, on.values())), workload=name, measured=measured) if on else None
 

@@ -8,6 +8,7 @@ import attrs
 from clusterproof.checker.drill.plan.finished_jobs import finished_jobs, selected_jobs
 from clusterproof.checker.drill.plan.quotas import remaining_quotas, tight_quotas
 from clusterproof.checker.drill.plan.simplifying import Simplifier
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -94,10 +95,7 @@ def claims_of(workload: Workload) -> list[Ref]:
 
 def disk_users(workloads: Iterable[Workload], manifests: api.Manifests) -> list[list[Workload]]:
     """For each claim that only one node at a time can have, the workloads that use it."""
-    users: dict[Ref, list[Workload]] = {}
-    for each in workloads:
-        for name in dict.fromkeys(claims_of(each)):
-            users.setdefault(name, []).append(each)
+    users = grouped((claim, each) for each in workloads for claim in dict.fromkeys(claims_of(each)))
     for claim in manifests.persistent_volume_claims:
         if not {"ReadWriteMany", "ReadOnlyMany"}.isdisjoint(claim.access_modes):
             users.pop(Ref.to(claim), None)
@@ -119,10 +117,7 @@ def _name(each: Any) -> tuple[str, str]:
 
 
 def _by(items: Iterable[Item], key: Callable[[Item], Hashable]) -> dict[Hashable, list[Item]]:
-    found: dict[Hashable, list[Item]] = {}
-    for item in items:
-        found.setdefault(key(item), []).append(item)
-    return found
+    return grouped((key(item), item) for item in items)
 
 
 def _at(groups: dict[Hashable, list[Item]], keys: Iterable[Hashable]) -> tuple[Item, ...]:

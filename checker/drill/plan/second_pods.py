@@ -67,7 +67,7 @@ def may_run_twice(application: Application, workload: Workload) -> Evidence:
     if name in application.only_once or said == "false":
         return Evidence(Twice.FORBIDDEN, "you said that it may run only once")
     if name in application.makers:
-        return Evidence(Twice.OF_AN_OPERATOR, "an operator makes it")
+        return Evidence(Twice.UNWANTED, "an operator makes it")
     if isinstance(written, api.StatefulSet):
         return Evidence(Twice.HAS_DATA, "it is a StatefulSet")
     if name in application.may_run_twice or said == "true":
@@ -78,7 +78,7 @@ def may_run_twice(application: Application, workload: Workload) -> Evidence:
     if store := _data_store(template_of(written).spec):
         return Evidence(Twice.HAS_DATA, store, is_guess=True)
     if isinstance(workload, api.Deployment) and (workload.strategy, workload.replicas) == ("Recreate", 1):
-        return Evidence(Twice.STOPS_FIRST, "its strategy is Recreate", is_guess=True)
+        return Evidence(Twice.UNWANTED, "its strategy is Recreate", is_guess=True)
     if mounts:
         return Evidence(Twice.UNKNOWN, f"it mounts {mounts}")
     return Evidence(Twice.YES if ALL in application.may_run_twice else Twice.UNKNOWN)

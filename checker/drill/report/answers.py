@@ -14,6 +14,7 @@ from clusterproof.checker.drill.report.words import cell, duration, outage_text,
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.repository import in_repository
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 from clusterproof.suggested_changes import SuggestedChange
 
@@ -36,10 +37,8 @@ class _Answers:
     def __init__(self, result: DrillResult) -> None:
         self._result, self.rows = result, result.by_name
         self._names = short_names(self.rows)
-        self._addresses: dict[str, list[ServiceResult]] = {}  # those that lead to or through each Service
-        for row in result.entry_points:
-            for name in (*row.services, *row.controllers):
-                self._addresses.setdefault(name, []).append(row)
+        # The addresses that lead to or through each Service.
+        self._addresses = grouped((name, e) for e in result.entry_points for name in (*e.services, *e.controllers))
 
     def of(self, row: ServiceResult, event: Event, fact: Outcome) -> Answer:
         """The answer for one fact of a cell."""

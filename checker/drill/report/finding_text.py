@@ -147,8 +147,9 @@ class Wording:
         ending = [fix for fix in finding.steps for cell in finding.cells[:1] if left_by(fix, cell)[0] == 0]
         if finding.cells and not (ending or finding.defect):
             found += (Advice(heading, self.place(finding), text) for heading, text in self._without_fix(finding))
+        first = next((each for each in finding.steps if not question_of(each)), None)
         for fix in finding.steps:
-            heading = "Question" if question_of(fix) else "Then" if _has_fix(found) else "Fix"
+            heading = "Question" if question_of(fix) else "Fix" if fix is first else "Then"
             place = self.place(finding, fix, with_template=with_template)
             found.append(Advice(heading, place, self._step(finding, fix), fix))
         return found
@@ -210,10 +211,6 @@ class Wording:
         if values := values_to_set(fix, self._result.written):
             return yaml_text(values, "compact" if any(isinstance(e, dict | list) for e in values.values()) else "block")
         return yaml_text(fix.shown, "compact")
-
-
-def _has_fix(advice: Sequence[Advice]) -> bool:
-    return any(each.heading == "Fix" and each.fix for each in advice)
 
 
 def _asks_for_a_second_pod(fix: ProposedFix) -> bool:

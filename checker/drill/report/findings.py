@@ -20,6 +20,7 @@ from clusterproof.checker.drill.report.running import urgency
 from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
 
 NEARLY = 0.8
@@ -99,10 +100,7 @@ class Finding:
 
 def joined_findings(findings: Iterable[Finding], *, by_advice: bool) -> list[list[Finding]]:
     """Group equal findings, in their order. by_advice: those that need different advice stay apart."""
-    groups: dict[object, list[Finding]] = {}
-    for each in findings:
-        groups.setdefault(each.topic(by_advice=by_advice), []).append(each)
-    return [*groups.values()]
+    return [*grouped((each.topic(by_advice=by_advice), each) for each in findings).values()]
 
 
 def left_by(fix: ProposedFix, cell: Cell) -> tuple[int, float, float]:
@@ -122,9 +120,7 @@ class Ranking:
         self._events = sorted(result.events, key=lambda each: each.release != "good")
         self._single = {name: each for one in result.drilled for name, each in one.single_pods.items()}
         self._unprobed = {name for one in result.drilled for name in one.unprobed}
-        self._fixes: dict[str, list[ProposedFix]] = {}
-        for fix in (each for one in result.drilled for each in (*one.fixes, *one.questions)):
-            self._fixes.setdefault(fix.workload, []).append(fix)
+        self._fixes = grouped((each.workload, each) for each in result.proposals)
         # By event and row, the rows that go down with it, and those that are guessed to.
         self._down: dict[tuple[str, str], list[ServiceResult]] = {}
         self._guessed: dict[tuple[str, str], list[ServiceResult]] = {}

@@ -26,6 +26,7 @@ from clusterproof.checker.render.maps.service_map import Level, ServiceMap
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.picture_state import picture_state
 from clusterproof.checker.reports.words import command_of
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
 _COLOURS: Mapping[Level, Colour] = {
@@ -153,9 +154,7 @@ def _findings(ranking: Ranking, stories: Stories) -> Iterator[Card]:
 
 def _by_workload(codes: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
     """The YAML of each workload, if they do not all have the same."""
-    names, alike = short_names(codes), dict[str, list[str]]()
-    for workload, code in codes.items():
-        alike.setdefault(code, []).append(names[workload])
+    alike = grouped((codes[workload], name) for workload, name in short_names(codes).items())
     return tuple((", ".join(found), code) for code, found in alike.items()) if len(alike) > 1 else ()
 
 

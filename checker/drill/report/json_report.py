@@ -15,6 +15,7 @@ from clusterproof.checker.drill.report.values_to_set import values_to_set
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.reports.answers import all_findings
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.routes import routes
@@ -58,11 +59,8 @@ def json_report(result: DrillResult) -> dict[str, Any]:
 
 def _hosts(written: Sequence[WrittenObject]) -> Mapping[str, Iterable[str]]:
     """The addresses with a host that lead to each Service."""
-    found: dict[str, dict[str, None]] = {}
-    for route in routes(written):
-        if route.has_host:
-            found.setdefault(str(Ref("Service", route.service, route.namespace)), {})[route.address] = None
-    return found
+    hosts = dict.fromkeys((Ref("Service", e.service, e.namespace), e.address) for e in routes(written) if e.has_host)
+    return grouped((str(service), address) for service, address in hosts)
 
 
 def _row(row: ServiceResult, rows: Mapping[str, ServiceResult], failing: Collection[tuple[str, str]]) -> dict[str, Any]:

@@ -6,6 +6,7 @@ from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.report.words import some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 NEEDED_FOR = {
@@ -18,13 +19,10 @@ NEEDED_FOR = {
 
 def needs_of(result: DrillResult) -> Iterator[tuple[ServiceResult, list[Dependency]]]:
     """Each row with all reasons why its workloads need one Service, the most severe reason first."""
-    own: dict[str, list[Dependency]] = {}
-    for each in sorted(result.dependencies, key=lambda each: (each.purpose is Purpose.START, not each.is_certain)):
-        own.setdefault(each.workload, []).append(each)
+    ordered = sorted(result.dependencies, key=lambda each: (each.purpose is Purpose.START, not each.is_certain))
+    own = grouped((each.workload, each) for each in ordered)
     for row in result.rows:
-        by_service: dict[str, list[Dependency]] = {}
-        for each in (each for workload in row.workloads for each in own.get(workload, ())):
-            by_service.setdefault(each.service, []).append(each)
+        by_service = grouped((each.service, each) for workload in row.workloads for each in own.get(workload, ()))
         yield from ((row, same) for same in by_service.values())
 
 

@@ -30,6 +30,7 @@ from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Answer, State
 from clusterproof.checker.reports.repository import in_repository
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.wording import counted
 
@@ -54,11 +55,8 @@ _LABELS = {Severity.ASSUMPTION: "Assumed", Severity.UNCHECKED: "Not checked"}
 
 def joined(notes: Iterable[Note]) -> list[list[Note]]:
     """Group the notes that differ only in their subject and place."""
-    groups: dict[object, list[Note]] = {}
-    for note in notes:
-        key = note.rule, note.severity, note.case, note.objects[1:], repr(note.data), note.accepted
-        groups.setdefault(key, []).append(note)
-    return [*groups.values()]
+    keyed = (((n.rule, n.severity, n.case, n.objects[1:], repr(n.data), n.accepted), n) for n in notes)
+    return [*grouped(keyed).values()]
 
 
 def with_namespaces(notes: Iterable[Note], namesakes: Counter[tuple[str, str]]) -> Iterator[Note]:

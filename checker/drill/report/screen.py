@@ -1,11 +1,10 @@
 """The report for the terminal. By default it fits one screen; `-v` and `--explain` leave nothing out."""
 
 import sys
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from functools import cache, cached_property
 from itertools import chain, takewhile
-from textwrap import wrap
 
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
@@ -19,7 +18,7 @@ from clusterproof.checker.drill.report.needs import dependency_lines
 from clusterproof.checker.drill.report.notes import joined, says, sentences, subjects, with_namespaces
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import table_of
-from clusterproof.checker.drill.report.words import duration, some_names
+from clusterproof.checker.drill.report.words import duration, paragraph, some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import choices, sentence
@@ -71,7 +70,7 @@ class Screen:
     ) -> None:
         self._result, self._about, self._is_full = result, about, verbose or bool(about)
         self._ranking = ranking = Ranking(result)
-        self._wording, self._headline = Wording(ranking), "" if about else headline(ranking)
+        self._wording = Wording(ranking)
         self._rows = [row for row in result.all_rows if row.broken is None and (not about or row.name in about)]
         self._width = terminal.width if self._is_full else min(terminal.width, PLAIN_WIDTH)
         self._limits = defaultdict(lambda: sys.maxsize) if self._is_full else defaultdict(int, LEAST)
@@ -80,6 +79,10 @@ class Screen:
         self._findings = joined_findings(found, by_advice=self._is_full)
         told = [cell for each in _first(self._findings) for cell in each[0].cells]
         self._table = cache(lambda rows: table_of(self._rows, result.events, ranking.names, rows, told))
+
+    @cached_property
+    def _headline(self) -> str:
+        return "" if self._about else headline(self._ranking)
 
     def _rows_of(self, finding: Finding) -> Iterator[ServiceResult]:
         own = (row for row in self._result.all_rows if finding.workload in row.workloads)
@@ -127,17 +130,8 @@ class Screen:
         return self._paragraph(f"One pod, or no readiness probe (-v): {names}." * bool(obvious))
 
     def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "") -> list[str]:
-        """A text in lines, between `first` and `last`. A word stays whole, because it may be a path."""
-        return wrap(
-            printable(text) + last,
-            max(self._width, 40),
-            initial_indent=first.ljust(indent),
-            subsequent_indent=" " * indent,
-            break_on_hyphens=False,
-            break_long_words=False,
-            max_lines=self._limits["lines"] * (1 if self._width >= PLAIN_WIDTH else 3),
-            placeholder=f" ...{last}",
-        )
+        limit = self._limits["lines"] * (1 if self._width >= PLAIN_WIDTH else 3)
+        return paragraph(text, self._width, first.ljust(indent), indent, last, limit)
 
     def _list(self, key: str, *, flows: bool = False) -> Iterator[str]:
         """The first items of a list, and the number of the others. flows: they make one paragraph."""
@@ -152,9 +146,8 @@ class Screen:
         result, full, names = self._result, self._is_full, self._ranking.names
         coverage = result.coverage
         drilled = coverage_text(coverage) if result.request is not None and result.request.manifests else ""
-        always = [
-            self._says(each).strip() for rule in ALWAYS_SHOWN for each in joined(result.notes) if each[0].rule == rule
-        ]
+        groups = (each for rule in ALWAYS_SHOWN for each in joined(n for n in result.notes if n.rule == rule))
+        always = [says(*with_namespaces(each, result.namesakes)).strip() for each in groups]
         assumed = " ".join(["Assumed:", *always]) if always and not full else ""
         answers = sorted(result.answers, key=lambda answer: answer.state != "finding")  # expired acceptances first
         unchecked = self._notes(Severity.UNCHECKED)
@@ -187,15 +180,8 @@ class Screen:
             if not self._about or not own.isdisjoint(map(str, note.objects))
         )
 
-    def _says(self, group: Sequence[Note]) -> str:
-        return says(*with_namespaces(group, self._namesakes))
-
     def _note(self, group: Sequence[Note]) -> str:
-        return sentences(*with_namespaces(group, self._namesakes)) + f" [{group[0].rule}]" * self._is_full
-
-    @cached_property
-    def _namesakes(self) -> Counter[tuple[str, str]]:
-        return Counter((each.kind, each.metadata.name) for each in self._result.written)
+        return sentences(*with_namespaces(group, self._result.namesakes)) + f" [{group[0].rule}]" * self._is_full
 
     def _opening(self) -> Iterator[str]:
         """What is wrong now, the worst outage, what was drilled, and the mistakes that may explain the table."""
@@ -278,7 +264,7 @@ class Screen:
         shown, rest = groups[: self._limits["warnings"]], groups[self._limits["warnings"] :]
         yield from (line for group in shown for line in self._paragraph(self._note(group)))
         for group in rest[:1]:  # a title alone would be about every workload
-            rule, names = RULES[group[0].rule], subjects(*with_namespaces(group, self._namesakes))
+            rule, names = RULES[group[0].rule], subjects(*with_namespaces(group, self._result.namesakes))
             title = rule.title + f" ({names})" * bool(names) + ("." if group[0].severity is rule.severity else "?")
             yield from self._more(len(rest), "more warning" if shown else "warning", title)
         yield from (*self._list("remarks"), *self._list("accepted"), *self._list("assumptions"))

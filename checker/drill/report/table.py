@@ -7,6 +7,7 @@ from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResu
 from clusterproof.checker.drill.report.findings import Cell
 from clusterproof.checker.drill.report.words import cell
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 
 WIDTH, GAP = 100, 2
 MIN_LABEL, MAX_LABEL = 27, 40
@@ -136,9 +137,8 @@ def _groups(rows: Group, events: Sequence[Event], limit: int | None, first: Sequ
         place = min((first.index(n) for n in (row.name, *row.services, *needed) if n in first), default=len(first))
         return -place, row.is_address, sorted((row.outcomes[e.name].badness for e in events), reverse=True)
 
-    alike: dict[object, list[ServiceResult]] = {}
-    for row in sorted(rows, key=order, reverse=True):
-        alike.setdefault(row.name if limit is None else _cells(row, events), []).append(row)
+    ordered = sorted(rows, key=order, reverse=True)
+    alike = grouped((row.name if limit is None else _cells(row, events), row) for row in ordered)
     groups: list[Group] = [*alike.values()]
     if limit is None or len(groups) <= limit:
         return groups

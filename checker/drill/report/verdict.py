@@ -1,8 +1,6 @@
 """The answer to `--node` for a running cluster: whether the nodes may be drained, and why not."""
 
-from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
-from textwrap import wrap
 
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
@@ -12,12 +10,11 @@ from clusterproof.checker.drill.report.coverage import coverage_lines
 from clusterproof.checker.drill.report.notes import joined, says, with_namespaces
 from clusterproof.checker.drill.report.running import is_add_on
 from clusterproof.checker.drill.report.story import reason_text
-from clusterproof.checker.drill.report.words import duration, short_names, some_names
+from clusterproof.checker.drill.report.words import duration, paragraph, short_names, some_names
 from clusterproof.checker.drill.result import OUTAGE, DrillResult
 from clusterproof.checker.drill.rules import assumptions, drains, present
 from clusterproof.checker.drill.rules.rule import Rule
 from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal import PLAIN_WIDTH, Terminal
 from clusterproof.wording import counted, series
 
@@ -32,14 +29,10 @@ BLIND_SPOTS = (present.present_state, present.present_placement, present.missing
 def verdict_text(result: DrillResult, terminal: Terminal, *, verbose: bool) -> str:
     """The verdict and its reasons. verbose: whether they are complete, and the full report follows."""
     assert result.drain is not None
-    verdict, width = _Verdict(result, result.drain, verbose=verbose), max(min(terminal.width, PLAIN_WIDTH), 40)
+    verdict, width = _Verdict(result, result.drain, verbose=verbose), min(terminal.width, PLAIN_WIDTH)
     sections = [verdict.headline()], [*verdict.reasons()], [] if verbose else [*verdict.context()]
-    lines = ([line for text in each for line in _lines(text, width)] for each in sections)
+    lines = ([line for text in each for line in paragraph(text, width, "", 2)] for each in sections)
     return "\n\n".join("\n".join(each) for each in lines if each) + "\n"
-
-
-def _lines(text: str, width: int) -> list[str]:
-    return wrap(printable(text), width, subsequent_indent="  ", break_on_hyphens=False, break_long_words=False)
 
 
 class _Verdict:
@@ -48,7 +41,6 @@ class _Verdict:
     def __init__(self, result: DrillResult, drain: Drain, *, verbose: bool) -> None:
         self._result, self._drain, self._limit = result, drain, None if verbose else MAX_ITEMS
         self._names, accepted = short_names(result.by_name), accepted_outages(result)
-        self._namesakes = Counter((each.kind, each.metadata.name) for each in result.written)
         self._rows = [row for row in result.all_rows if row.broken is None and row.name in drain.outcomes]
         self._unknown = [self._names[r.name] for r in result.rows if r.broken is None and r.name not in drain.outcomes]
         seconds = {row.name: drain.outcomes[row.name].seconds for row in self._rows}
@@ -68,7 +60,7 @@ class _Verdict:
         return [note for each in rules for note in self._result.notes if note.rule == each.name and not note.accepted]
 
     def _says(self, group: Sequence[Note]) -> str:
-        return says(*with_namespaces(group, self._namesakes))
+        return says(*with_namespaces(group, self._result.namesakes))
 
     def _some(self, texts: Sequence[str]) -> list[str]:
         shown = [*texts[: self._limit]]

@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from math import ceil, inf
+from textwrap import wrap
 
 from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
@@ -153,6 +154,20 @@ def pods_text(row: ServiceResult) -> str:
     if row.pods is None:
         return "a pod on each node that it may use"
     return ("one pod" if row.pods == 1 else f"{row.pods} pods") + " at quiet times" * row.is_at_minimum
+
+
+def paragraph(text: str, width: int, first: str, indent: int, last: str = "", limit: int | None = None) -> list[str]:
+    """A text in at most `limit` lines, between `first` and `last`. A word stays whole, because it may be a path."""
+    return wrap(
+        printable(text) + last,
+        max(width, 40),
+        initial_indent=first,
+        subsequent_indent=" " * indent,
+        break_on_hyphens=False,
+        break_long_words=False,
+        max_lines=limit,
+        placeholder=f" ...{last}",
+    )
 
 
 def some_names(names: Iterable[str]) -> str:

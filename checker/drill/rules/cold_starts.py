@@ -10,6 +10,7 @@ from clusterproof.checker.drill.rules.rule import Facts, question, warning
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.dependencies.modelled import readiness_needs_quorum
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
 from clusterproof.models.kubernetes.api.refs import PART, Ref
@@ -44,10 +45,7 @@ _PASSING_TAINTS = ("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/")
 def registry_cycle(facts: Facts) -> Iterator[Note]:
     """The event all-pods-restart finds other cycles."""
     dependencies = facts.dependencies
-    edges: dict[str, list[Dependency]] = {}
-    for each in dependencies.edges:
-        for service in dependencies.services_of[each.workload]:
-            edges.setdefault(service, []).append(each)
+    edges = grouped((name, each) for each in dependencies.edges for name in dependencies.services_of[each.workload])
     reported: set[str] = set()
     for start in dict.fromkeys(each.service for each in dependencies.edges if each.origin is Origin.REGISTRY):
         cycle = () if start in reported else _cycle(start, edges)

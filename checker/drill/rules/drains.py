@@ -59,7 +59,7 @@ def budget_blocks_now(facts: Facts) -> Iterator[Note]:
 def _drained(facts: Facts) -> list[PodStatus]:
     """The pods that kubectl evicts from the nodes in question. Source: kubectl/pkg/drain/filters.go"""
     present = facts.present
-    pods = (each for each in present.status.pods if each.node in present.only_nodes or not present.only_nodes)
+    pods = (each for each in present.status.pods if present.is_asked_about(each.node))
     return [
         each
         for each in (pods if present.is_exact else ())

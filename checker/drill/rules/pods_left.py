@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, may_run_on
@@ -61,9 +62,7 @@ def left_together(there: Mapping[str, int], places: Mapping[str, str]) -> int:
 
     A pod can outlast the pods in other places if its node has no more pods than any of their nodes.
     """
-    counts: dict[str, list[int]] = {}
-    for name, count in there.items():
-        counts.setdefault(places[name], []).append(count)
+    counts = grouped((places[name], count) for name, count in there.items())
     fewest = sorted((min(found), place) for place, found in counts.items())[:2]
     elsewhere = {place: next((count for count, other in fewest if other != place), 0) for place in counts}
     return max((sum(c for c in found if c <= elsewhere[place]) for place, found in counts.items()), default=0)

@@ -10,6 +10,7 @@ from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.simulate.timeline import Timeline
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 
 
 class Share(IntEnum):
@@ -60,10 +61,8 @@ class Calls:
 def _direct(
     subject: ServiceResult, needs: Mapping[str, list[Dependency]], known: Mapping[str, object]
 ) -> Iterator[tuple[str, Call]]:
-    by_service: dict[str, list[Dependency]] = {}
-    for each in (each for name in subject.workloads for each in needs.get(name, ())):
-        by_service.setdefault(each.service, []).append(each)
-    for service, same in by_service.items():
+    own = (each for name in subject.workloads for each in needs.get(name, ()))
+    for service, same in grouped((each.service, each) for each in own).items():
         certain = [each for each in same if each.is_certain]
         is_all = {each.workload for each in certain} == {*subject.workloads}
         yield (

@@ -1,21 +1,25 @@
 """Explains why a cluster does not recover by itself."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain, islice
 
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.components import scheduler, volumes
+from clusterproof.models.kubernetes.components import volumes
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
-from clusterproof.models.kubernetes.decisions.scheduler import explain
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
+from clusterproof.models.kubernetes.explain.diagnosis.diagnose import joined
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
 from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
 from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
 from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys
-from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node, refusals_text
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import (
+    pods_without_node,
+    refusals_of_nodes,
+    refusals_text,
+)
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
 from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods
@@ -33,12 +37,9 @@ def why_down(c: Cluster) -> Reason | None:
 def why_unscheduled(c: Cluster) -> Reason | None:
     """The scheduler's message for the first pod that fits no node. Its data are the fields that the message blames."""
     for p, pod in c.pods.items():
-        if pod.node is None and not pod.deleting:
-            incoming, nodes = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
-            if 0 < len(reasons := explain(incoming, nodes)) == len(nodes):
-                fields = sorted({field for each in reasons.values() for field in each.fields})
-                said = Diagnosis(happened=(refusals_text(incoming.spec, reasons),))
-                return Reason(Why.PENDING, quoted=said, data=(*fields,))
+        if reasons := refusals_of_nodes(c, p, pod):
+            said = Diagnosis(happened=(refusals_text(c.scope.template(p, pod.owner).spec, reasons),))
+            return Reason(Why.PENDING, quoted=said, data=(*sorted({f for e in reasons.values() for f in e.fields}),))
     return None
 
 
@@ -90,17 +91,10 @@ def _not_mounted(c: Cluster) -> Iterator[Diagnosis]:
 
 def why_lacking(c: Cluster) -> Reason:
     """The reason why pods do not run before any event."""
-    found = _joined([*pods_without_node(c), *pods_refused(c), *_not_mounted(c)])
+    found = joined([*pods_without_node(c), *pods_refused(c), *_not_mounted(c)])
     if not found.happened and (failing := _failing_now(c)):
         return failing
     return Reason(Why.NOT_MOUNTED if any(_not_mounted(c)) else Why.DIAGNOSED, quoted=found)
-
-
-def _joined(found: Sequence[Diagnosis]) -> Diagnosis:
-    return Diagnosis(
-        happened=tuple(dict.fromkeys(happened for each in found for happened in each.happened)),
-        change=tuple(dict.fromkeys(change for each in found for change in each.change)),
-    )
 
 
 def _quoting(kind: Why, found: Iterable[Diagnosis]) -> Reason | None:
@@ -117,4 +111,4 @@ def why_never_answered(c: Cluster, subject: Subject) -> Reason:
     if subject.takes_requests and not found:
         name = subject.services[0] if subject.services else subject.name
         found = list(service_unanswered(c, ServiceId(name.removeprefix("Service/")), ()))
-    return Reason(Why.DIAGNOSED, quoted=_joined(found or [*pods_never_started(c)]))
+    return Reason(Why.DIAGNOSED, quoted=joined(found or [*pods_never_started(c)]))

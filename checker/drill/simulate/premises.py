@@ -19,7 +19,7 @@ def with_premise(why: Reason, world: World, workloads: Collection[str]) -> Reaso
     cause, scope = why.obstacle or why, world.sim.scope
     if cause.kind not in (Why.NOT_MOUNTED, Why.DELETE_NODE) and "volumes" not in cause.data:
         return why
-    pods = {p for name in workloads for p in world.pods_of.get(name, ())}
+    pods = world.pods_behind(workloads)
     volumes = (scope.volumes[v] for each in scope.claims.values() if pods.intersection(each.pods) for v in each.volumes)
     return attrs.evolve(why, premise=Premise.DISK) if any(v.attached and not v.given for v in volumes) else why
 

@@ -11,6 +11,7 @@ from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.faults import APPLICATION, SIDECARS
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
@@ -35,7 +36,7 @@ class Strike:
 
 def strikes_of(event: Event, world: World, pod_nodes: PodNodes) -> list[Strike]:
     """Every way in which an event can happen to the cluster now."""
-    if world.cluster.site.only_nodes and event.release != "none":
+    if world.cluster.present.only_nodes and event.release != "none":
         return []  # the question is about the pods where they are now
     pods = {name: [p for p in own if p in pod_nodes] for name, own in world.pods_of.items()}
     site = attrs.evolve(world.cluster.site, pods=pods)
@@ -117,10 +118,7 @@ def _rounds(world: World) -> list[list[tuple[PodId, str]]]:
     Service that it needs, because that would be two faults.
     """
     c = world.state
-    services: dict[PodId, list[str]] = {}
-    for s, pods in c.scope.pods_of_service.items():
-        for p in pods:
-            services.setdefault(p, []).append(s)
+    services = grouped((p, str(s)) for s, pods in c.scope.pods_of_service.items() for p in pods)
     for a, address in c.scope.traffic.addresses.items():
         for p in (p for s in address.services for p in c.scope.pods_of_service[s] if len(address.services) > 1):
             services[p].append(a)
@@ -145,9 +143,7 @@ def _runs(c: Cluster, p: PodId) -> bool:
 
 
 def _on_nodes(scripts: list[Script], world: World, pod_nodes: PodNodes) -> Iterator[Strike]:
-    on: dict[object, list[PodId]] = {}
-    for p, n in pod_nodes.items():
-        on.setdefault(n, []).append(p)
+    on: dict[object, list[PodId]] = grouped((n, p) for p, n in pod_nodes.items())
     c, seen = world.state, set[object]()
     groups = _groups(world, pod_nodes)
     single = {name for name, each in world.subjects.items() if each.pods is not None and each.pods <= each.needed}

@@ -31,6 +31,7 @@ from clusterproof.checker.search.cluster_simulator.simulated_cluster import Simu
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
 from clusterproof.data_classes import define, frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import application, kubectl
 from clusterproof.models.kubernetes.components.endpoints import Availability
 from clusterproof.models.kubernetes.setup.workloads import full_name, pods_of, workloads_of
@@ -95,11 +96,7 @@ class Run:
     @cached_property
     def steps_about(self) -> Mapping[object, list[int]]:
         """For each argument, the positions of its steps in the history. Steps without arguments are under None."""
-        found: dict[object, list[int]] = {}
-        for number, step in enumerate(self.history):
-            for argument in step.arguments or (None,):
-                found.setdefault(argument, []).append(number)
-        return found
+        return grouped((each, n) for n, step in enumerate(self.history) for each in step.arguments or (None,))
 
 
 class World:
@@ -146,13 +143,13 @@ class World:
         """The cluster now."""
         return self.sim.state
 
-    def pods_behind(self, subject: Subject) -> list[PodId]:
-        """The names that the pods of a subject's workloads may have."""
-        return [p for name in subject.workloads for p in self.pods_of.get(name, ())]
+    def pods_behind(self, workloads: Iterable[str]) -> set[PodId]:
+        """The names that the pods of some workloads may have."""
+        return {p for name in workloads for p in self.pods_of.get(name, ())}
 
     def part(self, workloads: Collection[str]) -> Cluster:
         """The cluster now, in which only the objects of some workloads are listed."""
-        return part_of(self.state, {p for name in workloads for p in self.pods_of.get(name, ())})
+        return part_of(self.state, self.pods_behind(workloads))
 
     # ---------------------------------------------------------------- deploying
     def deploy(self, placement: Placement) -> None:

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
 
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption, UnmodelledObject
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, PodDisruptionBudget, PodSpec, Service, Source
-from clusterproof.models.kubernetes.api.admission import Namespace, ResourceQuota, Webhook, WebhookConfiguration
-from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
+from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service, Source
+from clusterproof.models.kubernetes.api.admission import Webhook, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import CronJob
-from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
 from clusterproof.models.kubernetes.components.initialization import is_sidecar
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
@@ -163,22 +163,15 @@ def _read_but_without_effect(applied: Sequence[Manifests]) -> list[str]:
     """Fields in a manifest that are read but have no effect in the model."""
     lines: list[str] = []
     for manifests in applied:
-        named = [("Deployment", d.metadata, d.source) for d in manifests.deployments]
-        named += [("StatefulSet", s.metadata, s.source) for s in manifests.stateful_sets]
-        named += [("DaemonSet", d.metadata, d.source) for d in manifests.daemon_sets]
-        named += [("Job", j.metadata, j.source) for j in manifests.jobs]
-        lines += [
-            f"{kind}/{metadata.name} ({source}): its finalizers are ignored"
-            for kind, metadata, source in named
-            if metadata.finalizers
-        ]
+        named = (*manifests.deployments, *manifests.stateful_sets, *manifests.daemon_sets, *manifests.jobs)
+        lines += [f"{_placed(each)}: its finalizers are ignored" for each in named if each.metadata.finalizers]
         for name, _, spec in _pods_of(manifests):
             if spec.init_containers:
                 lines.append(f"{name}: {_initialization(spec)}")
         lines += _policies_of_jobs(manifests)
-        lines += [f"CronJob/{each.metadata.name} ({each.source}): {_runs(each)}" for each in manifests.cron_jobs]
+        lines += [f"{_placed(each)}: {_runs(each)}" for each in manifests.cron_jobs]
         lines += [
-            f"Service/{service.metadata.name} ({service.source}): {_local_traffic(service)}"
+            f"{_placed(service)}: {_local_traffic(service)}"
             for service in manifests.services
             if service.internal_traffic_policy != "Cluster" and service.cluster_ip != "None"
         ]
@@ -214,15 +207,16 @@ def _preferences(applied: Sequence[Manifests]) -> list[str]:
 
 def _pods_of(manifests: Manifests) -> list[tuple[str, str, PodSpec]]:
     """The pod specs of the manifests: (owner with its file and line, namespace, spec)."""
-    owners: list[tuple[str, ObjectMeta, PodSpec, Source]] = []
-    owners += [("Deployment", d.metadata, d.template.spec, d.source) for d in manifests.deployments]
-    owners += [("ReplicaSet", r.metadata, r.template.spec, r.source) for r in manifests.replica_sets]
-    owners += [("StatefulSet", s.metadata, s.template.spec, s.source) for s in manifests.stateful_sets]
-    owners += [("DaemonSet", d.metadata, d.template.spec, d.source) for d in manifests.daemon_sets]
-    owners += [("Job", j.metadata, j.template.spec, j.source) for j in manifests.jobs]
-    owners += [("CronJob", k.metadata, k.job.template.spec, k.source) for k in manifests.cron_jobs]
-    owners += [("Pod", p.metadata, p.spec, p.source) for p in manifests.pods]
-    return [(f"{kind}/{m.name} ({source})", m.namespace, spec) for kind, m, spec, source in owners]
+    sets = (*manifests.deployments, *manifests.replica_sets, *manifests.stateful_sets, *manifests.daemon_sets)
+    owners: list[tuple[Any, PodSpec]] = [(each, each.template.spec) for each in (*sets, *manifests.jobs)]
+    owners += [(each, each.job.template.spec) for each in manifests.cron_jobs]
+    owners += [(each, each.spec) for each in manifests.pods]
+    return [(_placed(each), each.metadata.namespace, spec) for each, spec in owners]
+
+
+def _placed(found: Any) -> str:
+    """The kind and the name of an object, with its file and line."""
+    return f"{Ref.to(found).kind}/{found.metadata.name} ({found.source})"
 
 
 def _initialization(spec: PodSpec) -> str:
@@ -259,24 +253,13 @@ def _policies_of_jobs(manifests: Manifests) -> list[str]:
 def _changed_later(applied: Sequence[Manifests]) -> list[str]:
     """Services and budgets that a later manifest changes, because the model has only one version of each."""
     lines: list[str] = []
-    seen: dict[tuple[str, str, str], object] = {}
-    for manifests in applied:
-        found: list[
-            tuple[str, ObjectMeta, Service | PodDisruptionBudget | HorizontalPodAutoscaler | Namespace | ResourceQuota]
-        ] = []
-        found += [("Service", s.metadata, attrs.evolve(s, source=_NOWHERE)) for s in manifests.services]
-        for a in manifests.autoscalers:
-            found.append(("HorizontalPodAutoscaler", a.metadata, attrs.evolve(a, source=_NOWHERE)))
-        for n in manifests.namespaces:
-            found.append(("Namespace", n.metadata, attrs.evolve(n, source=_NOWHERE)))
-        for q in manifests.resource_quotas:
-            found.append(("ResourceQuota", q.metadata, attrs.evolve(q, source=_NOWHERE)))
-        for b in manifests.pod_disruption_budgets:
-            found.append(("PodDisruptionBudget", b.metadata, attrs.evolve(b, source=_NOWHERE)))
-        for kind, metadata, value in found:
-            before = seen.setdefault((kind, metadata.namespace, metadata.name), value)
-            if before != value:
-                lines.append(f"{kind}/{metadata.name} changes in a later manifest, which is used from the beginning")
+    seen: dict[Ref, object] = {}
+    for m in applied:
+        found: list[Any] = [*m.services, *m.autoscalers, *m.namespaces, *m.resource_quotas, *m.pod_disruption_budgets]
+        for each in found:
+            ref, value = Ref.to(each), attrs.evolve(each, source=_NOWHERE)
+            if seen.setdefault(ref, value) != value:
+                lines.append(f"{ref.kind}/{ref.name} changes in a later manifest, which is used from the beginning")
     return lines
 
 
@@ -285,7 +268,7 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
     """One line for each part of the quotas and webhooks in these manifests that is not modelled."""
     lines: list[str] = []
     for quota in (quota for manifests in applied for quota in manifests.resource_quotas):
-        who = f"ResourceQuota/{quota.metadata.name} ({quota.source})"
+        who = _placed(quota)
         if quota.scoped:
             lines.append(f"{who}: is ignored, because it counts only some pods")
             continue
@@ -294,17 +277,17 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
         for configuration in manifests.webhook_configurations:
             lines += [_webhook_assumption(scope, configuration, webhook) for webhook in configuration.webhooks]
         for limit_range in manifests.limit_ranges:
-            who = f"LimitRange/{limit_range.metadata.name} ({limit_range.source})"
+            who = _placed(limit_range)
             lines.append(f"{who}: exists from the beginning")
             lines += [f"{who}: {other} is ignored" for other in limit_range.other_limits]
         for namespace in manifests.namespaces:
-            lines.append(f"Namespace/{namespace.metadata.name} ({namespace.source}): exists from the beginning")
+            lines.append(f"{_placed(namespace)}: exists from the beginning")
     order = "kubectl apply creates webhooks last; with --start apply in the order of the files"
     return [*([order] if scope.webhooks_come_last and scope.webhooks else []), *map(SpecificAssumption, lines)]
 
 
 def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:
-    who = f"{configuration.kind}/{configuration.metadata.name} ({configuration.source}): {webhook.name}"
+    who = f"{_placed(configuration)}: {webhook.name}"
     if can_refuse(webhook, scope.services):
         return f"{who} accepts everything when it answers; it is asked when {', '.join(_matched_requests(webhook))}"
     if webhook.failure_policy == "Ignore":

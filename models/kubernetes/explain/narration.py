@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import apiserver, etcd, job_controller, kubectl, node_objects, ownership
 from clusterproof.models.kubernetes.components.statefulset_controller import pods_of
 from clusterproof.models.kubernetes.explain.changed_fields import tidy
@@ -144,10 +145,8 @@ def _ended_drains(c: Cluster) -> list[str]:
     lines = []
     for n, drain in c.drains.items():
         if drain is DrainState.REFUSED:
-            by_flag: dict[str, list[str]] = {}
-            for p, pod in c.pods.items():
-                if pod.node == n and (flag := kubectl.missing_flag(c, p, pod)):
-                    by_flag.setdefault(flag, []).append(p)
+            there = ((kubectl.missing_flag(c, p, pod), p) for p, pod in c.pods.items() if pod.node == n)
+            by_flag = grouped((flag, p) for flag, p in there if flag)
             lines += [f"kubectl refused to drain {n} without {flag}: {', '.join(by_flag[flag])}" for flag in by_flag]
         if drain is DrainState.ABORTED:
             lines.append(f"kubectl gave up draining {n} when the connection was refused, and {n} stays cordoned")

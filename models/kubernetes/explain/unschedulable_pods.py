@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from clusterproof.models.kubernetes.components import kubelet_admission, node_objects, scheduler, volumes
-from clusterproof.models.kubernetes.decisions.scheduler import explain
+from clusterproof.models.kubernetes.components import kubelet_admission, volumes
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import refusals_of_nodes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
@@ -16,11 +16,9 @@ def unschedulable_pods(c: Cluster) -> list[str]:
     """For every pod that no node runs, the reason of each node, and the fields that it depends on."""
     lines: list[str] = []
     for p, pod in c.pods.items():
-        if pod.node is None and not pod.deleting:
-            reasons = explain(scheduler.placed(c, p, pod), scheduler.snapshot(c, p))
-            if len(reasons) == len(node_objects.existing_nodes(c)):
-                lines += [f"Pod/{p} fits no node:", *(f"  {n}: {reason}" for n, reason in reasons.items())]
-                lines += _fields(c, p, pod, reasons.values())
+        if (reasons := refusals_of_nodes(c, p, pod)) is not None:
+            lines += [f"Pod/{p} fits no node:", *(f"  {n}: {reason}" for n, reason in reasons.items())]
+            lines += _fields(c, p, pod, reasons.values())
         elif pod.node is not None and p not in c.containers and not pod.deleting:
             reason = kubelet_admission.why_rejected(c, pod.node, p, pod)
             if reason is not None:

@@ -13,10 +13,8 @@ from clusterproof.checker.cli.drill_options import drill_help
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.placement import Placement, Source
 from clusterproof.checker.drill.model.script import EventStep
-from clusterproof.checker.drill.model.story import Happening, Why
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.report.story import CLAUSES, REASONS
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.strikes import strikes_of
@@ -34,11 +32,6 @@ def test_the_manual_and_the_help_list_every_event() -> None:
 
     assert set(re.findall(r"^\| `([\w-]+)` \|", section, re.MULTILINE)) == BY_NAME.keys()
     assert all(f"\n  {event.name} " in drill_help() for event in EVENTS)
-
-
-def test_every_record_has_words() -> None:
-    """Each kind of clause and of reason can be shown."""
-    assert (CLAUSES.keys(), REASONS.keys()) == (set(Happening), set(Why))
 
 
 def planned(event: str, *objects: str | dict[str, object]) -> DrillPlan:

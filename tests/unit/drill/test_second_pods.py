@@ -66,7 +66,7 @@ def fix(kind: str, one: Application) -> Any:
         ("own:1", {}, {"twice": ["all"]}, Twice.YES),
         ("redis:7", {}, {"marks": said(may_run_twice="true")}, Twice.YES),
         ("nginx:1", {}, {"marks": said(may_run_twice="false")}, Twice.FORBIDDEN),
-        ("nginx:1", {}, {"strategy": RECREATE}, Twice.STOPS_FIRST),
+        ("nginx:1", {}, {"strategy": RECREATE}, Twice.UNWANTED),
     ],
 )
 def test_evidence_for_a_second_pod(image: str, container: Any, more: Any, expected: Twice) -> None:

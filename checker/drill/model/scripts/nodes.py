@@ -10,6 +10,7 @@ from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.story import Happening
 from clusterproof.checker.inputs.clusters.node_pools import Pools, Replacement
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_nodes, node_objects
@@ -30,7 +31,7 @@ _EXCLUDE = EventStep(
 
 def upgrade(site: Site) -> Script:
     """Each worker is drained, rebooted, and uncordoned when it is ready. Named ones are all drained first."""
-    turns = [site.named_nodes] if site.named_nodes else [[n] for n in site.struck(workers_of(site.nodes))]
+    turns = [named] if (named := site.present.named_nodes) else [[n] for n in site.struck(workers_of(site.nodes))]
     return tuple(step for nodes in turns for step in _upgraded(nodes))
 
 
@@ -79,10 +80,9 @@ def without_machine(n: NodeId) -> Script:
 
 def replacement(site: Site) -> Script:
     """The script that replaces the workers, pool by pool."""
-    pools: dict[tuple[str, Replacement], list[NodeId]] = {}
-    for node in site.nodes:
-        if node.name in site.pools and site.struck([NodeId(node.name)]):
-            pools.setdefault(site.pools[node.name], []).append(NodeId(node.name))
+    pools = grouped(
+        (site.pools[n], n) for n in site.struck(NodeId(each.name) for each in site.nodes) if n in site.pools
+    )
     return tuple(step for (_, how), nodes in pools.items() for step in _of_pool(nodes, how))
 
 

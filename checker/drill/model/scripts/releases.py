@@ -4,11 +4,11 @@ Sources: https://helm.sh/docs/topics/charts_hooks/#hook-deletion-policies,
 https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
 """
 
+from clusterproof.checker.inputs.repository.hooks import ARGO_HOOK, HELM_HOOK, SYNC_OPTIONS
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.setup.workloads import Workload
 
-HELM_HOOK, ARGO_HOOK, SYNC_OPTIONS = "helm.sh/hook", "argocd.argoproj.io/hook", "argocd.argoproj.io/sync-options"
 _HOOKS = {
     HELM_HOOK: ({"pre-upgrade", "post-upgrade"}, "before-hook-creation"),
     ARGO_HOOK: ({"PreSync", "Sync", "PostSync"}, "BeforeHookCreation"),

@@ -81,13 +81,8 @@ def pod_fix(workload: Workload, spec: Yaml) -> Fix:
     return attrs.evolve(whole, shown=spec)
 
 
-def field_fix(head: Yaml, field: str, value: Any, what_to_do: str) -> Fix:
-    """A fix of one field, such as spec.paused, which its words state completely. The value None removes the field."""
-    return Fix(patches=(field_patch(head, field, value),), shown={}).saying(what_to_do)
-
-
 def field_patch(head: Yaml, field: str, value: Any) -> Yaml:
-    """The patch that gives one field of an object a value."""
+    """The patch that gives one field, such as spec.paused, a value. The value None removes the field."""
     for name in reversed(field.split(".")):
         value = {name: value}
     return {**head, **value}

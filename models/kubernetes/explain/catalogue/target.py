@@ -22,10 +22,9 @@ class Twice(Enum):
     UNKNOWN = auto()
     FORBIDDEN = auto()
     """The user says no."""
-    OF_AN_OPERATOR = auto()
     HAS_DATA = auto()
-    STOPS_FIRST = auto()
-    """Its rollouts make sure that two pods never run together."""
+    UNWANTED = auto()
+    """An operator decides, or its rollouts make sure that two pods never run together."""
 
 
 @frozen

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import admission, quotas, webhooks
 from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
@@ -23,10 +24,7 @@ from clusterproof.system import Diagnosis
 
 def pods_refused(c: Cluster) -> Iterator[Diagnosis]:
     """A diagnosis for every workload whose new pods are refused."""
-    lines: dict[tuple[PodId, OwnerId], list[str]] = {}
-    for line, p, owner in refusals(c):
-        lines.setdefault((p, owner), []).append(line)
-    for (p, owner), happened in lines.items():
+    for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in refusals(c)).items():
         yield Diagnosis(happened=tuple(happened), change=tuple(dict.fromkeys(_changes(c, p, owner))))
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-from typing import Any, cast
+from collections.abc import Callable, Iterable, Sequence
+from typing import cast
 
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unanswered, pod_stops_early
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
@@ -67,8 +67,12 @@ def diagnose(c: Cluster, broken: BrokenClaim) -> Diagnosis:
         found += [each for cause in _WORKLOADS for each in cause(c)]
         if not found and broken.property_name == "rollouts-meet-their-deadline":
             found += short_deadline(c, cast("DeploymentId", broken.about[0]))
-    return Diagnosis(happened=_all(one.happened for one in found), change=_all(one.change for one in found))
+    return joined(found)
 
 
-def _all(parts: Iterable[Iterable[Any]]) -> tuple[str, ...]:
-    return tuple(dict.fromkeys(line for part in parts for line in part))
+def joined(found: Sequence[Diagnosis]) -> Diagnosis:
+    """One diagnosis with the different lines of several."""
+    return Diagnosis(
+        happened=tuple(dict.fromkeys(happened for each in found for happened in each.happened)),
+        change=tuple(dict.fromkeys(change for each in found for change in each.change)),
+    )

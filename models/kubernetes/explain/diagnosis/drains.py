@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
 from clusterproof.models.kubernetes.explain.catalogue.budgets import deleting, head_of_budget, one_at_a_time
@@ -49,11 +50,7 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
 
     Source: pkg/registry/core/pod/storage/eviction.go (EvictionREST.Create)
     """
-    pods_of: dict[tuple[BudgetId, ...], list[PodId]] = {}
-    for p in waiting:
-        covering = budgets_of(c, p)
-        if len(covering) > 1:
-            pods_of.setdefault(covering, []).append(p)
+    pods_of = grouped((covering, p) for p in waiting if len(covering := budgets_of(c, p)) > 1)
     for (first, *others), pods in pods_of.items():
         names = series(f"PodDisruptionBudget/{b}" for b in (first, *others))
         text = f"delete it, or let it select other pods than PodDisruptionBudget/{first}"

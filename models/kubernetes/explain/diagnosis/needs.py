@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from clusterproof.models.kubernetes.api.needs import Effect, Need
 from clusterproof.models.kubernetes.components.needs import unavailable
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod
 from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.system import Diagnosis
@@ -30,17 +30,13 @@ def pods_without_dependencies(c: Cluster, pods: Iterable[PodId] | None = None) -
         pod, container = c.pods.get(p), c.containers.get(p)
         if pod is None or container is None or pod.deleting:
             continue
-        spec, workload = c.scope.template(p, pod.owner).spec, workload_of(c.scope, p, pod.owner)
+        spec = c.scope.template(p, pod.owner).spec
         for need in spec.needs:
             is_unavailable = need.target in unavailable(c, spec, need.effect, need.container)
             if is_unavailable and _is_affected(container, need) and (pod.owner, need) not in reported:
                 reported.add((pod.owner, need))
                 what = need.target if need.target.startswith("Service/") else f"{need.pods} running pods"
-                change = _change(need)
-                yield Diagnosis(
-                    happened=(f"Pod/{p} {_SYMPTOMS[need.effect]}, because it needs {what}",),
-                    change=(workload.change(change),) if workload is not None and change else (),
-                )
+                yield about_pod(c, p, f"Pod/{p} {_SYMPTOMS[need.effect]}, because it needs {what}", _change(need))
 
 
 def _is_affected(container: Container, need: Need) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.components import prober
 from clusterproof.models.kubernetes.explain.diagnosis.references import listened_ports
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.system import Diagnosis
 
@@ -23,12 +23,6 @@ def pods_never_ready(c: Cluster) -> Iterator[Diagnosis]:
         probe = "" if prober.passes_readiness(c, p, pod, configuration) else "readinessProbe"
         probe = probe if prober.passes_startup(c.scope.template(p, pod.owner).spec) else "startupProbe"
         if probe:
-            workload = workload_of(c.scope, p, pod.owner)
             ports = " or ".join(map(str, listened_ports(c, p)))
-            text = (
-                f"let {probe} ask port {ports}" if ports else f"let {probe} ask the port on which the container listens"
-            )
-            yield Diagnosis(
-                happened=(f"Pod/{p} never becomes ready: its {probe} asks a port where nothing listens",),
-                change=(workload.change(text),) if workload is not None else (),
-            )
+            text = f"let {probe} ask " + (f"port {ports}" if ports else "the port on which the container listens")
+            yield about_pod(c, p, f"Pod/{p} never becomes ready: its {probe} asks a port where nothing listens", text)

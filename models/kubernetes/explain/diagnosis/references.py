@@ -8,7 +8,7 @@ from clusterproof.models.kubernetes.api import Labels, Service
 from clusterproof.models.kubernetes.components.endpoints import port_targets
 from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_service
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import change, edit, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, change, edit, setting
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
@@ -23,13 +23,9 @@ def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
         if pod.node is None or pod.deleting or p in c.containers:
             continue
         versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
-        workload = workload_of(c.scope, p, pod.owner)
         for missing in missing_keys(c.scope, p, pod.owner, versions) if all(versions) else ():
             text = f"name a key that {missing.kind}/{missing.name} has, or add {missing.key} to it"
-            yield Diagnosis(
-                happened=(f"Pod/{p} cannot start: {missing}",),
-                change=(workload.change(text),) if workload is not None else (),
-            )
+            yield about_pod(c, p, f"Pod/{p} cannot start: {missing}", text)
 
 
 def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -> Iterator[Diagnosis]:

@@ -36,13 +36,5 @@ def paused_deployments(c: Cluster, among: Collection[PodId] | None = None) -> It
         matters = among is None or not pool.isdisjoint(among)
         if written.paused and written.replicas and matters and pool.isdisjoint(c.pods):
             why = f"Deployment/{d} has no pods, because it is created with spec.paused: true"
-            yield Diagnosis(
-                happened=(why,),
-                change=(
-                    change(
-                        written.source,
-                        f"Deployment/{d}",
-                        edit(head_of_workload(written), "spec.paused", None, "remove {field}"),
-                    ),
-                ),
-            )
+            unpaused = edit(head_of_workload(written), "spec.paused", None, "remove {field}")
+            yield Diagnosis(happened=(why,), change=(change(written.source, f"Deployment/{d}", unpaused),))

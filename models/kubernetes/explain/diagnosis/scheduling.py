@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
@@ -39,21 +39,26 @@ _BY_REASON = {
 """The advice for each reason that a filter gives."""
 
 
+def refusals_of_nodes(c: Cluster, p: PodId, pod: Pod) -> Mapping[str, Refusal] | None:
+    """Why each node refuses a pod that waits for one; None if it does not wait, or if some node accepts it."""
+    if pod.node is not None or pod.deleting:
+        return None
+    reasons = explain(scheduler.placed(c, p, pod), scheduler.snapshot(c, p))
+    return reasons if len(reasons) == len(node_objects.existing_nodes(c)) else None
+
+
 def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
     """A diagnosis for the pods that no node accepts; those with the same reasons are combined."""
-    nodes = len(node_objects.existing_nodes(c))
     groups: dict[tuple[str, tuple[str, ...]], list[PodId]] = {}
     for p, pod in c.pods.items():
-        if pod.node is None and not pod.deleting:
+        if (reasons := refusals_of_nodes(c, p, pod)) is not None:
             incoming, there = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
-            reasons = explain(incoming, there)
-            if len(reasons) == nodes:
-                workload = workload_of(c.scope, p, pod.owner)
-                changes = tuple(_changes(c, workload, list(reasons.values()), incoming, there))
-                fix = stopping_first(c, workload)
-                if workload and fix and _fits_instead(incoming, there, workload.selector):
-                    changes = (workload.change(advice(fix)), ADD_NODES)
-                groups.setdefault((refusals_text(incoming.spec, reasons), changes), []).append(p)
+            workload = workload_of(c.scope, p, pod.owner)
+            changes = tuple(_changes(c, workload, list(reasons.values()), incoming, there))
+            fix = stopping_first(c, workload)
+            if workload and fix and _fits_instead(incoming, there, workload.selector):
+                changes = (workload.change(advice(fix)), ADD_NODES)
+            groups.setdefault((refusals_text(incoming.spec, reasons), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
         yield Diagnosis(happened=(f"{series(pods)} {fit} no node: {error}",), change=changes)

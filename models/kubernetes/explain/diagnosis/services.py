@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
 from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import (
     changes_against_outages,
@@ -41,9 +42,7 @@ def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> It
         yield from paused
         return
     pods = [p for p in c.scope.pods_of_service[s] if p in c.pods or p in blamed]
-    by_state: dict[str, list[PodId]] = {}
-    for p in pods:
-        by_state.setdefault(_pod_state(c, p), []).append(p)
+    by_state = grouped((_pod_state(c, p), p) for p in pods)
     states = "; ".join(f"{fate}: {series(names)}" for fate, names in by_state.items())
     happened = f"no pod of Service/{s} answers ({states})" if states else f"Service/{s} has no pods"
     unscheduled, broken = (

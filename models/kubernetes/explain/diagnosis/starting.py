@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from clusterproof.models.kubernetes.components import kubelet_admission, volumes
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
 from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, advice, workload_of
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.system import Diagnosis
@@ -24,15 +24,15 @@ def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
         rejected = kubelet_admission.why_rejected(c, pod.node, p, pod)
         if rejected is not None:
             happened = f"Pod/{p} names {pod.node}, whose kubelet rejects it: {rejected}"
-            yield _diagnosis(c, p, pod, happened, "remove nodeName, so that the scheduler looks for a node")
+            yield about_pod(c, p, happened, "remove nodeName, so that the scheduler looks for a node")
         for why in volumes.why_not_mounted(c, p, pod):
             holders = {c.claims[claim].attached for claim in c.scope.claims_of(p, pod.owner)}
             lost = [n for n in holders if n is not None and not c.machines[n].up]
             happened = f"Pod/{p} cannot start on {pod.node}: {why}"
             if lost:
-                yield _diagnosis(c, p, pod, happened, f"{SHARE}, or {delete_node_advice(lost[0])}")
+                yield about_pod(c, p, happened, f"{SHARE}, or {delete_node_advice(lost[0])}")
             else:
-                yield _diagnosis(c, p, pod, happened, *_for_a_volume_in_use(c, p, pod))
+                yield about_pod(c, p, happened, *_for_a_volume_in_use(c, p, pod))
 
 
 def _for_a_volume_in_use(c: Cluster, p: PodId, pod: Pod) -> Sequence[str]:
@@ -48,8 +48,3 @@ def _shares_with_another_workload(c: Cluster, p: PodId, pod: Pod) -> bool:
     claims, own = set(c.scope.claims_of(p, pod.owner)), workload_of(c.scope, p, pod.owner)
     others = ((q, c.pods[q].owner) for q in c.pods.ids if q in c.pods)  # a drill lists only the pods of one Service
     return any(claims & {*c.scope.claims_of(q, owner)} and workload_of(c.scope, q, owner) != own for q, owner in others)
-
-
-def _diagnosis(c: Cluster, p: PodId, pod: Pod, happened: str, *changes: str) -> Diagnosis:
-    workload = workload_of(c.scope, p, pod.owner)
-    return Diagnosis(happened=(happened,), change=tuple(map(workload.change, changes)) if workload is not None else ())

@@ -8,7 +8,7 @@ from typing import Any
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Deployment, LabelSelector, Service, Source, StatefulSet
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, field_fix
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, field_patch
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, scaler_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, template_of
@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, JobScope, ReplicaSetScope
 from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.system import Diagnosis
 
 _WORKLOADS = tuple(FIELDS.values())
 
@@ -110,7 +111,8 @@ def setting(field: str, text: str, *, adds_nodes: bool = False) -> SuggestedChan
 def edit(head: Yaml, field: str, value: Any, text: str) -> SuggestedChange:
     """Like `setting`, with the patch that gives the field a value. head: the first fields of a patch for the object."""
     text = text.replace("{field}", field)
-    return SuggestedChange(text, field, fixes=(field_fix(head, field, value, text),))
+    fix = Fix(patches=(field_patch(head, field, value),), shown={}, what_to_do=text)  # its words state it completely
+    return SuggestedChange(text, field, fixes=(fix,))
 
 
 def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwner | None:
@@ -129,6 +131,14 @@ def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwne
         deployment = scope.deployments[DeploymentId(of.deployment)][-1]
         return PodOwner(f"Deployment/{of.deployment}", deployment.source, deployment.selector, manifest=deployment)
     return workload_of_job(owner, of) if isinstance(of, JobScope) else None
+
+
+def about_pod(c: Cluster, p: PodId, happened: str, *changes: str) -> Diagnosis:
+    """What happens to a pod, with alternative changes to its workload if it has one."""
+    workload = workload_of(c.scope, p, c.pods[p].owner)
+    return Diagnosis(
+        happened=(happened,), change=tuple(map(workload.change, filter(None, changes))) if workload else ()
+    )
 
 
 def workload_of_job(name: str, job: JobScope) -> PodOwner:
