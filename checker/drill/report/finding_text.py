@@ -106,7 +106,7 @@ class Wording:
             yield f"{obstacle[0].upper()}{obstacle[1:]}."
         if row.needed > 1 and outcome.seconds:
             yield f"It is assumed to need a quorum of {row.needed} pods."
-        for note in self._result.notes if outcome.seconds and not outcome.stuck else ():
+        for note in self._result.notes if outcome.grade is Grade.DOWN and not outcome.stuck else ():
             if note.rule == failover.name and str(note.objects[0]) == row.name:
                 yield f"A failover is assumed to take {duration(note.data['seconds'])}."
         whole = row.outcomes[cell.event.name]
@@ -133,11 +133,13 @@ class Wording:
 
     def _rows(self, rows: Sequence[ServiceResult]) -> str:
         """Some rows by name if they are few, and otherwise by number."""
-        parts = []
-        for is_address, many in ((True, "addresses"), (False, "Services")):
+        parts, is_counted = list[str](), False
+        for is_address, one, many in ((True, "address", "addresses"), (False, "Service", "Services")):
             names = [self._names[row.name] for row in rows if row.is_address == is_address]
-            parts += [f"{len(names)} {many}"] if len(names) > MAX_NAMED or len("".join(names[1:])) > 20 else names
-        return " and ".join(parts) if parts[0][0].isdecimal() else series(parts)  # a comma would explain the number
+            # Names after a number would seem to explain it.
+            is_counted = is_counted or len(names) > MAX_NAMED or len("".join(names[1:])) > 20
+            parts += [f"{len(names)} {many if names[1:] else one}"] if names and is_counted else names
+        return series(parts)
 
     def advice(self, finding: Finding, *, with_template: bool = True) -> list[Advice]:
         """What to do, the most helpful first."""

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.model.story import Premise
 from clusterproof.checker.drill.plan import quorums
@@ -52,11 +53,14 @@ def node_labels(facts: Facts) -> Iterator[Note]:
 
 @assumption("The kind of a volume", "The volumes of {0} are network disks, each in one zone.")
 def network_disk(facts: Facts) -> Iterator[Note]:
-    """The rows with an obstacle or a remedy that another kind of volume would not have."""
-    for row in facts.services:
+    """The workloads with an obstacle or a remedy that another kind of volume would not have."""
+
+    def rests_on_it(row: ServiceResult) -> bool:
         found = (why for each in row.own.outcomes.values() for why in (each.remedy, each.stuck and each.stuck.why))
-        if any(why and why.premise is Premise.DISK for why in (row.broken, row.lacks, *found)):
-            yield note_on(row.name, origin=Basis.ASSUMED)
+        return any(why and why.premise is Premise.DISK for why in (row.broken, row.lacks, *found))
+
+    names = dict.fromkeys(name for row in facts.services if rests_on_it(row) for name in row.workloads)
+    return (note_on(name, origin=Basis.ASSUMED) for name in names)
 
 
 @assumption("A claim is in no manifest", "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.")

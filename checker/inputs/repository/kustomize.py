@@ -211,7 +211,7 @@ class _Build:
         if missing:
             name = generator.text("name")
             self.into.warnings.append(
-                f"{generator.source}: {name} is assumed to exist, although {missing[0]} does not."
+                f"{generator.source}: the generated {name} is assumed to exist, although {missing[0]} does not."
             )
         return not missing
 
