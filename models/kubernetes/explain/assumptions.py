@@ -163,7 +163,7 @@ def _read_but_without_effect(applied: Sequence[Manifests]) -> list[str]:
     """Fields in a manifest that are read but have no effect in the model."""
     lines: list[str] = []
     for manifests in applied:
-        named = (*manifests.deployments, *manifests.stateful_sets, *manifests.daemon_sets, *manifests.jobs)
+        named: list[Any] = [*manifests.deployments, *manifests.stateful_sets, *manifests.daemon_sets, *manifests.jobs]
         lines += [f"{_placed(each)}: its finalizers are ignored" for each in named if each.metadata.finalizers]
         for name, _, spec in _pods_of(manifests):
             if spec.init_containers:
@@ -207,8 +207,8 @@ def _preferences(applied: Sequence[Manifests]) -> list[str]:
 
 def _pods_of(manifests: Manifests) -> list[tuple[str, str, PodSpec]]:
     """The pod specs of the manifests: (owner with its file and line, namespace, spec)."""
-    sets = (*manifests.deployments, *manifests.replica_sets, *manifests.stateful_sets, *manifests.daemon_sets)
-    owners: list[tuple[Any, PodSpec]] = [(each, each.template.spec) for each in (*sets, *manifests.jobs)]
+    sets: list[Any] = [*manifests.deployments, *manifests.replica_sets, *manifests.stateful_sets]
+    owners = [(each, each.template.spec) for each in (*sets, *manifests.daemon_sets, *manifests.jobs)]
     owners += [(each, each.job.template.spec) for each in manifests.cron_jobs]
     owners += [(each, each.spec) for each in manifests.pods]
     return [(_placed(each), each.metadata.namespace, spec) for each, spec in owners]
