@@ -5,10 +5,13 @@ Source: https://kubernetes.io/docs/tasks/debug/debug-cluster/#cluster-failure-mo
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from clusterproof import Claims, StepInfo, Whenever, claim, leads_to, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, etcd, node_objects
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, PodPhase
+from clusterproof.models.kubernetes.components.container_runtime import runs
+from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import (
     AutoscalerId,
     BudgetId,
@@ -23,6 +26,7 @@ from clusterproof.models.kubernetes.state.names import (
     ServiceId,
     StatefulSetId,
 )
+from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, ETCD
 
 SURVIVE = "running-workloads-survive-control-plane-loss"
@@ -35,11 +39,6 @@ def _is_degraded(c: Cluster) -> bool:
     return not all(c.static_pods[s].running for s in parts)
 
 
-def _runs(c: Cluster, p: PodId) -> bool:
-    container = c.containers.get(p)
-    return container is not None and container.state is ContainerState.RUNNING
-
-
 @step(name=SURVIVE)
 @ignores_names
 def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: PodId) -> Claims:
@@ -49,12 +48,12 @@ def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: Po
 
     With several control-plane nodes, this applies as soon as one of them lacks a part, even if others answer.
     """
-    if not _is_degraded(before) or not _runs(before, p):
+    if not _is_degraded(before) or not runs(before, p):
         return
     if p in after.scope.ending_pods and (k := after.containers.get(p)) and k.state is ContainerState.COMPLETED:
         return
     says = "without a control plane a running container stops only by a fault or when its kubelet knows it is to go"
-    yield claim(by.fault or _runs(after, p) or (by.component == "kubelet" and _is_to_stop(before, p)), says, p)
+    yield claim(by.fault or runs(after, p) or (by.component == "kubelet" and _is_to_stop(before, p)), says, p)
 
 
 def _is_to_stop(c: Cluster, p: PodId) -> bool:
@@ -76,7 +75,7 @@ def exited_containers_come_back(c: Cluster, p: PodId) -> Whenever:
         return Whenever(given=False, then=True)
     restarts = c.scope.template(p, pod.owner).spec.restart_policy != "Never"
     exited = container.state is ContainerState.EXITED
-    gone = pod.deleting or pod.phase in (PodPhase.SUCCEEDED, PodPhase.FAILED)
+    gone = pod.deleting or pod.phase in ENDED
     machine = c.machines[container.node]
     lost = not machine.up or not machine.kubelet or not machine.synced
     return Whenever(given=restarts and exited, then=not exited or gone or lost)
@@ -94,12 +93,15 @@ def proxies_keep_their_rules(before: Cluster, after: Cluster, by: StepInfo, n: N
 
 # ---------------------------------------------------------------- nothing is written
 
-_SAYS = "nothing in the store changes while apiserver or etcd is down"
 
+def unwritten(before: Cluster, after: Cluster, identity: str, stored: Callable[[Cluster], object]) -> Claims:
+    """The claim that an object stays as it is while no API server answers. A step that resets the store does not count.
 
-def may_not_write(before: Cluster, after: Cluster) -> bool:
-    """Whether an API server or etcd member is down before a step. A step that resets the store does not count."""
-    return _is_degraded(before) and not etcd.starts_new_store(before, after)
+    stored: gives the part of the object that is in the store.
+    """
+    if _is_degraded(before) and not etcd.starts_new_store(before, after):
+        says = "nothing in the store changes while apiserver or etcd is down"
+        yield claim(stored(before) == stored(after) or apiserver.is_serving(before), says, identity)
 
 
 def _pod(c: Cluster, p: PodId) -> object:
@@ -113,102 +115,84 @@ def _pod(c: Cluster, p: PodId) -> object:
 @ignores_names
 def no_pod_is_written(before: Cluster, after: Cluster, p: PodId) -> Claims:
     """No Pod object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(_pod(before, p) == _pod(after, p) or apiserver.is_serving(before), _SAYS, p)
+    yield from unwritten(before, after, p, lambda c: _pod(c, p))
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_replica_set_is_written(before: Cluster, after: Cluster, r: ReplicaSetId) -> Claims:
     """No ReplicaSet object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.replica_sets.get(r) == after.replica_sets.get(r) or apiserver.is_serving(before), _SAYS, r)
+    yield from unwritten(before, after, r, lambda c: c.replica_sets.get(r))
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_deployment_is_written(before: Cluster, after: Cluster, d: DeploymentId) -> Claims:
     """No Deployment object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.deployments.get(d) == after.deployments.get(d) or apiserver.is_serving(before), _SAYS, d)
+    yield from unwritten(before, after, d, lambda c: c.deployments.get(d))
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_stateful_set_is_written(before: Cluster, after: Cluster, s: StatefulSetId) -> Claims:
     """No StatefulSet object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.stateful_sets.get(s) == after.stateful_sets.get(s) or apiserver.is_serving(before), _SAYS, s)
+    yield from unwritten(before, after, s, lambda c: c.stateful_sets.get(s))
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_daemon_set_is_written(before: Cluster, after: Cluster, d: DaemonSetId) -> Claims:
     """No DaemonSet object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.daemon_sets.get(d) == after.daemon_sets.get(d) or apiserver.is_serving(before), _SAYS, d)
+    yield from unwritten(before, after, d, lambda c: c.daemon_sets.get(d))
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_controller_revision_is_written(before: Cluster, after: Cluster, r: ControllerRevisionId) -> Claims:
     """No ControllerRevision object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(
-            before.controller_revisions.get(r) == after.controller_revisions.get(r) or apiserver.is_serving(before),
-            _SAYS,
-            r,
-        )
+    yield from unwritten(before, after, r, lambda c: c.controller_revisions.get(r))
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_service_is_written(before: Cluster, after: Cluster, s: ServiceId) -> Claims:
     """No Service and no EndpointSlice changes while the control plane is down."""
-    if may_not_write(before, after):
-        old, new = before.services[s], after.services[s]
-        same = old.exists == new.exists and old.endpoints == new.endpoints
-        yield claim(same or apiserver.is_serving(before), _SAYS, s)
+    yield from unwritten(before, after, s, lambda c: (c.services[s].exists, c.services[s].endpoints))
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_budget_is_written(before: Cluster, after: Cluster, b: BudgetId) -> Claims:
     """No PodDisruptionBudget object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.budgets[b] == after.budgets[b] or apiserver.is_serving(before), _SAYS, b)
+    yield from unwritten(before, after, b, lambda c: c.budgets[b])
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_autoscaler_is_written(before: Cluster, after: Cluster, a: AutoscalerId) -> Claims:
     """No HorizontalPodAutoscaler object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.autoscalers[a] == after.autoscalers[a] or apiserver.is_serving(before), _SAYS, a)
+    yield from unwritten(before, after, a, lambda c: c.autoscalers[a])
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_quota_is_written(before: Cluster, after: Cluster, q: QuotaId) -> Claims:
     """No ResourceQuota object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.quotas[q] == after.quotas[q] or apiserver.is_serving(before), _SAYS, q)
+    yield from unwritten(before, after, q, lambda c: c.quotas[q])
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_config_map_is_written(before: Cluster, after: Cluster, m: ConfigMapId) -> Claims:
     """No ConfigMap object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(before.config_maps[m] == after.config_maps[m] or apiserver.is_serving(before), _SAYS, m)
+    yield from unwritten(before, after, m, lambda c: c.config_maps[m])
 
 
 @step(name=NO_WRITE)
 @ignores_names
 def no_node_is_written(before: Cluster, after: Cluster, n: NodeId) -> Claims:
     """No Node object changes while the control plane is down."""
-    if may_not_write(before, after):
-        yield claim(_node(before, n) == _node(after, n) or apiserver.is_serving(before), _SAYS, n)
+    yield from unwritten(before, after, n, lambda c: _node(c, n))
 
 
 def _node(c: Cluster, n: NodeId) -> object:

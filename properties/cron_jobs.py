@@ -6,11 +6,12 @@ Source: https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/
 from __future__ import annotations
 
 from clusterproof import Claims, Whenever, always, claim, leads_to, step
-from clusterproof.models.kubernetes.components import apiserver, cronjob_controller
+from clusterproof.models.kubernetes.components import cronjob_controller
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import CronJob
 from clusterproof.models.kubernetes.state.names import CronJobId
-from clusterproof.properties.control_plane_loss import NO_WRITE, may_not_write
+from clusterproof.properties.control_plane_loss import NO_WRITE, unwritten
+from clusterproof.properties.store import next_revision
 from clusterproof.properties.workloads import was_refused
 
 
@@ -46,19 +47,10 @@ def _stored(cron_job: CronJob | None) -> object:
 @step(name=NO_WRITE)
 def no_cron_job_is_written(before: Cluster, after: Cluster, k: CronJobId) -> Claims:
     """No CronJob object changes while the control plane is down."""
-    if may_not_write(before, after):
-        same = _stored(before.cron_jobs.get(k)) == _stored(after.cron_jobs.get(k))
-        yield claim(
-            same or apiserver.is_serving(before), "nothing in the store changes while apiserver or etcd is down", k
-        )
+    yield from unwritten(before, after, k, lambda c: _stored(c.cron_jobs.get(k)))
 
 
 @step(name="revisions-grow")
 def cron_job_revisions_grow(before: Cluster, after: Cluster, k: CronJobId) -> Claims:
     """Every write of a CronJob gives it the next revision of the store."""
-    old, new = before.cron_jobs.get(k), after.cron_jobs.get(k)
-    says = "every write of an object gives it the store's next revision"
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, says, k)
-    elif new is not None and old is not None:
-        yield claim(_stored(old) == _stored(new), says, k)
+    yield from next_revision(before, after, "CronJob", k, _stored)

@@ -10,7 +10,8 @@ from typing import Any
 
 from clusterproof import Claims, Property, StepInfo, always, claim, eventually_always, step
 from clusterproof.models.kubernetes.components import apiserver
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
+from clusterproof.models.kubernetes.components.container_runtime import runs
+from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import CustomObjectId, PodId
 from clusterproof.runtime.external_inputs import calls_user_code
 
@@ -42,8 +43,7 @@ def eventually_stable_reconciliation(c: Cluster, o: CustomObjectId) -> Claims:
     if not c.custom_objects[o].exists:
         return
     staying = [(p, pod) for p, pod in _owned(c, o) if not pod.deleting]
-    running = [p for p, _ in staying if p in c.containers and c.containers[p].state is ContainerState.RUNNING]
-    ready = [p for p, pod in staying if p in running and pod.ready]
+    ready = [p for p, pod in staying if runs(c, p) and pod.ready]
     yield claim(len(ready) == len(staying) == _wanted(c, o), "exactly the pods that the object asks for run", o)
     yield claim(_is_converged(c, o), "the object is converged, as its controller defines it", o)
 

@@ -6,12 +6,15 @@ Source: https://kubernetes.io/docs/concepts/workloads/controllers/job/
 from __future__ import annotations
 
 from clusterproof import Claims, StepInfo, Whenever, always, claim, eventually_always, leads_to, step
-from clusterproof.models.kubernetes.components import apiserver, job_controller
+from clusterproof.models.kubernetes.components import job_controller
+from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.decisions.job_indexes import parse_indexes_from_string, total
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, PodPhase
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import Job, JobEnd, PodCount
 from clusterproof.models.kubernetes.state.names import JobId, PodId
-from clusterproof.properties.control_plane_loss import NO_WRITE, may_not_write
+from clusterproof.models.kubernetes.state.pods import ENDED, is_active
+from clusterproof.properties.control_plane_loss import NO_WRITE, unwritten
+from clusterproof.properties.store import next_revision
 from clusterproof.properties.workloads import CONVERGE, was_created, was_refused
 
 PARALLELISM = "jobs-keep-their-parallelism"
@@ -46,12 +49,12 @@ def jobs_converge(c: Cluster, j: JobId) -> Claims:
     active = _active(c, j)
     yield claim(job.active == len(active), "status.active counts the pods that are active", j, *active)
     if job.finished or job_controller.manifest_of(c, j).suspend:
-        running = [p for p in c.scope.jobs[j].pods if (k := c.containers.get(p)) and k.state is ContainerState.RUNNING]
+        running = [p for p in c.scope.jobs[j].pods if runs(c, p)]
         yield claim(not active and not running, "a Job that is finished or suspended runs no pod", j, *active, *running)
 
 
 def _active(c: Cluster, j: JobId) -> list[PodId]:
-    return [p for p, pod in job_controller.pods_of(c, j) if job_controller.is_active(pod)]
+    return [p for p, pod in job_controller.pods_of(c, j) if is_active(pod)]
 
 
 # ---------------------------------------------------------------- while it runs
@@ -66,7 +69,7 @@ def running_pods_keep_their_parallelism(c: Cluster, j: JobId) -> Claims:
     https://kubernetes.io/docs/concepts/workloads/controllers/job/#pod-replacement-policy
     """
     scope = c.scope.jobs[j]
-    running = [p for p in scope.pods if (k := c.containers.get(p)) and k.state is ContainerState.RUNNING]
+    running = [p for p in scope.pods if runs(c, p)]
     limit = max(manifest.parallelism for manifest in scope.manifests)
     yield claim(len(running) <= limit, "no more pods run than parallelism", j, *running)
     for index in {scope.index_of.get(p) for p in running} - {None}:
@@ -90,7 +93,7 @@ def jobs_keep_their_parallelism(before: Cluster, after: Cluster, by: StepInfo, j
     running = [
         p
         for p, pod in job_controller.pods_of(after, j)
-        if pod.phase not in (PodPhase.SUCCEEDED, PodPhase.FAILED) and (count_terminating or not pod.deleting)
+        if pod.phase not in ENDED and (count_terminating or not pod.deleting)
     ]
     limit = manifest.parallelism
     if manifest.completions is not None:
@@ -175,17 +178,10 @@ def _stored(job: Job | None) -> object:
 @step(name=NO_WRITE)
 def no_job_is_written(before: Cluster, after: Cluster, j: JobId) -> Claims:
     """No Job object changes while the control plane is down."""
-    if may_not_write(before, after):
-        same = apiserver.is_serving(before) or _stored(before.jobs.get(j)) == _stored(after.jobs.get(j))
-        yield claim(same, "nothing in the store changes while apiserver or etcd is down", j)
+    yield from unwritten(before, after, j, lambda c: _stored(c.jobs.get(j)))
 
 
 @step(name="revisions-grow")
 def job_revisions_grow(before: Cluster, after: Cluster, j: JobId) -> Claims:
     """Every write of a Job gives it the next revision of the store."""
-    old, new = before.jobs.get(j), after.jobs.get(j)
-    says = "every write of an object gives it the store's next revision"
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, says, j)
-    elif new is not None and old is not None:
-        yield claim(_stored(old) == _stored(new), says, j)
+    yield from next_revision(before, after, "Job", j, _stored)

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.models.kubernetes.components import etcd
-from clusterproof.models.kubernetes.state import Cluster, ContainerState
+from clusterproof.models.kubernetes.components.container_runtime import runs
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, MemberId, PodId
 from clusterproof.models.kubernetes.state.static_pods import ETCD, static_pod
 
@@ -36,8 +37,7 @@ def containers_outlive_lost_disks(before: Cluster, after: Cluster, by: StepInfo,
 
     A kubelet that gets a list without its pods stops them. Source: pkg/kubelet/config/config.go (SET)
     """
-    container = before.containers.get(p)
-    if by.component != "kubelet" or container is None or container.state is not ContainerState.RUNNING:
+    if by.component != "kubelet" or not runs(before, p):
         return
     forgotten = p not in before.pods and etcd.has_new_store(before)
     yield claim(p in after.containers or not forgotten, "a pod that nobody has deleted runs on", p)

@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable impo
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.state import Cluster, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.models.kubernetes.state.pods import ENDED
 
 
 @step
@@ -41,7 +42,7 @@ def _takes_capacity(p: PodId, c: Cluster, n: NodeId) -> bool:
     pod = c.pods[p]
     if c.scope.named_node(p, pod.owner) is not None and p not in c.containers:
         return False
-    return pod.node == n and pod.phase not in (PodPhase.SUCCEEDED, PodPhase.FAILED)
+    return pod.node == n and pod.phase not in ENDED
 
 
 def _requested(p: PodId, c: Cluster, n: NodeId, resource: str) -> int:

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 from clusterproof import Claims, Whenever, always, claim, leads_to
 from clusterproof.models.kubernetes.components import deployment_controller
-from clusterproof.models.kubernetes.decisions.deployment_progress import DeploymentCounts
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, Deployment
 from clusterproof.models.kubernetes.state.deployment_state import ProgressReason
 from clusterproof.models.kubernetes.state.names import DeadlineDeploymentId, PodId, ReplicaSetId
 from clusterproof.properties.workloads import really_ready
@@ -47,15 +46,11 @@ def rollout_status_ends(c: Cluster, d: DeadlineDeploymentId) -> Whenever:
     deployment = c.deployments.get(d)
     if deployment is None or deployment.deleting or deployment_controller.manifest_of(c, d).paused:
         return Whenever(given=False, then=True)
-    answered = deployment.observed and (_is_exceeded(c, d) or _is_done(deployment.replicas, _counts(c, d)))
+    answered = deployment.observed and (_is_exceeded(c, d) or _is_done(deployment))
     return Whenever(given=not answered, then=answered)
 
 
-def _counts(c: Cluster, d: DeadlineDeploymentId) -> DeploymentCounts:
-    return deployment_controller.counts_of(c.deployments[d])
-
-
-def _is_done(replicas: int, counts: DeploymentCounts) -> bool:
+def _is_done(deployment: Deployment) -> bool:
     """Whether all replicas are updated, no old pod is left, and all updated ones are available."""
-    updated = counts.updated_replicas
-    return updated >= replicas and counts.replicas <= updated <= counts.available_replicas
+    updated = deployment.updated_replicas
+    return updated >= deployment.replicas and deployment.status_replicas <= updated <= deployment.available_replicas

@@ -8,10 +8,12 @@ from __future__ import annotations
 
 from clusterproof import Claims, StepInfo, always, claim, eventually_always, step
 from clusterproof.models.kubernetes.components import daemonset_controller, statefulset_controller
+from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.decisions.statefulset import get_stateful_set_max_unavailable
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
+from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import DaemonSetId, Ordinal, PodId, StatefulSetId
-from clusterproof.properties.workloads import CONVERGE, really_ready, was_created
+from clusterproof.models.kubernetes.state.pods import ENDED
+from clusterproof.properties.workloads import CONVERGE, really_available, really_ready, was_created
 
 FLOOR = "rollout-keeps-its-floor"
 ORDER = "ordinals-in-order"
@@ -84,12 +86,8 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
 # ---------------------------------------------------------------- rolling update
 
 
-def _is_available(c: Cluster, p: PodId, pod: Pod) -> bool:
-    return pod.ready and really_ready(c, p, pod) and not pod.until_available.armed
-
-
 def _available_ordinals(c: Cluster, s: StatefulSetId) -> list[PodId]:
-    return [p for _, p, pod in statefulset_controller.pods_of(c, s) if _is_available(c, p, pod)]
+    return [p for _, p, _ in statefulset_controller.pods_of(c, s) if really_available(p, c)]
 
 
 @step(name=FLOOR)
@@ -109,7 +107,7 @@ def _available_nodes(c: Cluster, d: DaemonSetId) -> list[str]:
     return [
         n
         for n in daemonset_controller.desired_nodes(c, d)
-        if any(_is_available(c, p, pod) for p, pod in daemonset_controller.pods_on(c, d, n))
+        if any(really_available(p, c) for p, _ in daemonset_controller.pods_on(c, d, n))
     ]
 
 
@@ -140,7 +138,7 @@ def at_most_one_pod_per_ordinal(c: Cluster, s: StatefulSetId) -> Claims:
     Source: https://kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/
     """
     for pool in c.scope.stateful_sets[s].pods.values():
-        running = [p for p in pool if (k := c.containers.get(p)) and k.state is ContainerState.RUNNING]
+        running = [p for p in pool if runs(c, p)]
         yield claim(len(running) <= 1, "at most one pod of a name runs", s, *running)
 
 
@@ -192,7 +190,7 @@ def updates_go_from_the_top(before: Cluster, after: Cluster, by: StepInfo, s: St
     manifest, stateful_set = statefulset_controller.manifest_of(before, s), before.stateful_sets[s]
     old, new = _by_ordinal(before, s), _by_ordinal(after, s)
     for ordinal in _deleted(old, new):
-        if manifest.start <= ordinal < manifest.start + stateful_set.replicas and _has_not_ended(old[ordinal][1]):
+        if manifest.start <= ordinal < manifest.start + stateful_set.replicas and old[ordinal][1].phase not in ENDED:
             above = [
                 p
                 for n, (p, pod) in old.items()
@@ -201,10 +199,6 @@ def updates_go_from_the_top(before: Cluster, after: Cluster, by: StepInfo, s: St
             updated = ordinal >= manifest.start + manifest.partition and manifest.strategy == "RollingUpdate"
             yield claim(updated, "only pods from the partition on are updated", old[ordinal][0])
             yield claim(not above, "every pod with a higher ordinal is updated or terminating", old[ordinal][0], *above)
-
-
-def _has_not_ended(pod: Pod) -> bool:
-    return pod.phase not in (PodPhase.SUCCEEDED, PodPhase.FAILED)
 
 
 def _deleted(old: dict[Ordinal, tuple[PodId, Pod]], new: dict[Ordinal, tuple[PodId, Pod]]) -> list[Ordinal]:

@@ -5,6 +5,9 @@ Source: https://etcd.io/docs/v3.6/learning/api_guarantees/, https://kubernetes.i
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from typing import Any
+
 from clusterproof import Claims, StepInfo, claim, step
 from clusterproof.models.kubernetes.components import etcd, ownership
 from clusterproof.models.kubernetes.state import Cluster
@@ -18,70 +21,55 @@ from clusterproof.models.kubernetes.state.names import (
     ReplicaSetId,
     StatefulSetId,
 )
+from clusterproof.models.kubernetes.state.objects import objects_of
 
-_GROWS = "every write of an object gives it the store's next revision"
+
+def next_revision(
+    before: Cluster, after: Cluster, kind: str, identity: str, stored: Callable[[Any], object] = lambda found: found
+) -> Claims:
+    """The claim that an object is unchanged, or has the next revision. stored: gives the part that is in the store."""
+    old, new = objects_of(before, kind).get(identity), objects_of(after, kind).get(identity)
+    says = "every write of an object gives it the store's next revision"
+    if new is not None and (old is None or old.resource_version != new.resource_version):
+        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, says, identity)
+    elif new is not None:
+        yield claim(stored(old) == stored(new), says, identity)
 
 
 @step(name="revisions-grow")
 def pod_revisions_grow(before: Cluster, after: Cluster, p: PodId) -> Claims:
     """Every write of a Pod gives it the next revision of the store."""
-    old, new = before.pods.get(p), after.pods.get(p)
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        newest = after.etcd.revision
-        yield claim(before.etcd.revision < newest == new.resource_version, _GROWS, p)
-    elif new is not None and old is not None:
-        same = (old.node, old.phase, old.ready, old.deleting) == (new.node, new.phase, new.ready, new.deleting)
-        yield claim(same, _GROWS, p)
+    yield from next_revision(before, after, "Pod", p, lambda pod: (pod.node, pod.phase, pod.ready, pod.deleting))
 
 
 @step(name="revisions-grow")
 def replica_set_revisions_grow(before: Cluster, after: Cluster, r: ReplicaSetId) -> Claims:
     """Every write of a ReplicaSet gives it the next revision of the store."""
-    old, new = before.replica_sets.get(r), after.replica_sets.get(r)
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, _GROWS, r)
-    elif new is not None and old is not None:
-        yield claim(old == new, _GROWS, r)
+    yield from next_revision(before, after, "ReplicaSet", r)
 
 
 @step(name="revisions-grow")
 def deployment_revisions_grow(before: Cluster, after: Cluster, d: DeploymentId) -> Claims:
     """Every write of a Deployment gives it the next revision of the store."""
-    old, new = before.deployments.get(d), after.deployments.get(d)
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, _GROWS, d)
-    elif new is not None and old is not None:
-        yield claim(old == new, _GROWS, d)
+    yield from next_revision(before, after, "Deployment", d)
 
 
 @step(name="revisions-grow")
 def stateful_set_revisions_grow(before: Cluster, after: Cluster, s: StatefulSetId) -> Claims:
     """Every write of a StatefulSet gives it the next revision of the store."""
-    old, new = before.stateful_sets.get(s), after.stateful_sets.get(s)
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, _GROWS, s)
-    elif new is not None and old is not None:
-        yield claim(old == new, _GROWS, s)
+    yield from next_revision(before, after, "StatefulSet", s)
 
 
 @step(name="revisions-grow")
 def daemon_set_revisions_grow(before: Cluster, after: Cluster, d: DaemonSetId) -> Claims:
     """Every write of a DaemonSet gives it the next revision of the store."""
-    old, new = before.daemon_sets.get(d), after.daemon_sets.get(d)
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, _GROWS, d)
-    elif new is not None and old is not None:
-        yield claim(old == new, _GROWS, d)
+    yield from next_revision(before, after, "DaemonSet", d)
 
 
 @step(name="revisions-grow")
 def controller_revisions_grow(before: Cluster, after: Cluster, r: ControllerRevisionId) -> Claims:
     """Every write of a ControllerRevision gives it the next revision of the store."""
-    old, new = before.controller_revisions.get(r), after.controller_revisions.get(r)
-    if new is not None and (old is None or old.resource_version != new.resource_version):
-        yield claim(before.etcd.revision < after.etcd.revision == new.resource_version, _GROWS, r)
-    elif new is not None and old is not None:
-        yield claim(old == new, _GROWS, r)
+    yield from next_revision(before, after, "ControllerRevision", r)
 
 
 @step(needs=("drain",))
@@ -132,15 +120,12 @@ def _ignores_finalizers(before: Cluster, after: Cluster, by: StepInfo) -> bool:
     return by.component == "namespace-controller" or etcd.starts_new_store(before, after)
 
 
-def _is_pod_of(p: PodId, c: Cluster, r: ReplicaSetId) -> bool:
-    return c.pods[p].owner == r
-
-
 @step(name="deletion-is-final", needs=("delete_deployment",))
 def replica_set_deletion_is_final(before: Cluster, after: Cluster, by: StepInfo, r: ForegroundReplicaSetId) -> Claims:
     """A ReplicaSet that is being deleted in the foreground stays until its pods are gone."""
     if ownership.is_deleting(before, r) and not _ignores_finalizers(before, after, by):
         kept = r in after.replica_sets
         yield claim(not kept or ownership.is_deleting(after, r), "a deletionTimestamp is never cleared", r)
-        pods = () if kept else before.pods.matching(_is_pod_of, before, r, among=before.scope.replica_sets[r].pods)
+        pool = before.scope.replica_sets[r].pods
+        pods = () if kept else before.pods.matching(ownership.is_pod_of, before, r, among=pool)
         yield claim(not pods, "an object with a finalizer is not removed", r, *pods)

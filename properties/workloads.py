@@ -8,7 +8,7 @@ from __future__ import annotations
 from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import deployment_controller, ownership
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
+from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
 from clusterproof.models.kubernetes.state.names import (
     BareReplicaSetId,
     DeploymentId,
@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.state.names import (
     ReplicaSetId,
     WorkloadId,
 )
+from clusterproof.models.kubernetes.state.pods import is_active
 
 CONVERGE = "replicas-converge"
 _CONTROLLERS = ("deployment-controller", "replicaset-controller")
@@ -116,22 +117,22 @@ def bare_replica_sets_converge(c: Cluster, r: BareReplicaSetId) -> Claims:
 # ---------------------------------------------------------------- rolling update
 
 
-def _is_available(p: PodId, c: Cluster) -> bool:
+def really_available(p: PodId, c: Cluster) -> bool:
+    """Whether a pod is really ready, and has been ready for minReadySeconds."""
     pod = c.pods[p]
     return pod.ready and really_ready(c, p, pod) and not pod.until_available.armed
 
 
 def _is_lost(p: PodId, before: Cluster, after: Cluster) -> bool:
-    return _is_available(p, before) and not (p in after.pods and _is_available(p, after))
+    return really_available(p, before) and not (p in after.pods and really_available(p, after))
 
 
 def _is_active(p: PodId, c: Cluster) -> bool:
-    pod = c.pods[p]
-    return not pod.deleting and pod.phase not in (PodPhase.SUCCEEDED, PodPhase.FAILED)
+    return is_active(c.pods[p])
 
 
 def _available(c: Cluster, d: DeploymentId) -> int:
-    return c.pods.count(_is_available, c, among=c.scope.pods_of_deployment[d])
+    return c.pods.count(really_available, c, among=c.scope.pods_of_deployment[d])
 
 
 def _active(c: Cluster, d: DeploymentId) -> int:

@@ -10,6 +10,7 @@ from support.kubernetes.clusters import cron_job, small_system
 from clusterproof import System, require
 from clusterproof.models.kubernetes.components import apiserver, application, cronjob_controller
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.job_state import Job
 from clusterproof.models.kubernetes.state.names import CronJobId
 from planted.control_plane import always
 from planted.planting import Defect
@@ -33,7 +34,8 @@ def create_whatever_runs(c: Cluster, k: CronJobId) -> None:
     """A Job is created although the previous one has not finished."""
     cron_job = require(c.cron_jobs.get(k))
     require(cron_job.last_schedule < cron_job.passed)
-    apiserver.create_job(c, c.scope.cron_jobs[k].jobs[cron_job.passed - 1], manifest=cron_job.manifest)
+    j = c.scope.cron_jobs[k].jobs[cron_job.passed - 1]
+    apiserver.create(c, "Job", j, Job(manifest=cron_job.manifest), cron_job.manifest)
 
 
 def write_without_revision(c: Cluster, k: CronJobId) -> None:

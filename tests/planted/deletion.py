@@ -14,7 +14,7 @@ def collect_orphan(c: Cluster, r: OrphanedReplicaSetId) -> None:
     """The garbage collector treats the finalizer orphan like foregroundDeletion."""
     owner = require(c.scope.replica_sets[r].deployment)
     require(ownership.is_owned(c, r) and ownership.orphans_dependents(c, owner))
-    apiserver.remove_replica_set(c, r)
+    apiserver.remove(c, "ReplicaSet", r)
 
 
 def collect_pod_of_orphan(c: Cluster, r: ReplicaSetId) -> None:
@@ -26,7 +26,7 @@ def collect_pod_of_orphan(c: Cluster, r: ReplicaSetId) -> None:
 def finish_at_once(c: Cluster, r: ForegroundReplicaSetId) -> None:
     """A ReplicaSet with a finalizer is deleted before its pods."""
     require(r in c.replica_sets and ownership.is_deleting(c, r))
-    apiserver.remove_replica_set(c, r)
+    apiserver.remove(c, "ReplicaSet", r)
 
 
 DEFECTS = (

@@ -12,6 +12,7 @@ from clusterproof.models.kubernetes.components import apiserver, job_controller,
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import JobEnd, JobPod, PodCount
 from clusterproof.models.kubernetes.state.names import JobId, PodId
+from clusterproof.models.kubernetes.state.pods import is_active
 from planted.control_plane import always
 from planted.planting import Defect
 
@@ -66,7 +67,7 @@ def create_all_at_once(c: Cluster, j: JobId) -> None:
 def create_second_of_index(c: Cluster, j: JobId) -> None:
     """An index gets a second pod while its first one still runs."""
     job = require(c.jobs.get(j))
-    pods = [p for p, pod in job_controller.pods_of(c, j) if job_controller.is_active(pod)]
+    pods = [p for p, pod in job_controller.pods_of(c, j) if is_active(pod)]
     require(job.target is JobEnd.OPEN and len(pods) == 1 == len(job_controller.pods_of(c, j)))
     _create(c, j, c.scope.jobs[j].index_of[pods[0]])
 
@@ -113,7 +114,7 @@ def count_ended_pods_as_active(c: Cluster, j: JobId) -> None:
 def report_job_without_revision(c: Cluster, j: JobId) -> None:
     """The status of a Job is written, but its resourceVersion stays."""
     job = require(c.jobs.get(j))
-    active = sum(job_controller.is_active(pod) for _, pod in job_controller.pods_of(c, j))
+    active = sum(is_active(pod) for _, pod in job_controller.pods_of(c, j))
     require(job.active != active)
     job.active = active
 

@@ -10,7 +10,7 @@ from clusterproof.models.kubernetes.components import (
     replicaset_controller,
     taint_eviction,
 )
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, ReplicaSet
 from clusterproof.models.kubernetes.state.names import DeploymentId, ReplicaSetId
 from planted import systems
 from planted.planting import Defect
@@ -39,7 +39,8 @@ def surge_on_top(c: Cluster, d: DeploymentId) -> None:
     r = deployment_controller.new_replica_set_of(c, d)
     require(r not in c.replica_sets)
     replicas = deployment.replicas + deployment_controller.surge(c, d)
-    apiserver.create_replica_set(c, r, replicas=replicas, revision=2, desired=deployment.replicas)
+    made = ReplicaSet(replicas=replicas, revision=2, desired_annotation=deployment.replicas)
+    apiserver.create(c, "ReplicaSet", r, made)
 
 
 DEFECTS = (

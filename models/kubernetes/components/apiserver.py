@@ -6,41 +6,28 @@ one step cannot conflict. Source: https://kubernetes.io/docs/reference/using-api
 
 from __future__ import annotations
 
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
-from clusterproof import Table, Timer, fresh, require
+from clusterproof import Timer, fresh, require
 from clusterproof.models.kubernetes.components import admission, etcd, namespaces, ownership, rollout_progress, watch
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import check_graceful_delete
 from clusterproof.models.kubernetes.state import (
     Cluster,
     ControllerRevision,
-    DaemonSet,
-    Deployment,
     Pod,
-    ReplicaSet,
-    StatefulSet,
 )
-from clusterproof.models.kubernetes.state.job_state import CronJob, Job
 from clusterproof.models.kubernetes.state.names import (
     ControllerRevisionId,
-    CronJobId,
     CustomObjectId,
-    DaemonSetId,
-    DeploymentId,
-    JobId,
     NodeId,
     OwnerId,
     PodId,
-    ReplicaSetId,
-    StatefulSetId,
 )
+from clusterproof.models.kubernetes.state.objects import metadata_of, objects_of
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, static_pod
 
 COMMIT = ("etcd", "work_items.queued", "quotas")
 """The slots that every write changes besides the object: the store's revision, work queues, and quotas."""
-
-
-Id = TypeVar("Id")
 
 
 class _Stored(Protocol):
@@ -93,68 +80,14 @@ def create_bare_pod(c: Cluster, p: PodId) -> None:
     watch.send(c, c.pods[p])
 
 
-def create_replica_set(c: Cluster, r: ReplicaSetId, *, replicas: int, revision: int = 0, desired: int = 0) -> None:
-    """POST a ReplicaSet. If it belongs to a Deployment, it has a revision, and its name depends on the template."""
-    require(r not in c.replica_sets)
-    scope = c.scope.replica_sets[r]
-    admission.admit(c, "ReplicaSet", scope.namespace, scope.template.labels)
-    c.replica_sets[r] = ReplicaSet(
-        uid=fresh, resource_version=etcd.commit(c), replicas=replicas, revision=revision, desired_annotation=desired
-    )
-    watch.send(c, c.replica_sets[r])
-
-
-def create_deployment(c: Cluster, d: DeploymentId, *, manifest: int, replicas: int, template: str) -> None:
-    """POST a Deployment."""
-    require(d not in c.deployments)
-    metadata = c.scope.deployments[d][manifest].metadata
-    admission.admit(c, "Deployment", metadata.namespace, metadata.labels)
-    c.deployments[d] = Deployment(
-        uid=fresh, resource_version=etcd.commit(c), manifest=manifest, replicas=replicas, template=template
-    )
-    watch.send(c, c.deployments[d])
-
-
-def create_stateful_set(
-    c: Cluster, s: StatefulSetId, *, manifest: int, replicas: int, template: ControllerRevisionId
-) -> None:
-    """POST a StatefulSet."""
-    require(s not in c.stateful_sets)
-    metadata = c.scope.stateful_sets[s].manifests[manifest].metadata
-    admission.admit(c, "StatefulSet", metadata.namespace, metadata.labels)
-    c.stateful_sets[s] = StatefulSet(
-        uid=fresh, resource_version=etcd.commit(c), manifest=manifest, replicas=replicas, template=template
-    )
-    watch.send(c, c.stateful_sets[s])
-
-
-def create_daemon_set(c: Cluster, d: DaemonSetId, *, manifest: int, template: ControllerRevisionId) -> None:
-    """POST a DaemonSet."""
-    require(d not in c.daemon_sets)
-    metadata = c.scope.daemon_sets[d].manifests[manifest].metadata
-    admission.admit(c, "DaemonSet", metadata.namespace, metadata.labels)
-    c.daemon_sets[d] = DaemonSet(uid=fresh, resource_version=etcd.commit(c), manifest=manifest, template=template)
-    watch.send(c, c.daemon_sets[d])
-
-
-def create_job(c: Cluster, j: JobId, *, manifest: int) -> None:
-    """POST a Job."""
-    require(j not in c.jobs)
-    metadata = c.scope.jobs[j].manifests[manifest].metadata
-    admission.admit(c, "Job", metadata.namespace, metadata.labels)
-    c.jobs[j] = Job(uid=fresh, resource_version=etcd.commit(c), manifest=manifest)
-    watch.send(c, c.jobs[j])
-
-
-def create_cron_job(c: Cluster, k: CronJobId, *, manifest: int) -> None:
-    """POST a CronJob. Its schedule runs from now on."""
-    require(k not in c.cron_jobs)
-    scope = c.scope.cron_jobs[k]
-    metadata = scope.manifests[manifest].metadata
-    admission.admit(c, "CronJob", metadata.namespace, metadata.labels)
-    first = Timer(scope.seconds_between[0]) if scope.times else Timer()
-    c.cron_jobs[k] = CronJob(uid=fresh, resource_version=etcd.commit(c), manifest=manifest, next=first)
-    watch.send(c, c.cron_jobs[k])
+def create(c: Cluster, kind: str, identity: str, workload: object, version: int = 0) -> None:
+    """POST a workload other than a pod, which gets a new uid. version: the number of its manifest."""
+    objects, metadata = objects_of(c, kind), metadata_of(c.scope, kind, identity, version)
+    require(identity not in objects)
+    admission.admit(c, kind, metadata.namespace, metadata.labels)
+    objects[identity] = workload
+    objects[identity].uid = fresh
+    update(c, objects[identity])
 
 
 def create_controller_revision(c: Cluster, r: ControllerRevisionId, *, revision: int) -> None:
@@ -190,53 +123,20 @@ def remove_pod(c: Cluster, p: PodId) -> None:
     """DELETE a pod with grace period 0: the object is gone."""
     require(p in c.pods)
     admission.admit_deletion(c, p)
-    _remove(c, c.pods, p)
+    remove(c, "Pod", p)
 
 
-def _remove(c: Cluster, objects: Table[Id, Any], identity: Id) -> None:
+def remove(c: Cluster, kind: str, identity: Any) -> None:
+    """DELETE an object in the background: it disappears, and the garbage collector deletes its dependents."""
+    objects = objects_of(c, kind)
     etcd.commit(c)
     watch.send(c, objects[identity])
     del objects[identity]
-
-
-def remove_replica_set(c: Cluster, r: ReplicaSetId) -> None:
-    """DELETE a ReplicaSet: the object disappears, and the garbage collector deletes its dependents."""
-    _remove(c, c.replica_sets, r)
-    ownership.forget_replica_set(c, r)
-
-
-def remove_deployment(c: Cluster, d: DeploymentId) -> None:
-    """DELETE a Deployment without waiting for its dependents."""
-    _remove(c, c.deployments, d)
-    rollout_progress.remove(c, d)
-    ownership.forget_deployment(c, d)
-
-
-def remove_stateful_set(c: Cluster, s: StatefulSetId) -> None:
-    """DELETE a StatefulSet in the background: it disappears, and the garbage collector deletes its dependents."""
-    _remove(c, c.stateful_sets, s)
-
-
-def remove_daemon_set(c: Cluster, d: DaemonSetId) -> None:
-    """DELETE a DaemonSet in the background."""
-    _remove(c, c.daemon_sets, d)
-
-
-def remove_cron_job(c: Cluster, k: CronJobId) -> None:
-    """DELETE a CronJob."""
-    _remove(c, c.cron_jobs, k)
-
-
-def remove_job(c: Cluster, j: JobId) -> None:
-    """DELETE a Job: the object disappears, and the garbage collector deletes its dependents."""
-    _remove(c, c.jobs, j)
-
-
-def remove_controller_revision(c: Cluster, r: ControllerRevisionId) -> None:
-    """DELETE a ControllerRevision."""
-    require(r in c.controller_revisions)
-    etcd.commit(c)
-    del c.controller_revisions[r]
+    if kind == "ReplicaSet":
+        ownership.forget_replica_set(c, identity)
+    elif kind == "Deployment":
+        rollout_progress.remove(c, identity)
+        ownership.forget_deployment(c, identity)
 
 
 def forget_custom_object(c: Cluster, o: CustomObjectId) -> None:

@@ -15,7 +15,8 @@ from clusterproof.models.kubernetes.components import apiserver, autoscaler_memo
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import autoscaler as decisions
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import AutoscalerId, DeploymentId, ReplicaSetId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import AutoscalerId
+from clusterproof.models.kubernetes.state.objects import objects_of
 
 controller = Component("horizontal-pod-autoscaler", runs_when=controllers_run, fair=weak)
 clients = Component("clients", urgent=False)
@@ -46,11 +47,8 @@ def change_demand(c: Cluster, a: AutoscalerId, millicores: Millicores) -> None:
 def scaled(c: Cluster, a: AutoscalerId) -> Scaled | None:
     """The scale target of an autoscaler, if it exists."""
     kind, name = c.scope.autoscalers[a].target
-    if kind == "Deployment":
-        return c.deployments.get(DeploymentId(name))
-    if kind == "StatefulSet":
-        return c.stateful_sets.get(StatefulSetId(name))
-    return c.replica_sets.get(ReplicaSetId(name))
+    target: Scaled | None = objects_of(c, kind).get(name)
+    return target
 
 
 def wanted_size(c: Cluster, a: AutoscalerId) -> int | None:

@@ -26,6 +26,12 @@ MAX_RESTARTS = 6
 """Higher restart counts are not distinguished, because the back-off has reached its 300 seconds."""
 
 
+def runs(c: Cluster, p: PodId) -> bool:
+    """Whether the containers of a pod run, whatever its status says."""
+    container = c.containers.get(p)
+    return container is not None and container.state is ContainerState.RUNNING
+
+
 def create(c: Cluster, n: NodeId, p: PodId, *, restarts: int) -> None:
     """Create the containers of a pod on a machine.
 

@@ -40,4 +40,4 @@ def renumber(c: Cluster, known: Iterable[ControllerRevisionId], template: Contro
 def delete_first(c: Cluster, surplus: Iterable[RevisionView]) -> None:
     """DELETE the oldest revision beyond the limit."""
     first = require(next(iter(surplus), None))
-    apiserver.remove_controller_revision(c, ControllerRevisionId(first.name))
+    apiserver.remove(c, "ControllerRevision", first.name)

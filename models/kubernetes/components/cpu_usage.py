@@ -21,18 +21,16 @@ from clusterproof.models.kubernetes.decisions.autoscaler_replicas import (
     group_pods,
 )
 from clusterproof.models.kubernetes.state import Cluster, Pod
-from clusterproof.models.kubernetes.state.names import AutoscalerId, DeploymentId, PodId, ReplicaSetId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import (
+    AutoscalerId,
+    PodId,
+    WorkloadId,
+)
 
 
 def scaled_pods(c: Cluster, a: AutoscalerId) -> list[tuple[PodId, Pod]]:
     """The pods of an autoscaled workload. Source: the selector of the scale subresource."""
-    kind, name = c.scope.autoscalers[a].target
-    if kind == "Deployment":
-        pool = c.scope.pods_of_deployment[DeploymentId(name)]
-    elif kind == "StatefulSet":
-        pool = c.scope.stateful_sets[StatefulSetId(name)].all_pods
-    else:
-        pool = c.scope.replica_sets[ReplicaSetId(name)].pods
+    pool = c.scope.pods_of_workload(WorkloadId("/".join(c.scope.autoscalers[a].target)))
     return [(p, pod) for p in pool if (pod := c.pods.get(p)) is not None]
 
 

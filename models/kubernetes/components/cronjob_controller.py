@@ -12,7 +12,7 @@ from clusterproof.models.kubernetes.components.control_plane import controllers_
 from clusterproof.models.kubernetes.decisions import cronjob as decisions
 from clusterproof.models.kubernetes.decisions.cronjob import FinishedJob
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.job_state import JobEnd
+from clusterproof.models.kubernetes.state.job_state import Job, JobEnd
 from clusterproof.models.kubernetes.state.names import CronJobId, JobId
 
 controller = Component("cronjob-controller", runs_when=controllers_run, fair=weak)
@@ -59,7 +59,8 @@ def create_job(c: Cluster, k: CronJobId) -> None:
             active=len(active_jobs(c, k)),
         )
     )
-    apiserver.create_job(c, c.scope.cron_jobs[k].jobs[cron_job.passed - 1], manifest=cron_job.manifest)
+    j = c.scope.cron_jobs[k].jobs[cron_job.passed - 1]
+    apiserver.create(c, "Job", j, Job(manifest=cron_job.manifest), cron_job.manifest)
 
 
 @controller.action(writes=("jobs", *apiserver.COMMIT))
@@ -77,7 +78,7 @@ def replace_job(c: Cluster, k: CronJobId) -> None:
             active=len(active),
         )
     )
-    apiserver.remove_job(c, active[0])
+    apiserver.remove(c, "Job", active[0])
 
 
 @controller.action(writes=("cron_jobs.last_schedule", "cron_jobs.resource_version", *apiserver.COMMIT))
@@ -106,4 +107,4 @@ def delete_old_job(c: Cluster, k: CronJobId) -> None:
     ]
     old = decisions.jobs_to_delete(finished, manifest.successful_jobs_history_limit, manifest.failed_jobs_history_limit)
     require(bool(old))
-    apiserver.remove_job(c, jobs[old[0]])
+    apiserver.remove(c, "Job", jobs[old[0]])

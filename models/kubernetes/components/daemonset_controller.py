@@ -7,7 +7,7 @@ pkg/controller/daemon/{daemon_controller,update}.go
 
 from __future__ import annotations
 
-from clusterproof import Component, choose, cover, require, weak
+from clusterproof import Component, choose, cover, require, require_change, weak
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import apiserver, controller_revisions, node_objects
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.decisions.daemonset import DaemonPod, Daemon
 from clusterproof.models.kubernetes.decisions.daemonset_update import RollingUpdate
 from clusterproof.models.kubernetes.state import Cluster, DaemonSet, Pod
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, DaemonSetId, NodeId, PodId
+from clusterproof.models.kubernetes.state.pods import is_available
 
 controller = Component("daemonset-controller", runs_when=controllers_run, fair=weak)
 
@@ -46,11 +47,6 @@ def pods_on(c: Cluster, d: DaemonSetId, n: NodeId) -> list[tuple[PodId, Pod]]:
     scope = c.scope.daemon_sets[d]
     found = [(p, pod) for p in scope.pods[n] if (pod := c.pods.get(p)) is not None]
     return [(p, pod) for p, pod in found if pod.owner in scope.revisions]
-
-
-def is_available(pod: Pod) -> bool:
-    """Whether a pod has been ready for minReadySeconds."""
-    return pod.ready and not pod.until_available.armed
 
 
 def _views(c: Cluster, d: DaemonSetId, n: NodeId) -> list[DaemonPod]:
@@ -224,7 +220,6 @@ def update_status(c: Cluster, d: DaemonSetId) -> None:
     """Write the counters of the status if they have changed. Source: updateDaemonSetStatus."""
     daemon_set = _has_revision(c, d)
     wanted = wanted_status(c, d)
-    require(not daemon_set.observed or wanted != _status(daemon_set))
     daemon_set.observed = True
     daemon_set.desired_number_scheduled = wanted.desired_number_scheduled
     daemon_set.current_number_scheduled = wanted.current_number_scheduled
@@ -232,15 +227,5 @@ def update_status(c: Cluster, d: DaemonSetId) -> None:
     daemon_set.number_ready = wanted.number_ready
     daemon_set.updated_number_scheduled = wanted.updated_number_scheduled
     daemon_set.number_available = wanted.number_available
+    require_change()
     apiserver.update(c, daemon_set)
-
-
-def _status(daemon_set: DaemonSet) -> DaemonSetCounts:
-    return DaemonSetCounts(
-        desired_number_scheduled=daemon_set.desired_number_scheduled,
-        current_number_scheduled=daemon_set.current_number_scheduled,
-        number_misscheduled=daemon_set.number_misscheduled,
-        number_ready=daemon_set.number_ready,
-        updated_number_scheduled=daemon_set.updated_number_scheduled,
-        number_available=daemon_set.number_available,
-    )

@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.decisions.deployment_progress import (
     calculate_status,
     deployment_complete,
 )
-from clusterproof.models.kubernetes.state import Cluster, Deployment
+from clusterproof.models.kubernetes.state import Cluster, Deployment, ReplicaSet
 from clusterproof.models.kubernetes.state.names import (
     DeploymentId,
     HistoryDeploymentId,
@@ -134,9 +134,8 @@ def create_new_replica_set(c: Cluster, d: DeploymentId) -> None:
     manifest = manifest_of(c, d)
     replicas = decisions.new_rs_new_replicas(manifest.strategy, deployment.replicas, surge(c, d), total, 0)
     revision = decisions.next_revision(numbered(c, d))
-    apiserver.create_replica_set(
-        c, new_replica_set_of(c, d), replicas=replicas, revision=revision, desired=deployment.replicas
-    )
+    made = ReplicaSet(replicas=replicas, revision=revision, desired_annotation=deployment.replicas)
+    apiserver.create(c, "ReplicaSet", new_replica_set_of(c, d), made)
     rollout_progress.begin(c, d, manifest)
 
 
@@ -261,7 +260,7 @@ def cleanup_deployment(c: Cluster, d: HistoryDeploymentId) -> None:
     ]
     surplus = decisions.cleanup_deployment(revisions, manifest.revision_history_limit)
     require(bool(surplus))
-    apiserver.remove_replica_set(c, ReplicaSetId(surplus[0]))
+    apiserver.remove(c, "ReplicaSet", surplus[0])
 
 
 def counts_of(deployment: Deployment) -> DeploymentCounts:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from clusterproof import Component, require, require_change, weak
 from clusterproof.equal_names import ignores_names
+from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.components import apiserver, node_objects
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.components.endpoints import ANSWERING, record_answers
@@ -44,9 +45,7 @@ def wanted_condition(c: Cluster, s: ServiceId, p: PodId) -> EndpointCondition | 
 
 
 def _selects(c: Cluster, s: ServiceId, p: PodId) -> bool:
-    selector = c.scope.services[s].selector or {}
-    labels = c.scope.template(p, c.pods[p].owner).labels
-    return all(labels.get(key) == value for key, value in selector.items())
+    return matches_labels(c.scope.services[s].selector or {}, c.scope.template(p, c.pods[p].owner).labels)
 
 
 def _wanted_endpoint(p: PodId, c: Cluster, s: ServiceId) -> Endpoint | None:

@@ -59,18 +59,14 @@ def delete_replica_set(c: Cluster, r: ReplicaSetId) -> None:
         c.owned_replica_sets[r].deleting = True
         apiserver.update(c, c.replica_sets[r])
     else:
-        apiserver.remove_replica_set(c, r)
+        apiserver.remove(c, "ReplicaSet", r)
 
 
 def _dependents(c: Cluster, r: ReplicaSetId) -> list[Dependent]:
     """The pods of a ReplicaSet, if it matters whether there are any."""
     if r not in c.owned_replica_sets:
         return []
-    return [Dependent()] * c.pods.count(_is_pod_of, c, r, among=c.scope.replica_sets[r].pods)
-
-
-def _is_pod_of(p: PodId, c: Cluster, r: ReplicaSetId) -> bool:
-    return c.pods[p].owner == r
+    return [Dependent()] * c.pods.count(ownership.is_pod_of, c, r, among=c.scope.replica_sets[r].pods)
 
 
 @controller.action(writes=("pods", *apiserver.COMMIT))
@@ -133,7 +129,7 @@ def delete_controller_revision(c: Cluster, r: ControllerRevisionId) -> None:
     """The StatefulSet or DaemonSet of a revision is gone: delete it."""
     require(r in c.controller_revisions)
     require(_collects(c.scope.controller_revisions[r].owner, exists=not _revision_owner_is_gone(c, r)))
-    apiserver.remove_controller_revision(c, r)
+    apiserver.remove(c, "ControllerRevision", r)
 
 
 GONE_DEPLOYMENT = ("deployments", "rollout_progress", "deployment_finalizers", *apiserver.COMMIT)
@@ -146,7 +142,7 @@ def finish_foreground_deletion(c: Cluster, d: DeploymentId) -> None:
     require(deployment.deleting and not ownership.orphans_dependents(c, d))
     dependents = (Dependent() for _ in ownership.owned_replica_sets(c, d))
     require(process_deleting_dependents_item(dependents).action is Action.REMOVE_FOREGROUND_FINALIZER)
-    apiserver.remove_deployment(c, d)
+    apiserver.remove(c, "Deployment", d)
 
 
 @controller.action(writes=("replica_sets", "owned_replica_sets", *apiserver.COMMIT))
@@ -154,7 +150,7 @@ def finish_replica_set_deletion(c: Cluster, r: ForegroundReplicaSetId) -> None:
     """No pod of a ReplicaSet is left: the finalizer foregroundDeletion is removed, and the ReplicaSet disappears."""
     require(r in c.replica_sets and ownership.is_deleting(c, r))
     require(process_deleting_dependents_item(_dependents(c, r)).action is Action.REMOVE_FOREGROUND_FINALIZER)
-    apiserver.remove_replica_set(c, r)
+    apiserver.remove(c, "ReplicaSet", r)
 
 
 @controller.action(writes=("owned_replica_sets.orphaned", "replica_sets.resource_version", *apiserver.COMMIT))
@@ -170,7 +166,7 @@ def orphan_replica_set(c: Cluster, r: OrphanedReplicaSetId) -> None:
 def finish_orphaning(c: Cluster, d: OrphaningDeploymentId) -> None:
     """No dependent refers to the owner any more: the finalizer orphan is removed, and the owner disappears."""
     require(ownership.orphans_dependents(c, d) and not ownership.owned_replica_sets(c, d))
-    apiserver.remove_deployment(c, d)
+    apiserver.remove(c, "Deployment", d)
 
 
 @controller.action(writes=("jobs", *apiserver.COMMIT))
@@ -180,4 +176,4 @@ def finish_job_deletion(c: Cluster, j: JobId) -> None:
     require(job.deleting)
     dependents = (Dependent() for p in c.scope.jobs[j].pods if p in c.pods and c.pods[p].owner == j)
     require(process_deleting_dependents_item(dependents).action is Action.REMOVE_FOREGROUND_FINALIZER)
-    apiserver.remove_job(c, j)
+    apiserver.remove(c, "Job", j)

@@ -16,10 +16,11 @@ from clusterproof.models.kubernetes.components.control_plane import controllers_
 from clusterproof.models.kubernetes.decisions.job import JobPod, JobView, ranks_equal
 from clusterproof.models.kubernetes.decisions.job_indexes import parse_indexes_from_string
 from clusterproof.models.kubernetes.decisions.job_sync import JobCounts, JobPlan, count_pods, has_ended, manage_job
-from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
+from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.job_state import JobEnd, PodCount
 from clusterproof.models.kubernetes.state.job_state import JobPod as Tracking
 from clusterproof.models.kubernetes.state.names import JobId, JobPodId, PodId
+from clusterproof.models.kubernetes.state.pods import ENDED, is_active
 
 controller = Component("job-controller", runs_when=controllers_run, fair=weak)
 
@@ -35,11 +36,6 @@ def manifest_of(c: Cluster, j: JobId) -> Job:
 def pods_of(c: Cluster, j: JobId) -> list[tuple[PodId, Pod]]:
     """The pods that a Job controls."""
     return [(p, pod) for p in c.scope.jobs[j].pods if (pod := c.pods.get(p)) is not None and pod.owner == j]
-
-
-def is_active(pod: Pod) -> bool:
-    """Whether a pod is neither finished nor terminating."""
-    return not pod.deleting and pod.phase not in (PodPhase.SUCCEEDED, PodPhase.FAILED)
 
 
 def view(c: Cluster, j: JobId) -> JobView:
@@ -203,7 +199,7 @@ def remove_finalizer(c: Cluster, p: JobPodId) -> None:
 def _release(c: Cluster, p: PodId) -> None:
     """PATCH the finalizer away. An object without other reasons to stay disappears at once."""
     pod, tracking = c.pods[p], c.job_pods[p]
-    unbound_or_over = pod.node is None or pod.phase in (PodPhase.SUCCEEDED, PodPhase.FAILED)
+    unbound_or_over = pod.node is None or pod.phase in ENDED
     tracking.finalizer = False
     if tracking.count not in (PodCount.SUCCEEDED, PodCount.FAILED):
         del c.job_pods[p]

@@ -78,7 +78,7 @@ def update_status(c: Cluster, j: JobId) -> None:
     known = job.target
     if known is JobEnd.OPEN:
         _write_target(c, j, seen)
-    _write_active(c, j, seen)
+    job.active = len(counts_of(c, j, seen).active)
     delayed = c.scope.has("DelayedEndOfJobs")
     _write_end(c, j, target_known=(known if delayed else job.target) is not JobEnd.OPEN, delayed=delayed)
     require(recorded or counted or (_fields(job) != before and not pods_come_first))
@@ -191,10 +191,6 @@ def _write_target(c: Cluster, j: JobId, seen: JobView) -> None:
     if found.end:
         job.target = JobEnd.COMPLETE if found.end == COMPLETE else JobEnd.FAILED
         job.reason = found.reason
-
-
-def _write_active(c: Cluster, j: JobId, seen: JobView) -> None:
-    c.jobs[j].active = len(counts_of(c, j, seen).active)
 
 
 def _write_end(c: Cluster, j: JobId, *, target_known: bool, delayed: bool) -> None:

@@ -9,7 +9,8 @@ Source: staging/src/k8s.io/kubectl/pkg
 
 from __future__ import annotations
 
-from typing import NewType
+from collections.abc import Sequence
+from typing import NewType, TypeVar
 
 from clusterproof import Component, Timer, require, weak
 from clusterproof.equal_names import ignores_names
@@ -27,15 +28,16 @@ from clusterproof.models.kubernetes.decisions import eviction as eviction_decisi
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.decisions.deployment import Rollback
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling
-from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod, PodPhase
+from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod
 from clusterproof.models.kubernetes.state.names import BudgetId, DeploymentId, NodeId, PodId, pod_name
+from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.models.kubernetes.state.workload_scopes import Document
 
+Template = TypeVar("Template", bound=str)
 Replicas = NewType("Replicas", int)
 Revision = NewType("Revision", int)
 """A revision for a rollback by number."""
 
-ENDED = (PodPhase.SUCCEEDED, PodPhase.FAILED)
 
 DISRUPTED_SECONDS = 120
 """How long a granted eviction counts against the budget if its pod is not deleted (disruption.DeletionTimeout)."""
@@ -180,10 +182,15 @@ def rollout(c: Cluster, d: DeploymentId) -> None:
     """`kubectl rollout restart` (or `set image`): the pod template becomes the next one in scope."""
     require(d in c.scope.user.rollouts)
     deployment = require(c.deployments.get(d))
-    templates = list(dict.fromkeys(c.scope.templates[d]))
-    position = templates.index(deployment.template) + 1
+    change_spec(c, d, replicas=deployment.replicas, template=next_template(c.scope.templates[d], deployment.template))
+
+
+def next_template(known: Sequence[Template], now: Template) -> Template:
+    """The next template in scope; not enabled if there is none."""
+    templates = list(dict.fromkeys(known))
+    position = templates.index(now) + 1
     require(position < len(templates))
-    change_spec(c, d, replicas=deployment.replicas, template=templates[position])
+    return templates[position]
 
 
 @user.action(writes=CHANGED_SPEC)
@@ -233,7 +240,7 @@ def delete_deployment(c: Cluster, d: DeploymentId, cascade: PropagationPolicy) -
     deployment = require(c.deployments.get(d))
     require(not deployment.deleting)
     if cascade is PropagationPolicy.BACKGROUND:
-        apiserver.remove_deployment(c, d)
+        apiserver.remove(c, "Deployment", d)
         return
     deployment.deleting = True
     if cascade is PropagationPolicy.ORPHAN:

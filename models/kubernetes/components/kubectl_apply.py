@@ -5,31 +5,30 @@ Source: staging/src/k8s.io/kubectl/pkg/cmd/apply
 
 from __future__ import annotations
 
-from clusterproof import fresh
+from typing import Any
+
+from clusterproof import Timer, fresh
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import unqualified
 from clusterproof.models.kubernetes.components import admission, apiserver, namespaces, rollout_progress, webhooks
 from clusterproof.models.kubernetes.decisions.three_way_merge import three_way_merge
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, DaemonSet, Deployment, ReplicaSet, StatefulSet
+from clusterproof.models.kubernetes.state.job_state import CronJob, Job
 from clusterproof.models.kubernetes.state.names import (
-    AutoscalerId,
-    BudgetId,
-    ConfigMapId,
-    ControllerRevisionId,
     CronJobId,
-    CustomObjectId,
     DaemonSetId,
     DeploymentId,
-    JobId,
     PodId,
-    QuotaId,
     ReplicaSetId,
-    ServiceId,
     StatefulSetId,
-    WebhookConfigurationId,
     WorkloadId,
 )
+from clusterproof.models.kubernetes.state.objects import IN_TABLES, exists, metadata_of, objects_of
 from clusterproof.models.kubernetes.state.workload_scopes import Document
+
+_Replicated = api.Deployment | api.StatefulSet | api.ReplicaSet
+_WITH_VERSIONS = ("ConfigMap", "CustomResource")
+"""Of the kinds that always have a place in the state, only these can change once they exist."""
 
 
 def may_be_sent(c: Cluster, document: Document) -> bool:
@@ -48,32 +47,15 @@ def is_refused(c: Cluster, document: Document) -> bool:
     if document.kind == "Pod":
         p = PodId(document.name)
         return p not in c.pods and bool(admission.refusals_of_pod(c, p, None))
-    found = _new_workload(c, document)
-    return found is not None and bool(admission.refusals(c, document.kind, found.namespace, found.labels))
+    if document.workload is None or exists(c, document.kind, document.id):
+        return False
+    metadata = metadata_of(c.scope, document.kind, document.id, document.version)
+    return bool(admission.refusals(c, document.kind, metadata.namespace, metadata.labels))
 
 
 def refused_workload(c: Cluster, refused: Document) -> WorkloadId | None:
     """The workload of a refused document, which will be missing; None if the user has deleted its namespace."""
     return refused.workload if _is_namespace_active(c, refused) else None
-
-
-def _new_workload(c: Cluster, document: Document) -> api.ObjectMeta | None:
-    """The metadata of a workload that does not exist yet; None for other objects."""
-    name, version, scope = document.name, document.version, c.scope
-    if document.kind == "Deployment" and name not in c.deployments:
-        return scope.deployments[DeploymentId(name)][version].metadata
-    if document.kind == "StatefulSet" and name not in c.stateful_sets:
-        return scope.stateful_sets[StatefulSetId(name)].manifests[version].metadata
-    if document.kind == "DaemonSet" and name not in c.daemon_sets:
-        return scope.daemon_sets[DaemonSetId(name)].manifests[version].metadata
-    if document.kind == "Job" and JobId(f"Job/{name}") not in c.jobs:
-        return scope.jobs[JobId(f"Job/{name}")].manifests[version].metadata
-    if document.kind == "CronJob" and name not in c.cron_jobs:
-        return scope.cron_jobs[CronJobId(name)].manifests[version].metadata
-    if document.kind == "ReplicaSet" and name not in c.replica_sets:
-        made = scope.replica_sets[ReplicaSetId(name)]
-        return api.ObjectMeta(name=name, namespace=made.namespace, labels=made.template.labels)
-    return None
 
 
 def _is_namespace_active(c: Cluster, document: Document) -> bool:
@@ -84,243 +66,139 @@ def _is_namespace_active(c: Cluster, document: Document) -> bool:
     return namespaces.is_active(c, namespace)
 
 
+def is_applied(c: Cluster, document: Document) -> bool:
+    """Whether the live object matches the document, so that applying it would change nothing."""
+    kind, identity, version = document.kind, document.id, document.version
+    live = objects_of(c, kind).get(identity)
+    if live is None:
+        # An autoscaler with an unknown target, and a quota or webhook that can refuse nothing, are not in the scope.
+        return kind not in IN_TABLES
+    if kind == "Pod":
+        return True  # no later manifest may change it
+    if kind == "ReplicaSet":
+        return bool(live.replicas == _size_of_replica_set(c, ReplicaSetId(identity), version))
+    if kind in ("Job", "CronJob"):
+        return bool(live.manifest == version)  # nothing else changes its spec
+    if kind in IN_TABLES:
+        return _has_spec(c, document, live)
+    return exists(c, kind, identity) and (kind not in _WITH_VERSIONS or live.version == version)
+
+
+def _has_spec(c: Cluster, document: Document, live: Any) -> bool:
+    """Whether a Deployment, StatefulSet or DaemonSet has the template and the replicas of a document."""
+    manifest: api.Deployment | api.StatefulSet
+    name, version = document.name, document.version
+    if document.kind == "DaemonSet":
+        return (live.manifest, live.template) == (version, c.scope.daemon_sets[DaemonSetId(name)].revisions[version])
+    if document.kind == "Deployment":
+        d = DeploymentId(name)
+        manifest, template = c.scope.deployments[d][version], c.scope.templates[d][version]
+    else:
+        known = c.scope.stateful_sets[StatefulSetId(name)]
+        manifest, template = known.manifests[version], known.revisions[version]
+    size = manifest.replicas if manifest.replicas_given else live.replicas
+    return (live.manifest, live.replicas, live.template) == (version, size, template)
+
+
 def send(c: Cluster, document: Document) -> None:
     """Apply one document: POST a new object, or PATCH an existing one with a three-way merge."""
-    if document.kind == "Deployment":
-        _apply_deployment(c, DeploymentId(document.name), document.version)
-    elif document.kind == "StatefulSet":
-        _apply_stateful_set(c, StatefulSetId(document.name), document.version)
-    elif document.kind == "DaemonSet":
-        _apply_daemon_set(c, DaemonSetId(document.name), document.version)
-    elif document.kind == "Job":
-        _apply_job(c, JobId(f"Job/{document.name}"), document.version)
-    elif document.kind == "CronJob":
-        _apply_cron_job(c, CronJobId(document.name), document.version)
-    elif document.kind == "Service":
-        service = c.services[ServiceId(document.name)]
-        if not service.exists:
-            service.exists = True
-            apiserver.update(c, service)
-    elif document.kind == "PodDisruptionBudget":
-        budget = c.budgets[BudgetId(document.name)]
-        if not budget.exists:
-            budget.exists = True
-            apiserver.update(c, budget)
-    elif document.kind == "HorizontalPodAutoscaler":
-        _apply_autoscaler(c, AutoscalerId(document.name))
-    elif document.kind == "ResourceQuota":
-        _apply_quota(c, QuotaId(document.name))
-    elif document.kind == "WebhookConfiguration":
-        _apply_webhooks(c, WebhookConfigurationId(document.name))
-    elif document.kind == "ConfigMap":
-        config_map = c.config_maps[ConfigMapId(document.name)]
-        if config_map.version != document.version:
-            config_map.version = document.version
-            apiserver.update(c, config_map)
-    elif document.kind == "CustomResource":
-        _apply_custom_object(c, CustomObjectId(document.name), document.version)
-    elif document.kind == "ReplicaSet":
-        _apply_replica_set(c, ReplicaSetId(document.name), document.version)
+    kind, identity, version = document.kind, document.id, document.version
+    if kind == "Deployment":
+        _apply_deployment(c, DeploymentId(identity), version)
+    elif kind == "StatefulSet":
+        _apply_stateful_set(c, StatefulSetId(identity), version)
+    elif kind == "DaemonSet":
+        _apply_daemon_set(c, DaemonSetId(identity), version)
+    elif is_applied(c, document):
+        return
+    elif kind == "ReplicaSet":
+        _apply_replica_set(c, ReplicaSetId(identity), version)
+    elif kind in ("Job", "CronJob"):
+        _apply_job_or_cron_job(c, kind, identity, version)
+    elif kind == "Pod":
+        apiserver.create_bare_pod(c, PodId(identity))
     else:
-        _apply_pod(c, PodId(document.name))
+        live = objects_of(c, kind)[identity]
+        if kind == "CustomResource" and not live.exists:
+            live.uid = fresh
+        if kind != "ConfigMap":
+            live.exists = True
+        if kind in _WITH_VERSIONS:
+            live.version = version
+        apiserver.update(c, live)
 
 
 def _apply_deployment(c: Cluster, d: DeploymentId, version: int) -> None:
-    manifests, templates = c.scope.deployments[d], c.scope.templates[d]
-    new = _applied(manifests[version], templates[version])
+    manifests, template = c.scope.deployments[d], c.scope.templates[d][version]
     deployment = c.deployments.get(d)
     if deployment is None:
-        apiserver.create_deployment(
-            c, d, manifest=version, replicas=manifests[version].replicas, template=templates[version]
-        )
+        made = Deployment(manifest=version, replicas=manifests[version].replicas, template=template)
+        apiserver.create(c, "Deployment", d, made, version)
         return
-    before = deployment.manifest
-    last = _applied(manifests[before], templates[before])
-    live = {"replicas": deployment.replicas, "template": deployment.template}
-    merged = three_way_merge(last, live, new)
+    last, new = manifests[deployment.manifest], manifests[version]
     deployment.manifest = version
-    rollout_progress.change_deadline(c, d, manifests[before], manifests[version])
-    change_spec(c, d, replicas=int(str(merged.get("replicas", 1))), template=str(merged["template"]))
-
-
-def _applied(manifest: api.Deployment | api.StatefulSet, template: str) -> dict[str, object]:
-    """The fields of a manifest that apply merges. Without `replicas`, the number of replicas stays unchanged."""
-    return {"template": template, **_size(manifest)}
-
-
-def _size(manifest: api.Deployment | api.StatefulSet | api.ReplicaSet) -> dict[str, object]:
-    return {"replicas": manifest.replicas} if manifest.replicas_given else {}
+    rollout_progress.change_deadline(c, d, last, new)
+    change_spec(c, d, replicas=_merged_size(last, deployment.replicas, new), template=template)
 
 
 def _apply_stateful_set(c: Cluster, s: StatefulSetId, version: int) -> None:
-    manifests, revisions = c.scope.stateful_sets[s].manifests, c.scope.stateful_sets[s].revisions
-    new = _applied(manifests[version], revisions[version])
+    manifests, template = c.scope.stateful_sets[s].manifests, c.scope.stateful_sets[s].revisions[version]
     stateful_set = c.stateful_sets.get(s)
     if stateful_set is None:
-        replicas = manifests[version].replicas
-        apiserver.create_stateful_set(c, s, manifest=version, replicas=replicas, template=revisions[version])
+        made = StatefulSet(manifest=version, replicas=manifests[version].replicas, template=template)
+        apiserver.create(c, "StatefulSet", s, made, version)
         return
-    before = stateful_set.manifest
-    last = _applied(manifests[before], revisions[before])
-    live = {"replicas": stateful_set.replicas, "template": stateful_set.template}
-    merged = three_way_merge(last, live, new)
-    wanted = version, int(str(merged.get("replicas", 1))), ControllerRevisionId(str(merged["template"]))
-    if wanted != (before, stateful_set.replicas, stateful_set.template):
+    replicas = _merged_size(manifests[stateful_set.manifest], stateful_set.replicas, manifests[version])
+    if (version, replicas, template) != (stateful_set.manifest, stateful_set.replicas, stateful_set.template):
         stateful_set.observed = False
-    stateful_set.manifest, stateful_set.replicas, stateful_set.template = wanted
+    stateful_set.manifest, stateful_set.replicas, stateful_set.template = version, replicas, template
     apiserver.update(c, stateful_set)
 
 
 def _apply_daemon_set(c: Cluster, d: DaemonSetId, version: int) -> None:
-    revisions = c.scope.daemon_sets[d].revisions
-    daemon_set = c.daemon_sets.get(d)
+    template, daemon_set = c.scope.daemon_sets[d].revisions[version], c.daemon_sets.get(d)
     if daemon_set is None:
-        apiserver.create_daemon_set(c, d, manifest=version, template=revisions[version])
+        apiserver.create(c, "DaemonSet", d, DaemonSet(manifest=version, template=template), version)
         return
-    last, live = {"template": revisions[daemon_set.manifest]}, {"template": daemon_set.template}
-    merged = three_way_merge(last, live, {"template": revisions[version]})
-    wanted = version, ControllerRevisionId(str(merged["template"]))
-    if wanted != (daemon_set.manifest, daemon_set.template):
+    if (version, template) != (daemon_set.manifest, daemon_set.template):
         daemon_set.observed = False
-    daemon_set.manifest, daemon_set.template = wanted
+    daemon_set.manifest, daemon_set.template = version, template
     apiserver.update(c, daemon_set)
 
 
-def _apply_job(c: Cluster, j: JobId, version: int) -> None:
-    """A Job has the spec of the last applied manifest, because nothing else changes it."""
-    job = c.jobs.get(j)
-    if job is None:
-        apiserver.create_job(c, j, manifest=version)
-    elif job.manifest != version:
-        job.manifest = version
-        apiserver.update(c, job)
-
-
-def _apply_cron_job(c: Cluster, k: CronJobId, version: int) -> None:
-    cron_job = c.cron_jobs.get(k)
-    if cron_job is None:
-        apiserver.create_cron_job(c, k, manifest=version)
-    elif cron_job.manifest != version:
-        cron_job.manifest = version
-        apiserver.update(c, cron_job)
-
-
-def is_applied(c: Cluster, document: Document) -> bool:
-    """Whether the live object matches the document, so that applying it would change nothing."""
-    name, version = document.name, document.version
-    if document.kind == "Deployment":
-        d = DeploymentId(name)
-        deployment = c.deployments.get(d)
-        if deployment is None:
-            return False
-        manifest = c.scope.deployments[d][version]
-        size = manifest.replicas if manifest.replicas_given else deployment.replicas
-        wanted = (version, size, c.scope.templates[d][version])
-        return wanted == (deployment.manifest, deployment.replicas, deployment.template)
-    if document.kind == "StatefulSet":
-        return _stateful_set_is(c, StatefulSetId(name), version)
-    if document.kind == "DaemonSet":
-        return _daemon_set_is(c, DaemonSetId(name), version)
-    if document.kind == "Job":
-        job = c.jobs.get(JobId(f"Job/{name}"))
-        return job is not None and job.manifest == version
-    if document.kind == "CronJob":
-        cron_job = c.cron_jobs.get(CronJobId(name))
-        return cron_job is not None and cron_job.manifest == version
-    if document.kind == "Service":
-        return c.services[ServiceId(name)].exists
-    if document.kind == "PodDisruptionBudget":
-        return c.budgets[BudgetId(name)].exists
-    if document.kind == "HorizontalPodAutoscaler":
-        a = AutoscalerId(name)
-        return a not in c.autoscalers or c.autoscalers[a].exists
-    if document.kind == "ResourceQuota":
-        q = QuotaId(name)
-        return q not in c.quotas or c.quotas[q].exists
-    if document.kind == "WebhookConfiguration":
-        w = WebhookConfigurationId(name)
-        return w not in c.webhook_configurations or c.webhook_configurations[w].exists
-    if document.kind == "ConfigMap":
-        return c.config_maps[ConfigMapId(name)].version == version
-    if document.kind == "CustomResource":
-        o = c.custom_objects[CustomObjectId(name)]
-        return o.exists and o.version == version
-    if document.kind == "ReplicaSet":
-        replica_set = c.replica_sets.get(ReplicaSetId(name))
-        return replica_set is not None and replica_set.replicas == _size_of_replica_set(c, ReplicaSetId(name), version)
-    return PodId(name) in c.pods
-
-
-def _stateful_set_is(c: Cluster, s: StatefulSetId, version: int) -> bool:
-    stateful_set, known = c.stateful_sets.get(s), c.scope.stateful_sets[s]
-    if stateful_set is None:
-        return False
-    manifest = known.manifests[version]
-    size = manifest.replicas if manifest.replicas_given else stateful_set.replicas
-    wanted = (version, size, known.revisions[version])
-    return wanted == (stateful_set.manifest, stateful_set.replicas, stateful_set.template)
-
-
-def _daemon_set_is(c: Cluster, d: DaemonSetId, version: int) -> bool:
-    daemon_set = c.daemon_sets.get(d)
-    wanted = (version, c.scope.daemon_sets[d].revisions[version])
-    return daemon_set is not None and wanted == (daemon_set.manifest, daemon_set.template)
-
-
-def _apply_pod(c: Cluster, p: PodId) -> None:
-    """An existing pod matches its manifest, because no later manifest may change it."""
-    if p not in c.pods:
-        apiserver.create_bare_pod(c, p)
+def _apply_job_or_cron_job(c: Cluster, kind: str, identity: str, version: int) -> None:
+    """The schedule of a CronJob runs from its creation on."""
+    live = objects_of(c, kind).get(identity)
+    if live is not None:
+        live.manifest = version
+        apiserver.update(c, live)
+    elif kind == "Job":
+        apiserver.create(c, kind, identity, Job(manifest=version), version)
+    else:
+        waits = c.scope.cron_jobs[CronJobId(identity)].seconds_between
+        made = CronJob(manifest=version, next=Timer(waits[0]) if waits else Timer())
+        apiserver.create(c, kind, identity, made, version)
 
 
 def _apply_replica_set(c: Cluster, r: ReplicaSetId, version: int) -> None:
-    size, replica_set = _size_of_replica_set(c, r, version), c.replica_sets.get(r)
+    replica_set = c.replica_sets.get(r)
     if replica_set is None:
-        apiserver.create_replica_set(c, r, replicas=size)
-    elif replica_set.replicas != size:
-        replica_set.replicas, replica_set.observed = size, False
+        apiserver.create(c, "ReplicaSet", r, ReplicaSet(replicas=c.scope.replica_sets[r].manifests[version].replicas))
+    else:
+        replica_set.replicas, replica_set.observed = _size_of_replica_set(c, r, version), False
         apiserver.update(c, replica_set)
 
 
 def _size_of_replica_set(c: Cluster, r: ReplicaSetId, version: int) -> int:
     """The replicas of a ReplicaSet after applying this version of its manifest; nothing else can change."""
-    manifests, replica_set = c.scope.replica_sets[r].manifests, c.replica_sets.get(r)
-    if replica_set is None:
-        return manifests[version].replicas
-    last, new = (_size(manifests[number]) for number in (max(version - 1, 0), version))
-    return int(str(three_way_merge(last, {"replicas": replica_set.replicas}, new).get("replicas", 1)))
+    manifests = c.scope.replica_sets[r].manifests
+    return _merged_size(manifests[max(version - 1, 0)], c.replica_sets[r].replicas, manifests[version])
 
 
-def _apply_autoscaler(c: Cluster, a: AutoscalerId) -> None:
-    """An autoscaler with an unknown target is not in the scope."""
-    if a in c.autoscalers and not c.autoscalers[a].exists:
-        c.autoscalers[a].exists = True
-        apiserver.update(c, c.autoscalers[a])
-
-
-def _apply_quota(c: Cluster, q: QuotaId) -> None:
-    """A quota that limits nothing in the model is not in the scope."""
-    if q in c.quotas and not c.quotas[q].exists:
-        c.quotas[q].exists = True
-        apiserver.update(c, c.quotas[q])
-
-
-def _apply_webhooks(c: Cluster, w: WebhookConfigurationId) -> None:
-    """A configuration whose webhooks can refuse nothing is not in the scope."""
-    if w in c.webhook_configurations and not c.webhook_configurations[w].exists:
-        c.webhook_configurations[w].exists = True
-        apiserver.update(c, c.webhook_configurations[w])
-
-
-def _apply_custom_object(c: Cluster, o: CustomObjectId, version: int) -> None:
-    custom_object = c.custom_objects[o]
-    if custom_object.exists and custom_object.version == version:
-        return
-    if not custom_object.exists:
-        custom_object.exists = True
-        custom_object.uid = fresh
-    custom_object.version = version
-    apiserver.update(c, custom_object)
+def _merged_size(last: _Replicated, live: int, new: _Replicated) -> int:
+    """The replicas after a three-way merge. If neither manifest has `replicas`, the number stays unchanged."""
+    before, after = ({"replicas": each.replicas} if each.replicas_given else {} for each in (last, new))
+    return int(str(three_way_merge(before, {"replicas": live}, after).get("replicas", 1)))
 
 
 def change_spec(c: Cluster, d: DeploymentId, *, replicas: int, template: str) -> None:

@@ -17,4 +17,4 @@ from clusterproof.models.kubernetes.state.names import JobId, job_name
 def delete_job(c: Cluster, j: JobId) -> None:
     """`kubectl delete job`, in the background: its pods lose their finalizers and are deleted."""
     require(may(c, "delete_job", job_name(j)) and j in c.jobs)
-    apiserver.remove_job(c, j)
+    apiserver.remove(c, "Job", j)

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 
 from clusterproof import require
 from clusterproof.models.kubernetes.components import apiserver, controller_revisions
-from clusterproof.models.kubernetes.components.kubectl import Replicas, may
+from clusterproof.models.kubernetes.components.kubectl import Replicas, may, next_template
 from clusterproof.models.kubernetes.components.kubectl import user as user  # noqa: PLC0414  (whose further actions these are)
 from clusterproof.models.kubernetes.decisions.controller_revisions import rollback_revision
 from clusterproof.models.kubernetes.state import Cluster, DaemonSet, StatefulSet
@@ -37,14 +37,6 @@ def _set_template(c: Cluster, changed: StatefulSet | DaemonSet, template: Contro
     apiserver.update(c, changed)
 
 
-def _next_template(known: Sequence[ControllerRevisionId], now: ControllerRevisionId) -> ControllerRevisionId:
-    """The next template in scope; not enabled if there is none."""
-    templates = list(dict.fromkeys(known))
-    position = templates.index(now) + 1
-    require(position < len(templates))
-    return templates[position]
-
-
 def _earlier_template(
     c: Cluster, known: Sequence[ControllerRevisionId], now: ControllerRevisionId
 ) -> ControllerRevisionId:
@@ -60,7 +52,7 @@ def rollout_stateful_set(c: Cluster, s: StatefulSetId) -> None:
     """`kubectl rollout restart statefulset` (or `set image`): the pod template becomes the next one in scope."""
     require(c.scope.stateful_sets[s].rollout)
     stateful_set = require(c.stateful_sets.get(s))
-    _set_template(c, stateful_set, _next_template(c.scope.stateful_sets[s].revisions, stateful_set.template))
+    _set_template(c, stateful_set, next_template(c.scope.stateful_sets[s].revisions, stateful_set.template))
 
 
 @user.action(writes=("daemon_sets.template", "daemon_sets.observed", "daemon_sets.resource_version", *apiserver.COMMIT))
@@ -68,7 +60,7 @@ def rollout_daemon_set(c: Cluster, d: DaemonSetId) -> None:
     """`kubectl rollout restart daemonset` (or `set image`): the pod template becomes the next one in scope."""
     require(c.scope.daemon_sets[d].rollout)
     daemon_set = require(c.daemon_sets.get(d))
-    _set_template(c, daemon_set, _next_template(c.scope.daemon_sets[d].revisions, daemon_set.template))
+    _set_template(c, daemon_set, next_template(c.scope.daemon_sets[d].revisions, daemon_set.template))
 
 
 @user.action(
@@ -96,11 +88,11 @@ def rollout_undo_daemon_set(c: Cluster, d: DaemonSetId) -> None:
 def delete_stateful_set(c: Cluster, s: StatefulSetId) -> None:
     """`kubectl delete statefulset`, in the background: its pods are deleted in no particular order."""
     require(may(c, "delete_stateful_set", s) and s in c.stateful_sets)
-    apiserver.remove_stateful_set(c, s)
+    apiserver.remove(c, "StatefulSet", s)
 
 
 @user.action(writes=("daemon_sets", *apiserver.COMMIT))
 def delete_daemon_set(c: Cluster, d: DaemonSetId) -> None:
     """`kubectl delete daemonset`, in the background."""
     require(may(c, "delete_daemon_set", d) and d in c.daemon_sets)
-    apiserver.remove_daemon_set(c, d)
+    apiserver.remove(c, "DaemonSet", d)

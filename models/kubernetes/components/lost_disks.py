@@ -24,32 +24,17 @@ from clusterproof.models.kubernetes.state import Cluster, ConfigMap, Disk, PodDi
 from clusterproof.models.kubernetes.state.admission_state import WebhookConfiguration
 from clusterproof.models.kubernetes.state.autoscaler_state import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.state.names import MemberId
+from clusterproof.models.kubernetes.state.objects import IN_MAPS, IN_TABLES
 from clusterproof.models.kubernetes.state.static_pods import ETCD, static_pod
 from clusterproof.models.kubernetes.state.storage_state import Claim
 
-STORED_IN_TABLES = (
-    "deployments",
-    "replica_sets",
-    "stateful_sets",
-    "daemon_sets",
-    "controller_revisions",
-    "cron_jobs",
-    "jobs",
-    "job_pods",
-    "pods",
-)
+STORED_IN_TABLES = (*IN_TABLES.values(), "job_pods")
 """Collections of objects that appear and disappear."""
 
 STORED_IN_MAPS = (
-    "services",
-    "budgets",
-    "config_maps",
+    *IN_MAPS.values(),
     "claims",
-    "autoscalers",
-    "quotas",
-    "webhook_configurations",
     "namespaces",
-    "custom_objects",
     "rollout_progress",
     "deployment_finalizers",
     "owned_replica_sets",

@@ -12,21 +12,10 @@ from clusterproof.models.kubernetes.components.kubectl import may, user
 from clusterproof.models.kubernetes.components.namespaces import Content
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
-    AutoscalerId,
-    BudgetId,
-    ConfigMapId,
-    ControllerRevisionId,
-    CronJobId,
-    DaemonSetId,
-    DeploymentId,
-    JobId,
     NamespaceId,
     PodId,
-    QuotaId,
-    ReplicaSetId,
-    ServiceId,
-    StatefulSetId,
 )
+from clusterproof.models.kubernetes.state.objects import IN_TABLES, objects_of
 
 controller = Component("namespace-controller", runs_when=controllers_run, fair=weak)
 
@@ -84,45 +73,17 @@ def delete_content(c: Cluster, namespace: NamespaceId) -> None:
 def _remove(c: Cluster, content: Content) -> None:
     """DELETE an object; a Service together with its EndpointSlice."""
     kind, name = content
-    if kind == "Deployment":
-        apiserver.remove_deployment(c, DeploymentId(name))
-    elif kind == "ReplicaSet":
-        apiserver.remove_replica_set(c, ReplicaSetId(name))
-    elif kind == "StatefulSet":
-        apiserver.remove_stateful_set(c, StatefulSetId(name))
-    elif kind == "DaemonSet":
-        apiserver.remove_daemon_set(c, DaemonSetId(name))
-    elif kind == "CronJob":
-        apiserver.remove_cron_job(c, CronJobId(name))
-    elif kind == "Job":
-        apiserver.remove_job(c, JobId(name))
-    elif kind == "ControllerRevision":
-        apiserver.remove_controller_revision(c, ControllerRevisionId(name))
-    elif kind == "ConfigMap":
-        config_map = c.config_maps[ConfigMapId(name)]
-        config_map.version = 0
-        apiserver.update(c, config_map)
+    if kind in IN_TABLES:
+        apiserver.remove(c, kind, name)
+        return
+    live = objects_of(c, kind)[name]
+    for p in list(live.endpoints) if kind == "Service" else ():
+        del live.endpoints[p]
+    if kind == "ConfigMap":
+        live.version = 0
     else:
-        _remove_singleton(c, kind, name)
-
-
-def _remove_singleton(c: Cluster, kind: str, name: str) -> None:
-    """DELETE an object that always has a place in the state."""
-    if kind == "Service":
-        service = c.services[ServiceId(name)]
-        for p in list(service.endpoints):
-            del service.endpoints[p]
-        service.exists = False
-        apiserver.update(c, service)
-    elif kind == "PodDisruptionBudget":
-        c.budgets[BudgetId(name)].exists = False
-        apiserver.update(c, c.budgets[BudgetId(name)])
-    elif kind == "HorizontalPodAutoscaler":
-        c.autoscalers[AutoscalerId(name)].exists = False
-        apiserver.update(c, c.autoscalers[AutoscalerId(name)])
-    else:
-        c.quotas[QuotaId(name)].exists = False
-        apiserver.update(c, c.quotas[QuotaId(name)])
+        live.exists = False
+    apiserver.update(c, live)
 
 
 @controller.action(writes=("namespaces", *apiserver.COMMIT))

@@ -12,6 +12,7 @@ from typing import NamedTuple
 from clusterproof import require
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NamespaceId
+from clusterproof.models.kubernetes.state.objects import IN_MAPS, IN_TABLES, existing, metadata_of
 
 
 class Content(NamedTuple):
@@ -43,48 +44,14 @@ def refusal(c: Cluster, namespace: str) -> str:
 
 def contents(c: Cluster, namespace: NamespaceId) -> Iterator[Content]:
     """The objects in a namespace, except pods: owners before their dependents."""
-    scope = c.scope
-    for d in c.deployments:
-        if scope.deployments[d][0].metadata.namespace == namespace:
-            yield Content("Deployment", d)
-    for r in c.replica_sets:
-        if scope.replica_sets[r].namespace == namespace:
-            yield Content("ReplicaSet", r)
-    for s in c.stateful_sets:
-        if scope.stateful_sets[s].manifests[0].metadata.namespace == namespace:
-            yield Content("StatefulSet", s)
-    for daemon in c.daemon_sets:
-        if scope.daemon_sets[daemon].manifests[0].metadata.namespace == namespace:
-            yield Content("DaemonSet", daemon)
-    for k in c.cron_jobs:
-        if scope.cron_jobs[k].manifests[0].metadata.namespace == namespace:
-            yield Content("CronJob", k)
-    for j in c.jobs:
-        if scope.jobs[j].namespace == namespace:
-            yield Content("Job", j)
-    for revision in c.controller_revisions:
-        if scope.controller_revisions[revision].namespace == namespace:
-            yield Content("ControllerRevision", revision)
-    yield from _singletons(c, namespace)
+    for kind in (*IN_TABLES, *IN_MAPS):
+        if kind not in ("Pod", "WebhookConfiguration", "CustomResource"):
+            yield from (Content(kind, name) for name in in_namespace(c, kind, namespace))
 
 
-def _singletons(c: Cluster, namespace: NamespaceId) -> Iterator[Content]:
-    """Objects that are always in the state, and exist or not."""
-    for a, autoscaler in c.autoscalers.items():
-        if autoscaler.exists and c.scope.autoscalers[a].manifest.metadata.namespace == namespace:
-            yield Content("HorizontalPodAutoscaler", a)
-    for service_id, service in c.services.items():
-        if service.exists and c.scope.services[service_id].metadata.namespace == namespace:
-            yield Content("Service", service_id)
-    for b, budget in c.budgets.items():
-        if budget.exists and c.scope.budgets[b].metadata.namespace == namespace:
-            yield Content("PodDisruptionBudget", b)
-    for m, config_map in c.config_maps.items():
-        if config_map.version and c.scope.config_maps[m][0].metadata.namespace == namespace:
-            yield Content("ConfigMap", m)
-    for q, quota in c.quotas.items():
-        if quota.exists and c.scope.quotas[q].namespace == namespace:
-            yield Content("ResourceQuota", q)
+def in_namespace(c: Cluster, kind: str, namespace: str) -> Iterator[str]:
+    """The ids of the objects of a kind in a namespace."""
+    return (name for name in existing(c, kind) if metadata_of(c.scope, kind, name).namespace == namespace)
 
 
 def has_pods(c: Cluster, namespace: NamespaceId) -> bool:

@@ -11,10 +11,11 @@ from clusterproof import Component, require, weak
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.api.needs import Effect
 from clusterproof.models.kubernetes.components import prober
+from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.endpoints import is_answered
 from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS, ProbeKind
-from clusterproof.models.kubernetes.state import Cluster, ContainerState
-from clusterproof.models.kubernetes.state.names import AskingPodId, NeededId, PodId
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import AskingPodId, NeededId
 from clusterproof.models.kubernetes.state.needs import Presence
 
 dependency = Component("dependency", fair=weak)
@@ -31,14 +32,9 @@ def unavailable(c: Cluster, spec: PodSpec, effect: Effect, container: str = "") 
 def _is_available(c: Cluster, target: NeededId) -> bool:
     needed = c.scope.needed[target]
     if needed.service is None:
-        return sum(_runs(c, p) for p in needed.pods) >= needed.least
-    enough = needed.least == 1 or sum(_runs(c, p) and c.containers[p].ready for p in needed.pods) >= needed.least
+        return sum(runs(c, p) for p in needed.pods) >= needed.least
+    enough = needed.least == 1 or sum(runs(c, p) and c.containers[p].ready for p in needed.pods) >= needed.least
     return enough and is_answered(c, needed.service)
-
-
-def _runs(c: Cluster, p: PodId) -> bool:
-    container = c.containers.get(p)
-    return container is not None and container.state is ContainerState.RUNNING
 
 
 @dependency.action(writes=("needed",))

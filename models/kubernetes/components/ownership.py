@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DeploymentId, ReplicaSetId
+from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, ReplicaSetId
 
 
 def is_orphaned(c: Cluster, r: ReplicaSetId) -> bool:
@@ -29,6 +29,11 @@ def orphans_dependents(c: Cluster, d: DeploymentId) -> bool:
 def is_owned(c: Cluster, r: ReplicaSetId) -> bool:
     """Whether a ReplicaSet exists and refers to its Deployment."""
     return r in c.replica_sets and not is_orphaned(c, r)
+
+
+def is_pod_of(p: PodId, c: Cluster, r: ReplicaSetId) -> bool:
+    """Whether a ReplicaSet owns an existing pod."""
+    return c.pods[p].owner == r
 
 
 def owned_replica_sets(c: Cluster, d: DeploymentId) -> list[ReplicaSetId]:

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 
 from clusterproof import require
 from clusterproof.models.kubernetes.api import PodSpec
-from clusterproof.models.kubernetes.components import etcd
+from clusterproof.models.kubernetes.components import etcd, namespaces
 from clusterproof.models.kubernetes.decisions import resource_quota as decisions
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS
 from clusterproof.models.kubernetes.state import Cluster, Pod
@@ -79,7 +79,7 @@ def current_usage(c: Cluster, q: QuotaId) -> dict[str, int]:
                     used[resource] += amount
     for kind, resource in COUNTED_KINDS.items():
         if resource in used:
-            used[resource] = _objects(c, kind, scope.namespace)
+            used[resource] = sum(1 for _ in namespaces.in_namespace(c, kind, scope.namespace))
     return used
 
 
@@ -94,18 +94,6 @@ def _is_stuck(c: Cluster, pod: Pod) -> bool:
         return False
     machine = c.machines[pod.node]
     return not (machine.up and machine.kubelet and machine.link)
-
-
-def _objects(c: Cluster, kind: str, namespace: str) -> int:
-    if kind == "Deployment":
-        return sum(c.scope.deployments[d][0].metadata.namespace == namespace for d in c.deployments)
-    if kind == "ReplicaSet":
-        return sum(c.scope.replica_sets[r].namespace == namespace for r in c.replica_sets)
-    if kind == "StatefulSet":
-        return sum(c.scope.stateful_sets[s].manifests[0].metadata.namespace == namespace for s in c.stateful_sets)
-    if kind == "Job":
-        return sum(c.scope.jobs[j].namespace == namespace for j in c.jobs)
-    return sum(c.scope.daemon_sets[d].manifests[0].metadata.namespace == namespace for d in c.daemon_sets)
 
 
 def every_status_is_known(c: Cluster) -> bool:

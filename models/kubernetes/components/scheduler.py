@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable impo
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod, UsableNodes
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, OwnerId, PodId
+from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.template_hashes import hash_label
 
@@ -88,7 +89,7 @@ def pods_on_nodes(c: Cluster, p: PodId) -> dict[NodeId, list[tuple[PodId, Placed
         node = other.node
         if node is None and c.scope.preempting_pods and not other.deleting:
             node = other.nominated if priority_of(c, q, other) >= priority_of(c, p, c.pods[p]) else None
-        if node is not None and other.phase not in (PodPhase.SUCCEEDED, PodPhase.FAILED):
+        if node is not None and other.phase not in ENDED:
             found.setdefault(node, []).append((q, placed(c, q, other)))
     return found
 

@@ -7,7 +7,7 @@ Source: pkg/controller/statefulset/stateful_set_control.go
 
 from __future__ import annotations
 
-from clusterproof import Component, require, weak
+from clusterproof import Component, require, require_change, weak
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import apiserver, controller_revisions
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
@@ -15,12 +15,12 @@ from clusterproof.models.kubernetes.decisions import controller_revisions as rev
 from clusterproof.models.kubernetes.decisions import statefulset as decisions
 from clusterproof.models.kubernetes.decisions.statefulset import (
     StatefulPod,
-    StatefulSetCounts,
     StatefulSetView,
     Write,
 )
 from clusterproof.models.kubernetes.state import Cluster, Pod, StatefulSet
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, Ordinal, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.pods import is_available
 
 controller = Component("statefulset-controller", runs_when=controllers_run, fair=weak)
 
@@ -52,7 +52,7 @@ def _views(c: Cluster, s: StatefulSetId) -> list[StatefulPod]:
             revision=pod.owner or "",
             phase=pod.phase.value,
             ready=pod.ready,
-            available=pod.ready and not pod.until_available.armed,
+            available=is_available(pod),
             terminating=pod.deleting,
         )
         for ordinal, _, pod in pods_of(c, s)
@@ -171,21 +171,10 @@ def update_status(c: Cluster, s: StatefulSetId) -> None:
     """Write the status if it has changed. Source: updateStatefulSetStatus."""
     stateful_set = _has_revision(c, s)
     wanted = decisions.update_status(view(c, s), _views(c, s))
-    require(not stateful_set.observed or wanted != _status(stateful_set))
     stateful_set.observed = True
     stateful_set.current_revision = ControllerRevisionId(wanted.current_revision)
     stateful_set.status_replicas, stateful_set.ready_replicas = wanted.replicas, wanted.ready_replicas
     stateful_set.available_replicas = wanted.available_replicas
     stateful_set.current_replicas, stateful_set.updated_replicas = wanted.current_replicas, wanted.updated_replicas
+    require_change()
     apiserver.update(c, stateful_set)
-
-
-def _status(stateful_set: StatefulSet) -> StatefulSetCounts:
-    return StatefulSetCounts(
-        replicas=stateful_set.status_replicas,
-        ready_replicas=stateful_set.ready_replicas,
-        available_replicas=stateful_set.available_replicas,
-        current_replicas=stateful_set.current_replicas,
-        updated_replicas=stateful_set.updated_replicas,
-        current_revision=stateful_set.current_revision or "",
-    )

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.components import (
 )
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId
+from clusterproof.models.kubernetes.state.pods import is_active
 
 
 def refused_pods(c: Cluster) -> list[str]:
@@ -40,5 +41,5 @@ def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId,
             if not daemonset_controller.pods_on(c, d, n):
                 yield f"DaemonSet/{d}", daemon_set.template, c.scope.daemon_sets[d].pods[n], 1
     for j, job in c.jobs.items():
-        if not job.finished and not any(job_controller.is_active(pod) for _, pod in job_controller.pods_of(c, j)):
+        if not job.finished and not any(is_active(pod) for _, pod in job_controller.pods_of(c, j)):
             yield j, j, c.scope.jobs[j].pods, 1

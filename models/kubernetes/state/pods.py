@@ -21,6 +21,9 @@ class PodPhase(Enum):
     FAILED = "Failed"
 
 
+ENDED = (PodPhase.SUCCEEDED, PodPhase.FAILED)
+
+
 class ContainerState(Enum):
     """The state of a container in the container runtime."""
 
@@ -56,6 +59,16 @@ class Pod:
     """Whether a `kubectl drain` waits until the pod is gone."""
     eviction: Timer = field(default=Timer(), display=" taint eviction")
     """The time until the taint eviction controller deletes the pod, in that controller's memory."""
+
+
+def is_active(pod: Pod) -> bool:
+    """Whether a pod is neither finished nor terminating."""
+    return not pod.deleting and pod.phase not in ENDED
+
+
+def is_available(pod: Pod) -> bool:
+    """Whether a pod has been ready for minReadySeconds."""
+    return pod.ready and not pod.until_available.armed
 
 
 @state

@@ -54,6 +54,11 @@ class Document:
     """The number of this version of the object. It begins at 0, for a ConfigMap at 1."""
 
     @property
+    def id(self) -> str:
+        """The id of the object in the state."""
+        return f"Job/{self.name}" if self.kind == "Job" else self.name
+
+    @property
     def workload(self) -> WorkloadId | None:
         """The workload that it describes; None for other kinds."""
         is_workload = self.kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "Pod")

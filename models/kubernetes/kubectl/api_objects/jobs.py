@@ -21,9 +21,10 @@ from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_template
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
 from clusterproof.models.kubernetes.manifests.jobs import JOB_NAME_LABELS
-from clusterproof.models.kubernetes.state import Cluster, PodPhase
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import Job, JobEnd, PodCount
 from clusterproof.models.kubernetes.state.names import JobId
+from clusterproof.models.kubernetes.state.pods import ENDED, is_active
 
 CONTROLLER_UID_LABELS = ("batch.kubernetes.io/controller-uid", "controller-uid")
 COMPLETION_INDEX = "batch.kubernetes.io/job-completion-index"
@@ -147,8 +148,8 @@ def _status(instant: Instant, j: JobId, job: Job) -> dict[str, Any]:
 def _counted_now(c: Cluster, j: JobId) -> dict[str, int]:
     """status.ready and terminating, as after a sync, because the model does not store them."""
     pods = [pod for _, pod in job_controller.pods_of(c, j)]
-    going = sum(pod.deleting and pod.phase not in (PodPhase.SUCCEEDED, PodPhase.FAILED) for pod in pods)
-    return {"ready": sum(pod.ready for pod in pods if job_controller.is_active(pod)), "terminating": going}
+    going = sum(pod.deleting and pod.phase not in ENDED for pod in pods)
+    return {"ready": sum(pod.ready for pod in pods if is_active(pod)), "terminating": going}
 
 
 def _conditions(instant: Instant, j: JobId, job: Job) -> list[dict[str, Any]]:

@@ -7,6 +7,7 @@ from typing import Any
 
 from clusterproof.models.kubernetes.api import Labels, PodSpec
 from clusterproof.models.kubernetes.components import apiserver, initialization
+from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.kubectl.api_objects.addresses import node_ip, pod_ip
 from clusterproof.models.kubernetes.kubectl.api_objects.container_statuses import (
     FAILED,
@@ -117,7 +118,7 @@ def _status(instant: Instant, p: PodId, pod: Pod, spec: PodSpec) -> dict[str, An
         address = pod_ip(c, p, pod.node, host_network=spec.host_network)
         status |= {"podIP": address, "podIPs": [{"ip": address}]}
     ended = instant.last(lambda step: _ends(step, p)) if pod.restarts else None
-    begun = instant.last_or_start(lambda step: _runs(step.after, p) and not _runs(step.before, p))
+    begun = instant.last_or_start(lambda step: runs(step.after, p) and not runs(step.before, p))
     ready = containers_are_ready(instant, p, pod)
     waits, progress = waits_for(c, p, pod), init_progress(c, p, pod, spec)
     started = p not in c.containers or c.containers[p].started
@@ -177,14 +178,10 @@ def _is_ready(c: Cluster, p: PodId) -> bool:
     return p in c.pods and c.pods[p].ready
 
 
-def _runs(c: Cluster, p: PodId) -> bool:
-    return p in c.containers and c.containers[p].state is ContainerState.RUNNING
-
-
 def _ends(step: PastStep, p: PodId) -> bool:
     """Whether a step ends the containers of a pod, which are restarted later."""
     after = step.after.containers.get(p)
-    return _runs(step.before, p) and (after is None or after.state is ContainerState.EXITED)
+    return runs(step.before, p) and (after is None or after.state is ContainerState.EXITED)
 
 
 def waits_for(c: Cluster, p: PodId, pod: Pod) -> str:
