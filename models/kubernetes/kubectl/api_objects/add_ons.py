@@ -13,16 +13,12 @@ from typing import Any
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.components import etcd, node_objects
-from clusterproof.models.kubernetes.kubectl.api_objects.addresses import node_ip
-from clusterproof.models.kubernetes.kubectl.api_objects.container_statuses import container_statuses
-from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant, PastStep
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata, typed
-from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_spec
-from clusterproof.models.kubernetes.state import Cluster, PodPhase
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import NAMESPACE, system_pod
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, NodeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
-NAMESPACE = "kube-system"
 COREDNS, KINDNET, KUBE_PROXY, METRICS_SERVER = "coredns", "kindnet", "kube-proxy", "metrics-server"
 
 
@@ -62,41 +58,11 @@ def _add_ons(scope: ClusterScope) -> Iterator[AddOn]:
 
 
 def _pod(instant: Instant, each: AddOn) -> dict[str, Any]:
-    c = instant.cluster
+    def runs(c: Cluster) -> bool:
+        machine = c.machines[each.node]
+        return machine.up and (machine.proxy or each.workload != KUBE_PROXY)
+
     on_host = each.workload in (KINDNET, KUBE_PROXY)
     spec = PodSpec(containers=(Container(name=each.workload),), node_name=each.node, host_network=on_host)
-    address = node_ip(c, each.node)
-    starts = list(instant.steps(lambda step: _is_started_by(each, step)))
-    failed = c.machines[each.node].up and not _runs(c, each)
-    return typed(
-        "Pod",
-        metadata=metadata(instant, "Pod", each.name, NAMESPACE, lambda _: True, labels={"k8s-app": each.workload}),
-        spec=pod_spec(spec),
-        status={
-            "phase": PodPhase.RUNNING.value,
-            "hostIP": address,
-            **container_statuses(
-                spec,
-                PodPhase.RUNNING,
-                not failed,
-                len(starts),
-                "Error" if failed else "",
-                instant.last(lambda step: _is_ended_by(each, step)),
-                instant.last_or_start(lambda step: _is_started_by(each, step)),
-            ),
-        },
-    )
-
-
-def _runs(c: Cluster, each: AddOn) -> bool:
-    """Whether its container runs on its machine."""
-    machine = c.machines[each.node]
-    return machine.up and (machine.proxy or each.workload != KUBE_PROXY)
-
-
-def _is_started_by(each: AddOn, step: PastStep) -> bool:
-    return _runs(step.after, each) and not _runs(step.before, each)
-
-
-def _is_ended_by(each: AddOn, step: PastStep) -> bool:
-    return _runs(step.before, each) and not _runs(step.after, each)
+    restarts = sum(runs(step.after) and not runs(step.before) for step in instant.past)
+    return system_pod(instant, each.name, spec, runs, restarts, labels={"k8s-app": each.workload})

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any
 
 from clusterproof.models.kubernetes.api.jobs import CronJob as Manifest
@@ -12,12 +12,11 @@ from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant, 
 from clusterproof.models.kubernetes.kubectl.api_objects.jobs import job_spec
 from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
     API_VERSIONS,
-    metadata_of_manifest,
     plain_name,
+    stored_metadata,
     synthetic_uid,
     typed,
 )
-from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import CronJob
 from clusterproof.models.kubernetes.state.names import CronJobId
 
@@ -25,17 +24,12 @@ from clusterproof.models.kubernetes.state.names import CronJobId
 def cron_jobs(instant: Instant) -> Iterator[dict[str, Any]]:
     """Every CronJob."""
     for k, cron_job in instant.cluster.cron_jobs.items():
-        manifest = cronjob_controller.manifest_of(instant.cluster, k)
         yield typed(
             "CronJob",
-            metadata=metadata_of_manifest(instant, "CronJob", manifest.metadata, _exists(k), generation=1),
-            spec=cron_job_spec(manifest),
+            metadata=stored_metadata(instant, "CronJob", k, generation=1),
+            spec=cron_job_spec(cronjob_controller.manifest_of(instant.cluster, k)),
             status=_status(instant, k, cron_job),
         )
-
-
-def _exists(k: CronJobId) -> Callable[[Cluster], bool]:
-    return lambda c: k in c.cron_jobs
 
 
 def cron_job_spec(manifest: Manifest) -> dict[str, Any]:

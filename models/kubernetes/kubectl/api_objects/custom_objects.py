@@ -7,7 +7,7 @@ from typing import Any
 
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import given
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata_of_manifest
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata
 from clusterproof.models.kubernetes.state import CustomObject
 from clusterproof.models.kubernetes.state.names import CustomObjectId
 
@@ -25,8 +25,15 @@ def _custom_object(instant: Instant, o: CustomObjectId, custom_object: CustomObj
     return given(
         apiVersion=fixed.api_version,
         kind=fixed.kind,
-        metadata=metadata_of_manifest(
-            instant, fixed.kind, manifest.metadata, lambda c: c.custom_objects[o].exists, generation=1
+        metadata=metadata(
+            instant,
+            fixed.kind,
+            o,
+            manifest.metadata.namespace,
+            lambda c: c.custom_objects[o].exists,
+            labels=manifest.metadata.labels,
+            annotations=manifest.metadata.annotations,
+            generation=1,
         ),
         spec=_as_json(manifest.spec),
         status=_status(custom_object),

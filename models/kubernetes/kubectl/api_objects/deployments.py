@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.models.kubernetes.api import Deployment as Manifest
 from clusterproof.models.kubernetes.api import PodTemplate
 from clusterproof.models.kubernetes.components import deployment_controller, ownership
@@ -13,9 +15,9 @@ from clusterproof.models.kubernetes.decisions.deletion import (
     deletion_finalizers_for_garbage_collection,
 )
 from clusterproof.models.kubernetes.kubectl.api_objects.deployment_conditions import deployment_conditions
-from clusterproof.models.kubernetes.kubectl.api_objects.fields import counted, given
+from clusterproof.models.kubernetes.kubectl.api_objects.fields import counted, given, strategy
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import deletion, metadata_of_manifest, typed
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import deletion, stored_metadata, typed
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_template
 from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import REVISION
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
@@ -35,11 +37,10 @@ def _deployment(instant: Instant, d: DeploymentId, deployment: Deployment) -> di
     manifest = deployment_controller.manifest_of(c, d)
     return typed(
         "Deployment",
-        metadata=metadata_of_manifest(
+        metadata=stored_metadata(
             instant,
             "Deployment",
-            manifest.metadata,
-            lambda c: d in c.deployments,
+            d,
             annotations=_revision(c, d),
             generation=1,
             finalizers=_finalizers(c, d, manifest),
@@ -63,7 +64,7 @@ def deployment_spec(manifest: Manifest, replicas: int, template: PodTemplate) ->
     return given(
         replicas=replicas,
         selector=label_selector(manifest.selector),
-        strategy=_strategy(manifest),
+        strategy=strategy(manifest.strategy, maxSurge=manifest.max_surge, maxUnavailable=manifest.max_unavailable),
         minReadySeconds=manifest.min_ready_seconds or None,
         progressDeadlineSeconds=manifest.progress_deadline_seconds,
         revisionHistoryLimit=manifest.revision_history_limit,
@@ -74,24 +75,13 @@ def deployment_spec(manifest: Manifest, replicas: int, template: PodTemplate) ->
 
 def _template(c: Cluster, d: DeploymentId) -> PodTemplate:
     template = c.scope.replica_sets[deployment_controller.new_replica_set_of(c, d)].template
-    return PodTemplate(
-        labels=template.labels,
-        annotations=template.annotations,
-        spec=without_default_tolerations(template.spec),
-    )
+    return evolve(template, spec=without_default_tolerations(template.spec))
 
 
 def _revision(c: Cluster, d: DeploymentId) -> dict[str, str]:
     """The revision of the current template, once its ReplicaSet exists."""
     r = deployment_controller.new_replica_set_of(c, d)
     return {REVISION: str(c.replica_sets[r].revision)} if r in c.replica_sets else {}
-
-
-def _strategy(manifest: Manifest) -> dict[str, Any]:
-    if manifest.strategy != "RollingUpdate":
-        return {"type": manifest.strategy}
-    limits = {"maxSurge": manifest.max_surge, "maxUnavailable": manifest.max_unavailable}
-    return {"type": manifest.strategy, "rollingUpdate": limits}
 
 
 def _counters(deployment: Deployment) -> dict[str, int]:

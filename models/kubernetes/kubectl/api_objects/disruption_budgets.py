@@ -7,7 +7,7 @@ from typing import Any
 
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import given
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant, timestamp
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata_of_manifest, plain_name, typed
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import plain_name, stored_metadata, typed
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
 from clusterproof.models.kubernetes.state import PodDisruptionBudget
 from clusterproof.models.kubernetes.state.names import BudgetId, PodId
@@ -26,9 +26,7 @@ def _budget(instant: Instant, b: BudgetId, budget: PodDisruptionBudget) -> dict[
     selector = {} if fixed.selector is None else {"selector": label_selector(fixed.selector)}
     return typed(
         "PodDisruptionBudget",
-        metadata=metadata_of_manifest(
-            instant, "PodDisruptionBudget", fixed.metadata, lambda c: c.budgets[b].exists, generation=1
-        ),
+        metadata=stored_metadata(instant, "PodDisruptionBudget", b, generation=1),
         spec={
             **given(
                 minAvailable=fixed.min_available,

@@ -7,9 +7,10 @@ statefulset,daemon,job,tainteviction,nodelifecycle}
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import initialization, node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.scheduler import explain
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import PastStep
@@ -17,9 +18,10 @@ from clusterproof.models.kubernetes.kubectl.api_objects.jobs import MESSAGES
 from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
     plain_name,
 )
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, Container
 from clusterproof.models.kubernetes.state.job_state import JobEnd
-from clusterproof.models.kubernetes.state.names import JobId, NodeId, OwnerId, PodId
+from clusterproof.models.kubernetes.state.names import JobId, PodId
+from clusterproof.models.kubernetes.state.objects import metadata_of
 
 
 @frozen(kw_only=True)
@@ -37,6 +39,10 @@ class Event:
     warning: bool = False
 
 
+Recorder = Callable[[PastStep], Iterator[Event]]
+_Containers = Callable[[Container, api.PodSpec], Iterable[api.Container]]
+
+
 def _scheduled(step: PastStep) -> Iterator[Event]:
     p = PodId(step.arguments[0])
     message = f"Successfully assigned {_full_name(step.after, p)} to {step.after.pods[p].node}"
@@ -52,41 +58,41 @@ def _failed_scheduling(step: PastStep) -> Iterator[Event]:
     yield _pod_event(c, p, "FailedScheduling", message, "default-scheduler", warning=True)
 
 
-def _created(kind: str) -> Callable[[PastStep], Iterator[Event]]:
+def _created(kind: str) -> Recorder:
     """The recorder for a controller of this kind that has created a pod."""
 
     def recorder(step: PastStep) -> Iterator[Event]:
-        for p, pod in step.after.pods.items():
+        for p in step.after.pods:
             if p not in step.before.pods:
-                yield _owner_event(step, kind, pod.owner, "SuccessfulCreate", _pod_message(kind, "create", p, step))
+                yield _pod_written(step, kind, step.arguments[0], "create", p)
 
     return recorder
 
 
-def _deleted(kind: str) -> Callable[[PastStep], Iterator[Event]]:
+def _deleted(kind: str) -> Recorder:
     """The recorder for a controller of this kind that has deleted a pod."""
 
     def recorder(step: PastStep) -> Iterator[Event]:
         for p, pod in step.before.pods.items():
             if p not in step.after.pods or step.after.pods[p].deleting != pod.deleting:
-                yield _owner_event(step, kind, pod.owner, "SuccessfulDelete", _pod_message(kind, "delete", p, step))
+                yield _pod_written(step, kind, step.arguments[0], "delete", p)
 
     return recorder
 
 
-def _pod_message(kind: str, verb: str, p: PodId, step: PastStep) -> str:
+def _pod_written(step: PastStep, kind: str, owner: str, verb: str, p: PodId) -> Event:
     """Source: pkg/controller/controller_utils.go; statefulset/stateful_pod_control.go (recordPodEvent)"""
+    message = f"{verb.capitalize()}d pod: {plain_name(p)}"
     if kind == "StatefulSet":
-        return f"{verb} Pod {plain_name(p)} in StatefulSet {plain_name(step.arguments[0])} successful"
-    return f"{verb.capitalize()}d pod: {plain_name(p)}"
+        message = f"{verb} Pod {plain_name(p)} in StatefulSet {plain_name(owner)} successful"
+    return _controller_event(step.after, kind, owner, f"Successful{verb.capitalize()}", message)
 
 
 def _job_pod_deleted(step: PastStep) -> Iterator[Event]:
     """Source: deleteJobPods; a finalizer that is removed is no event"""
     p = PodId(step.arguments[0])
     if p not in step.after.pods or step.after.pods[p].deleting:
-        message = _pod_message("Job", "delete", p, step)
-        yield _job_event(step.before, step.before.scope.job_of[p], "SuccessfulDelete", message)
+        yield _pod_written(step, "Job", step.before.scope.job_of[p], "delete", p)
 
 
 def _job_ended(step: PastStep) -> Iterator[Event]:
@@ -96,32 +102,24 @@ def _job_ended(step: PastStep) -> Iterator[Event]:
     if job.finished:
         done = job.target is JobEnd.COMPLETE
         reason, message = ("Completed", "Job completed") if done else (job.reason, MESSAGES.get(job.reason, ""))
-        yield _job_event(step.after, j, reason, message, warning=not done)
+        yield _controller_event(step.after, "Job", j, reason, message, warning=not done)
     if job.suspended != before.suspended:
         word = "Suspended" if job.suspended else "Resumed"
-        yield _job_event(step.after, j, word, f"Job {word.lower()}")
+        yield _controller_event(step.after, "Job", j, word, f"Job {word.lower()}")
 
 
-def _job_event(c: Cluster, j: JobId, reason: str, message: str, *, warning: bool = False) -> Event:
-    return Event(
-        kind="Job",
-        name=plain_name(j),
-        namespace=c.scope.jobs[j].namespace,
-        reason=reason,
-        message=message,
-        component="job-controller",
-        warning=warning,
-    )
-
-
-def _owner_event(step: PastStep, kind: str, owner: OwnerId | None, reason: str, message: str) -> Event:
+def _controller_event(
+    c: Cluster, kind: str, identity: str, reason: str, message: str, *, warning: bool = False
+) -> Event:
+    """An event that the controller of a workload records about it."""
     return Event(
         kind=kind,
-        name=plain_name(step.arguments[0]),
-        namespace="" if owner is None else step.after.scope.owner(owner).namespace,
+        name=plain_name(identity),
+        namespace=metadata_of(c.scope, kind, identity).namespace,
         reason=reason,
         message=message,
         component=f"{kind.lower()}-controller",
+        warning=warning,
     )
 
 
@@ -131,86 +129,60 @@ def _scaled(step: PastStep) -> Iterator[Event]:
         before = step.before.replica_sets[r].replicas if r in step.before.replica_sets else 0
         if before != replica_set.replicas:
             way = "up" if replica_set.replicas > before else "down"
-            yield Event(
-                kind="Deployment",
-                name=plain_name(step.arguments[0]),
-                namespace=step.after.scope.replica_sets[r].namespace,
-                reason="ScalingReplicaSet",
-                message=f"Scaled {way} replica set {plain_name(r)} from {before} to {replica_set.replicas}",
-                component="deployment-controller",
-            )
+            message = f"Scaled {way} replica set {plain_name(r)} from {before} to {replica_set.replicas}"
+            yield _controller_event(step.after, "Deployment", step.arguments[0], "ScalingReplicaSet", message)
 
 
 def _started(step: PastStep) -> Iterator[Event]:
-    n, p = step.arguments[0], PodId(step.arguments[1])
-    c = step.after
-    if p in c.pods:
-        spec = c.scope.template(p, c.pods[p].owner).spec
-        for each in initialization.started_last(c.containers[p], spec):
-            yield _pod_event(c, p, "Started", f"Started container {each.name}", "kubelet", host=n)
+    return _container_events(step.after, step, initialization.started_last, "Started", "Started container {}")
 
 
 def _sidecars_started(step: PastStep) -> Iterator[Event]:
-    n, p = step.arguments[0], PodId(step.arguments[1])
-    spec = step.after.scope.template(p, step.after.pods[p].owner).spec
-    for each in filter(initialization.is_sidecar, spec.init_containers):
-        yield _pod_event(step.after, p, "Started", f"Started container {each.name}", "kubelet", host=n)
+    def sidecars(_: Container, spec: api.PodSpec) -> Iterable[api.Container]:
+        return filter(initialization.is_sidecar, spec.init_containers)
+
+    return _container_events(step.after, step, sidecars, "Started", "Started container {}")
 
 
 def _killing(step: PastStep) -> Iterator[Event]:
-    yield from _container_events(step.before, step, "Killing", "Stopping container {}")
+    return _container_events(step.before, step, initialization.running, "Killing", "Stopping container {}")
 
 
 def _unhealthy(step: PastStep) -> Iterator[Event]:
     """Source: pkg/kubelet/kuberuntime/kuberuntime_manager.go (SyncPod)"""
     probe = "liveness" if step.before.containers[PodId(step.arguments[1])].started else "startup"
     message = f"Container {{}} failed {probe} probe, will be restarted"
-    yield from _container_events(step.before, step, "Killing", message)
+    return _container_events(step.before, step, initialization.running, "Killing", message)
 
 
-def _container_events(c: Cluster, step: PastStep, reason: str, message: str) -> Iterator[Event]:
-    """An event for each running container. During the init phase these are the current one and earlier sidecars."""
+def _container_events(c: Cluster, step: PastStep, which: _Containers, reason: str, message: str) -> Iterator[Event]:
+    """An event of the kubelet for some containers of the step's pod."""
     n, p = step.arguments[0], PodId(step.arguments[1])
     if p in c.pods:
-        spec, container = c.scope.template(p, c.pods[p].owner).spec, c.containers[p]
-        for each in initialization.running(container, spec):
+        for each in which(c.containers[p], c.scope.template(p, c.pods[p].owner).spec):
             yield _pod_event(c, p, reason, message.format(each.name), "kubelet", host=n)
 
 
-def _marked_for_deletion(step: PastStep) -> Iterator[Event]:
-    p = PodId(step.arguments[0])
-    message = f"Marking for deletion Pod {_full_name(step.before, p)}"
-    yield _pod_event(step.before, p, "TaintManagerEviction", message, "taint-eviction-controller")
+def _taint_eviction(says: str) -> Recorder:
+    """The recorder for a decision of the taint eviction controller about a pod."""
+
+    def recorder(step: PastStep) -> Iterator[Event]:
+        p = PodId(step.arguments[0])
+        message = f"{says} Pod {_full_name(step.before, p)}"
+        yield _pod_event(step.before, p, "TaintManagerEviction", message, "taint-eviction-controller")
+
+    return recorder
 
 
-def _deletion_cancelled(step: PastStep) -> Iterator[Event]:
-    p = PodId(step.arguments[0])
-    message = f"Cancelling deletion of Pod {_full_name(step.before, p)}"
-    yield _pod_event(step.before, p, "TaintManagerEviction", message, "taint-eviction-controller")
-
-
-def _node_not_ready(step: PastStep) -> Iterator[Event]:
-    yield _node_event(NodeId(step.arguments[0]), "NodeNotReady", "node-controller")
-
-
-def _node_ready(step: PastStep) -> Iterator[Event]:
-    yield _node_event(NodeId(step.arguments[0]), "NodeReady", "kubelet")
-
-
-def _node_removed(step: PastStep) -> Iterator[Event]:
+def _about_node(reason: str, component: str, event: str = "") -> Recorder:
     """Source: pkg/controller/nodelifecycle/node_lifecycle_controller.go (monitorNodeHealth)"""
-    n = NodeId(step.arguments[0])
-    yield _node_event(n, "RemovingNode", "node-controller", f"Removing Node {n} from Controller")
 
+    def recorder(step: PastStep) -> Iterator[Event]:
+        n = step.arguments[0]
+        message = f"Node {n} event: {event.format(n)}" if event else f"Node {n} status is now: {reason}"
+        yield Event(kind="Node", name=n, namespace="", reason=reason, message=message, component=component)
 
-def _node_registered(step: PastStep) -> Iterator[Event]:
-    n = NodeId(step.arguments[0])
-    yield _node_event(n, "RegisteredNode", "node-controller", f"Registered Node {n} in Controller")
-
-
-def _node_event(n: NodeId, reason: str, component: str, event: str = "") -> Event:
-    message = f"Node {n} event: {event}" if event else f"Node {n} status is now: {reason}"
-    return Event(kind="Node", name=n, namespace="", reason=reason, message=message, component=component)
+    return recorder
 
 
 def _pod_event(
@@ -232,7 +204,7 @@ def _full_name(c: Cluster, p: PodId) -> str:
     return f"{c.scope.namespace(p, c.pods[p].owner)}/{plain_name(p)}"
 
 
-RECORDERS: Mapping[str, Callable[[PastStep], Iterator[Event]]] = {
+RECORDERS: Mapping[str, Recorder] = {
     "scheduler.bind": _scheduled,
     "scheduler.report_unschedulable": _failed_scheduling,
     "replicaset-controller.create_pod": _created("ReplicaSet"),
@@ -254,11 +226,11 @@ RECORDERS: Mapping[str, Callable[[PastStep], Iterator[Event]]] = {
     "kubelet.restart_sidecars": _sidecars_started,
     "kubelet.kill_unhealthy_container": _unhealthy,
     "kubelet.hear_deletion": _killing,
-    "kubelet.report_node_ready": _node_ready,
-    "kubelet.register_node": _node_registered,
-    "user.delete_node": _node_removed,
-    "node-lifecycle.mark_unreachable": _node_not_ready,
-    "taint-eviction.delete": _marked_for_deletion,
-    "taint-eviction.cancel": _deletion_cancelled,
+    "kubelet.report_node_ready": _about_node("NodeReady", "kubelet"),
+    "kubelet.register_node": _about_node("RegisteredNode", "node-controller", "Registered Node {} in Controller"),
+    "user.delete_node": _about_node("RemovingNode", "node-controller", "Removing Node {} from Controller"),
+    "node-lifecycle.mark_unreachable": _about_node("NodeNotReady", "node-controller"),
+    "taint-eviction.delete": _taint_eviction("Marking for deletion"),
+    "taint-eviction.cancel": _taint_eviction("Cancelling deletion of"),
 }
 """The recorder for each `component.action`."""

@@ -13,3 +13,8 @@ def given(**fields: Any) -> dict[str, Any]:
 def counted(**counters: int) -> dict[str, int]:
     """The counters that are not 0."""
     return {name: count for name, count in counters.items() if count}
+
+
+def strategy(kind: str, **limits: Any) -> dict[str, Any]:
+    """The update strategy of a workload. Only a rolling update has limits."""
+    return given(type=kind, rollingUpdate=given(**limits) if kind == "RollingUpdate" else None)

@@ -9,33 +9,27 @@ from clusterproof.models.kubernetes.api.autoscalers import CpuMetric, ScalingBeh
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler as Manifest
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import given
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata_of_manifest, typed
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import stored_metadata, typed
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
 from clusterproof.models.kubernetes.state.autoscaler_state import HorizontalPodAutoscaler
-from clusterproof.models.kubernetes.state.names import AutoscalerId
+from clusterproof.models.kubernetes.state.objects import existing
 
 
 def horizontal_pod_autoscalers(instant: Instant) -> Iterator[dict[str, Any]]:
     """Every HorizontalPodAutoscaler."""
-    for a, autoscaler in instant.cluster.autoscalers.items():
-        if autoscaler.exists:
-            yield _autoscaler(instant, a, autoscaler)
-
-
-def _autoscaler(instant: Instant, a: AutoscalerId, autoscaler: HorizontalPodAutoscaler) -> dict[str, Any]:
-    manifest = instant.cluster.scope.autoscalers[a].manifest
-    return typed(
-        "HorizontalPodAutoscaler",
-        metadata=metadata_of_manifest(
-            instant, "HorizontalPodAutoscaler", manifest.metadata, lambda c: c.autoscalers[a].exists
-        ),
-        spec=_spec(manifest),
-        status={
-            **given(currentMetrics=_current(manifest, autoscaler)),
-            "currentReplicas": autoscaler.current_replicas,
-            "desiredReplicas": autoscaler.desired_replicas,
-        },
-    )
+    c = instant.cluster
+    for a in existing(c, "HorizontalPodAutoscaler"):
+        autoscaler, manifest = c.autoscalers[a], c.scope.autoscalers[a].manifest
+        yield typed(
+            "HorizontalPodAutoscaler",
+            metadata=stored_metadata(instant, "HorizontalPodAutoscaler", a),
+            spec=_spec(manifest),
+            status=given(
+                currentMetrics=_current(manifest, autoscaler),
+                currentReplicas=autoscaler.current_replicas,
+                desiredReplicas=autoscaler.desired_replicas,
+            ),
+        )
 
 
 def _spec(manifest: Manifest) -> dict[str, Any]:

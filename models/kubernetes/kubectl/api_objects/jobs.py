@@ -13,8 +13,8 @@ from clusterproof.models.kubernetes.kubectl.api_objects.instant import TIME_FORM
 from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
     condition,
     controller_reference,
-    metadata,
     plain_name,
+    stored_metadata,
     synthetic_uid,
     typed,
 )
@@ -43,8 +43,16 @@ MESSAGES = {
 
 def jobs(instant: Instant) -> Iterator[dict[str, Any]]:
     """Every Job."""
-    for j, job in instant.cluster.jobs.items():
-        yield _job(instant, j, job)
+    c = instant.cluster
+    for j, job in c.jobs.items():
+        manifest, generated = job_controller.manifest_of(c, j), generated_labels(c, j)
+        added = {"labels": _labels_of_template(manifest, generated), "annotations": _scheduled(c, j)}
+        yield typed(
+            "Job",
+            metadata=stored_metadata(instant, "Job", j, **added, owner=_owner_reference(c, j), generation=1),
+            spec=job_spec(manifest, generated),
+            status=_status(instant, j, job),
+        )
 
 
 def generated_labels(c: Cluster, j: JobId) -> dict[str, str]:
@@ -52,27 +60,6 @@ def generated_labels(c: Cluster, j: JobId) -> dict[str, str]:
     namespace, name = c.scope.jobs[j].namespace, plain_name(j)
     uid = synthetic_uid("Job", namespace, name)
     return {**dict.fromkeys(CONTROLLER_UID_LABELS, uid), **dict.fromkeys(JOB_NAME_LABELS, name)}
-
-
-def _job(instant: Instant, j: JobId, job: Job) -> dict[str, Any]:
-    c = instant.cluster
-    manifest = job_controller.manifest_of(c, j)
-    return typed(
-        "Job",
-        metadata=metadata(
-            instant,
-            "Job",
-            j,
-            manifest.metadata.namespace,
-            lambda c: j in c.jobs,
-            labels={**manifest.metadata.labels, **_labels_of_template(manifest, generated_labels(c, j))},
-            annotations={**manifest.metadata.annotations, **_scheduled(c, j)},
-            owner=_owner_reference(c, j),
-            generation=1,
-        ),
-        spec=job_spec(manifest, generated_labels(c, j)),
-        status=_status(instant, j, job),
-    )
 
 
 def _owner_reference(c: Cluster, j: JobId) -> dict[str, Any] | None:

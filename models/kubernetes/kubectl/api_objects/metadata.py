@@ -10,29 +10,13 @@ from collections.abc import Callable, Mapping
 from typing import Any
 from uuid import NAMESPACE_URL, uuid5
 
-from clusterproof.models.kubernetes.api import ObjectMeta
+from clusterproof.models.kubernetes.api.rest.kinds import built_in_kinds
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import given
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant, timestamp
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, objects
 
-API_VERSIONS = {
-    "ConfigMap": "v1",
-    "DaemonSet": "apps/v1",
-    "Deployment": "apps/v1",
-    "EndpointSlice": "discovery.k8s.io/v1",
-    "Event": "v1",
-    "HorizontalPodAutoscaler": "autoscaling/v2",
-    "CronJob": "batch/v1",
-    "Job": "batch/v1",
-    "Lease": "coordination.k8s.io/v1",
-    "Namespace": "v1",
-    "Node": "v1",
-    "Pod": "v1",
-    "PodDisruptionBudget": "policy/v1",
-    "ReplicaSet": "apps/v1",
-    "Service": "v1",
-    "StatefulSet": "apps/v1",
-}
+API_VERSIONS = {each.kind: each.api_version for each in reversed(built_in_kinds())}
+"""The preferred version of each built-in kind."""
 
 
 def plain_name(qualified_name: str) -> str:
@@ -75,19 +59,20 @@ def metadata(
     )
 
 
-def metadata_of_manifest(
-    instant: Instant, kind: str, manifest: ObjectMeta, exists: Callable[[Cluster], bool], **more: Any
-) -> dict[str, Any]:
-    """The metadata of an object that a manifest describes; `more` are further annotations, or fields."""
-    annotations = {**manifest.annotations, **more.pop("annotations", {})}
+def stored_metadata(instant: Instant, kind: str, identity: str, **more: Any) -> dict[str, Any]:
+    """The metadata of an object of the state, from its last applied manifest; `more` are further fields or labels."""
+    c = instant.cluster
+    manifest = objects.metadata_of(
+        c.scope, kind, identity, getattr(objects.objects_of(c, kind)[identity], "manifest", 0)
+    )
     return metadata(
         instant,
         kind,
-        manifest.name,
+        identity,
         manifest.namespace,
-        exists,
-        labels=manifest.labels,
-        annotations=annotations,
+        lambda c: objects.exists(c, kind, identity),
+        labels={**manifest.labels, **more.pop("labels", {})},
+        annotations={**manifest.annotations, **more.pop("annotations", {})},
         **more,
     )
 

@@ -29,18 +29,17 @@ from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
     metadata,
     typed,
 )
+from clusterproof.models.kubernetes.kubectl.api_objects.nodes import kubelet_reports
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_spec
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
 from clusterproof.models.kubernetes.state.names import (
-    ControllerRevisionId,
-    CustomObjectId,
     JobId,
     OwnerId,
     PodId,
-    ReplicaSetId,
 )
 from clusterproof.models.kubernetes.state.template_hashes import hash_label
+from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, CustomObjectScope, JobScope
 
 MARKED_BY_NODE_LIFECYCLE = "node-lifecycle.mark_pod_not_ready"
 _NOT_READY = {PodPhase.SUCCEEDED: "PodCompleted", PodPhase.FAILED: "PodFailed"}
@@ -95,17 +94,12 @@ def _owner_labels(c: Cluster, p: PodId, owner: OwnerId | None) -> Labels:
 def _owner_reference(c: Cluster, owner: OwnerId | None) -> dict[str, Any] | None:
     if owner is None:
         return None
-    replica_set = c.scope.replica_sets.get(ReplicaSetId(owner))
-    if replica_set is not None:
-        return controller_reference("ReplicaSet", replica_set.namespace, owner)
-    revision = c.scope.controller_revisions.get(ControllerRevisionId(owner))
-    if revision is not None:
-        return controller_reference(revision.kind, revision.namespace, revision.owner)
-    job = c.scope.jobs.get(JobId(owner))
-    if job is not None:
-        return controller_reference("Job", job.namespace, owner)
-    custom = c.scope.custom_objects[CustomObjectId(owner)]
-    return controller_reference(custom.kind, custom.namespace, owner, custom.api_version)
+    of = c.scope.owner(owner)
+    if isinstance(of, ControllerRevisionScope):
+        return controller_reference(of.kind, of.namespace, of.owner)
+    if isinstance(of, CustomObjectScope):
+        return controller_reference(of.kind, of.namespace, owner, of.api_version)
+    return controller_reference("Job" if isinstance(of, JobScope) else "ReplicaSet", of.namespace, owner)
 
 
 def _status(instant: Instant, p: PodId, pod: Pod, spec: PodSpec) -> dict[str, Any]:
@@ -205,7 +199,7 @@ def waits_for(c: Cluster, p: PodId, pod: Pod) -> str:
 
 def _reports(c: Cluster, pod: Pod) -> bool:
     """Whether a pod's kubelet runs and can report to the API server."""
-    return pod.node is not None and c.machines[pod.node].kubelet and apiserver.is_reachable_from(c, pod.node)
+    return pod.node is not None and kubelet_reports(c, pod.node)
 
 
 def _conditions(instant: Instant, p: PodId, pod: Pod) -> list[dict[str, Any]]:

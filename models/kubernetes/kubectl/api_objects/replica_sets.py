@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
     controller_reference,
     deletion,
-    metadata,
+    stored_metadata,
     typed,
 )
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_template
@@ -48,13 +48,11 @@ def _replica_set(instant: Instant, r: ReplicaSetId, replica_set: ReplicaSet) -> 
     template = attrs.evolve(fixed.template, spec=without_default_tolerations(fixed.template.spec))
     return typed(
         "ReplicaSet",
-        metadata=metadata(
+        metadata=stored_metadata(
             instant,
             "ReplicaSet",
             r,
-            fixed.namespace,
-            lambda c: r in c.replica_sets,
-            labels={**fixed.template.labels, **hashed},
+            labels=hashed,
             annotations=annotations,
             owner=owner,
             generation=1,

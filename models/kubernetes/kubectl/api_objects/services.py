@@ -9,27 +9,22 @@ from clusterproof.models.kubernetes.api import Service, ServicePort
 from clusterproof.models.kubernetes.kubectl.api_objects.addresses import cluster_ips
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import given
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata_of_manifest, typed
-from clusterproof.models.kubernetes.state.names import ServiceId
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import stored_metadata, typed
+from clusterproof.models.kubernetes.state.objects import existing
 
 REACHED_FROM_OUTSIDE = ("NodePort", "LoadBalancer")
 
 
 def services(instant: Instant) -> Iterator[dict[str, Any]]:
     """Every Service."""
-    for s, service in instant.cluster.services.items():
-        if service.exists:
-            yield _service(instant, s)
-
-
-def _service(instant: Instant, s: ServiceId) -> dict[str, Any]:
-    manifest = instant.cluster.scope.services[s]
-    return typed(
-        "Service",
-        metadata=metadata_of_manifest(instant, "Service", manifest.metadata, lambda c: c.services[s].exists),
-        spec=service_spec(manifest, cluster_ips(instant.cluster, s)),
-        status={"loadBalancer": {}},
-    )
+    c = instant.cluster
+    for s in existing(c, "Service"):
+        yield typed(
+            "Service",
+            metadata=stored_metadata(instant, "Service", s),
+            spec=service_spec(c.scope.services[s], cluster_ips(c, s)),
+            status={"loadBalancer": {}},
+        )
 
 
 def service_spec(manifest: Service, addresses: Sequence[str]) -> dict[str, Any]:

@@ -8,35 +8,26 @@ from typing import Any
 from clusterproof.models.kubernetes.api import PodTemplate
 from clusterproof.models.kubernetes.api import StatefulSet as Manifest
 from clusterproof.models.kubernetes.components import statefulset_controller
-from clusterproof.models.kubernetes.kubectl.api_objects.fields import counted, given
+from clusterproof.models.kubernetes.kubectl.api_objects.fields import counted, given, strategy
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata_of_manifest, typed
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import stored_metadata, typed
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_template
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
 from clusterproof.models.kubernetes.state import StatefulSet
-from clusterproof.models.kubernetes.state.names import StatefulSetId
 from clusterproof.models.kubernetes.state.template_hashes import revision_name
 
 
 def stateful_sets(instant: Instant) -> Iterator[dict[str, Any]]:
     """Every StatefulSet."""
-    for s, stateful_set in instant.cluster.stateful_sets.items():
-        yield _stateful_set(instant, s, stateful_set)
-
-
-def _stateful_set(instant: Instant, s: StatefulSetId, stateful_set: StatefulSet) -> dict[str, Any]:
     c = instant.cluster
-    manifest = statefulset_controller.manifest_of(c, s)
-    return typed(
-        "StatefulSet",
-        metadata=metadata_of_manifest(
-            instant, "StatefulSet", manifest.metadata, lambda c: s in c.stateful_sets, generation=1
-        ),
-        spec=stateful_set_spec(
-            manifest, stateful_set.replicas, c.scope.controller_revisions[stateful_set.template].written
-        ),
-        status=_status(stateful_set),
-    )
+    for s, stateful_set in c.stateful_sets.items():
+        template = c.scope.controller_revisions[stateful_set.template].written
+        yield typed(
+            "StatefulSet",
+            metadata=stored_metadata(instant, "StatefulSet", s, generation=1),
+            spec=stateful_set_spec(statefulset_controller.manifest_of(c, s), stateful_set.replicas, template),
+            status=_status(stateful_set),
+        )
 
 
 def stateful_set_spec(manifest: Manifest, replicas: int, template: PodTemplate) -> dict[str, Any]:
@@ -46,7 +37,9 @@ def stateful_set_spec(manifest: Manifest, replicas: int, template: PodTemplate) 
         serviceName=manifest.service_name,
         selector=label_selector(manifest.selector),
         podManagementPolicy=manifest.pod_management_policy,
-        updateStrategy=_strategy(manifest),
+        updateStrategy=strategy(
+            manifest.strategy, partition=manifest.partition, maxUnavailable=manifest.max_unavailable
+        ),
         ordinals={"start": manifest.start} if manifest.start else None,
         minReadySeconds=manifest.min_ready_seconds or None,
         revisionHistoryLimit=manifest.revision_history_limit,
@@ -55,13 +48,6 @@ def stateful_set_spec(manifest: Manifest, replicas: int, template: PodTemplate) 
         ),
         template=pod_template(template, {}),
     )
-
-
-def _strategy(manifest: Manifest) -> dict[str, Any]:
-    if manifest.strategy != "RollingUpdate":
-        return {"type": manifest.strategy}
-    limits = {"partition": manifest.partition, **given(maxUnavailable=manifest.max_unavailable)}
-    return {"type": manifest.strategy, "rollingUpdate": limits}
 
 
 def _status(stateful_set: StatefulSet) -> dict[str, Any]:

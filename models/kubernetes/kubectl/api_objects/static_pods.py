@@ -5,7 +5,7 @@ Source: pkg/kubelet/pod/mirror_client.go, kubeadm's manifests
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from clusterproof.models.kubernetes.api import Container, PodSpec
@@ -15,8 +15,8 @@ from clusterproof.models.kubernetes.kubectl.api_objects.container_statuses impor
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.metadata import metadata, typed
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_spec
-from clusterproof.models.kubernetes.state import PodPhase, StaticPod
-from clusterproof.models.kubernetes.state.names import StaticPodId
+from clusterproof.models.kubernetes.state import Cluster, PodPhase, StaticPod
+from clusterproof.models.kubernetes.state.names import NodeId, StaticPodId
 
 NAMESPACE = "kube-system"
 
@@ -34,41 +34,35 @@ def static_pods(instant: Instant) -> Iterator[dict[str, Any]]:
 
 
 def _mirror_pod(instant: Instant, s: StaticPodId, process: StaticPod) -> dict[str, Any]:
-    c = instant.cluster
-    fixed = c.scope.static_pods[s]
-    component, node = fixed.component, fixed.node
-    spec = PodSpec(containers=(Container(name=component),), node_name=node, host_network=True)
-    address = node_ip(c, node)
-    failed = c.machines[node].up and not process.running
-    ended = instant.last(lambda step: step.before.static_pods[s].running and not step.after.static_pods[s].running)
-    begun = instant.last_or_start(
-        lambda step: step.after.static_pods[s].running and not step.before.static_pods[s].running
+    fixed = instant.cluster.scope.static_pods[s]
+    spec = PodSpec(containers=(Container(name=fixed.component),), node_name=fixed.node, host_network=True)
+    pod = system_pod(
+        instant,
+        s,
+        spec,
+        lambda c: c.static_pods[s].running,
+        process.restarts,
+        labels={"component": fixed.component, "tier": "control-plane"},
+        annotations={"kubernetes.io/config.source": "file"},
     )
+    address = pod["status"]["hostIP"]
+    pod["status"] |= {"podIP": address, "podIPs": [{"ip": address}]}
+    return pod
+
+
+def system_pod(
+    instant: Instant, name: str, spec: PodSpec, runs: Callable[[Cluster], bool], restarts: int, **more: Any
+) -> dict[str, Any]:
+    """A pod of kube-system on the node in its spec. runs: whether its container runs; more: its metadata."""
+    c, node = instant.cluster, NodeId(spec.node_name or "")
+    failed = c.machines[node].up and not runs(c)
+    ended = instant.last(lambda step: runs(step.before) and not runs(step.after))
+    begun = instant.last_or_start(lambda step: runs(step.after) and not runs(step.before))
+    waits_for = "Error" if failed else ""
+    containers = container_statuses(spec, PodPhase.RUNNING, not failed, restarts, waits_for, ended, begun)
     return typed(
         "Pod",
-        metadata=metadata(
-            instant,
-            "Pod",
-            s,
-            NAMESPACE,
-            lambda _: True,
-            labels={"component": component, "tier": "control-plane"},
-            annotations={"kubernetes.io/config.source": "file"},
-        ),
+        metadata=metadata(instant, "Pod", name, NAMESPACE, lambda _: True, **more),
         spec=pod_spec(spec),
-        status={
-            "phase": PodPhase.RUNNING.value,
-            "hostIP": address,
-            "podIP": address,
-            "podIPs": [{"ip": address}],
-            **container_statuses(
-                spec,
-                PodPhase.RUNNING,
-                not failed,
-                process.restarts,
-                "Error" if failed else "",
-                ended,
-                begun,
-            ),
-        },
+        status={"phase": PodPhase.RUNNING.value, "hostIP": node_ip(c, node), **containers},
     )

@@ -133,16 +133,13 @@ class ApiServer:
         """The objects that a path names. Raises StatusError if there is no such kind, or etcd is down."""
         found = _PATH.fullmatch(path)
         names = {} if found is None else {key: unquote(part or "") for key, part in found.groupdict().items()}
-        resource = next((each for each in self.resources if (each.root, each.plural) == _kind_at(names)), None)
+        asked = names.get("root"), names.get("plural")
+        resource = next((each for each in self.resources if (each.root, each.plural) == asked), None)
         if resource is None or (resource.namespaced and names["name"] and not names["namespace"]):
             raise errors.no_such_path()
         if self._outage(step) is Outage.NO_STORE:
             raise errors.StatusError(500, "", ETCD_UNAVAILABLE)
         return _PathTarget(resource=resource, namespace=names["namespace"] or None, name=names["name"])
-
-
-def _kind_at(names: Mapping[str, str]) -> tuple[str | None, str | None]:
-    return names.get("root"), names.get("plural")
 
 
 def _selection(target: _PathTarget, options: Mapping[str, str]) -> Selects:

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from itertools import chain
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.rest.kinds import built_in_kinds
 from clusterproof.models.kubernetes.kubectl.api_server.resources import ALL, BY_NAME, Resource
 from clusterproof.models.kubernetes.kubectl.client import messages
 from clusterproof.models.kubernetes.kubectl.jsonpath.parse import parse_template
@@ -16,34 +17,6 @@ from clusterproof.models.kubernetes.kubectl.jsonpath.template import Part, Templ
 
 FORMATS = ("json", "jsonpath", "name", "wide", "yaml")
 DEFAULT_NAMESPACE = "default"
-
-OTHER_KINDS: Mapping[str, tuple[str, ...]] = {
-    "clusterrolebindings": ("clusterrolebinding",),
-    "clusterroles": ("clusterrole",),
-    "componentstatuses": ("componentstatus", "cs"),
-    "controllerrevisions": ("controllerrevision",),
-    "customresourcedefinitions": ("customresourcedefinition", "crd", "crds"),
-    "endpoints": ("ep",),
-    "ingressclasses": ("ingressclass",),
-    "ingresses": ("ingress", "ing"),
-    "limitranges": ("limitrange", "limits"),
-    "mutatingwebhookconfigurations": ("mutatingwebhookconfiguration",),
-    "networkpolicies": ("networkpolicy", "netpol"),
-    "persistentvolumeclaims": ("persistentvolumeclaim", "pvc"),
-    "persistentvolumes": ("persistentvolume", "pv"),
-    "priorityclasses": ("priorityclass", "pc"),
-    "replicationcontrollers": ("replicationcontroller", "rc"),
-    "resourcequotas": ("resourcequota", "quota"),
-    "rolebindings": ("rolebinding",),
-    "roles": ("role",),
-    "secrets": ("secret",),
-    "serviceaccounts": ("serviceaccount", "sa"),
-    "storageclasses": ("storageclass", "sc"),
-    "validatingwebhookconfigurations": ("validatingwebhookconfiguration",),
-}
-"""Plural -> singular and short names."""
-
-_NAMES = frozenset(chain(OTHER_KINDS, *OTHER_KINDS.values()))
 
 
 class KubectlError(Exception):
@@ -175,5 +148,7 @@ def _resource(word: str, served: Mapping[str, Resource]) -> Resource:
 # Answering that there are no such objects would be wrong.
 # Source: https://kubernetes.io/docs/reference/kubectl/#resource-types
 def is_other_kind(word: str) -> bool:
-    """Whether a word, with or without a group, names one of these kinds."""
-    return word.lower().partition(".")[0] in _NAMES
+    """Whether a word, with or without a group, names a built-in kind that has no resource here."""
+    name = word.lower().partition(".")[0]
+    names = ((each.plural, each.kind.lower(), *each.discovery[0].get("shortNames", ())) for each in built_in_kinds())
+    return name not in BY_NAME and name in chain.from_iterable(names)

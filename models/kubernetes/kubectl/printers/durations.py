@@ -14,6 +14,19 @@ _HOUR = 60 * _MINUTE
 _DAY = 24 * _HOUR
 _YEAR = 365 * _DAY
 
+_UNITS = {"s": 1, "m": _MINUTE, "h": _HOUR, "d": _DAY, "y": _YEAR}
+_FORMS = (
+    (2 * _MINUTE, "s"),
+    (10 * _MINUTE, "ms"),
+    (3 * _HOUR, "m"),
+    (8 * _HOUR, "hm"),
+    (2 * _DAY, "h"),
+    (8 * _DAY, "dh"),
+    (2 * _YEAR, "d"),
+    (8 * _YEAR, "yd"),
+)
+"""The units of a duration below each limit. The second one shows the remainder, unless that is 0."""
+
 
 def human_duration(seconds: float) -> str:
     """A duration with two or three figures: 119s, 9m59s, 179m, 7h59m, 47h, 7d23h, 729d, 7y364d.
@@ -22,33 +35,11 @@ def human_duration(seconds: float) -> str:
     Source: HumanDuration
     """
     whole = int(seconds)  # towards zero, as Go converts
-    if whole < -1:
-        return "<invalid>"
     if whole < 0:
-        return "0s"
-    if whole < 2 * _MINUTE:
-        return f"{whole}s"
-    if whole < 10 * _MINUTE:
-        return _two(whole, _MINUTE, "m", 1, "s")
-    if whole < 3 * _HOUR:
-        return f"{whole // _MINUTE}m"
-    if whole < 8 * _HOUR:
-        return _two(whole, _HOUR, "h", _MINUTE, "m")
-    if whole < 2 * _DAY:
-        return f"{whole // _HOUR}h"
-    if whole < 8 * _DAY:
-        return _two(whole, _DAY, "d", _HOUR, "h")
-    if whole < 2 * _YEAR:
-        return f"{whole // _DAY}d"
-    if whole < 8 * _YEAR:
-        return _two(whole, _YEAR, "y", _DAY, "d")
-    return f"{whole // _YEAR}y"
-
-
-def _two(whole: int, large: int, large_name: str, small: int, small_name: str) -> str:
-    """A duration in the large unit, followed by the remainder in the small unit unless that is 0."""
-    rest = whole % large // small
-    return f"{whole // large}{large_name}" + (f"{rest}{small_name}" if rest else "")
+        return "0s" if whole == -1 else "<invalid>"
+    large, *small = next((units for limit, units in _FORMS if whole < limit), "y")
+    count, rest = divmod(whole, _UNITS[large])
+    return f"{count}{large}" + "".join(f"{rest // _UNITS[unit]}{unit}" for unit in small if rest >= _UNITS[unit])
 
 
 def translate_timestamp_since(timestamp: str | None, now: datetime) -> str:
