@@ -12,9 +12,9 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.components import autoscaler_controller, faults, kubelet, lost_disks
 from clusterproof.models.kubernetes.components.user_commands import STEPS
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state.names import WorkloadId
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.system import Timing
 
 Budget = Any

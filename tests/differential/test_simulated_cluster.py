@@ -26,7 +26,7 @@ from clusterproof.models.kubernetes.cluster import Scope
 from clusterproof.models.kubernetes.components import kube_proxy
 from clusterproof.models.kubernetes.components.endpoints import availability
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 
 APPS = ("a", "b", "c", "d")
 LOCAL = """{apiVersion: v1, kind: Service, metadata: {name: agent},

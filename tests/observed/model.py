@@ -15,10 +15,10 @@ from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import COMPONENTS
 from clusterproof.models.kubernetes.manifests import load_manifests
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, template_of, with_template
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, ServiceId
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 
 SEEDS = 100
 REBOOT_SECONDS = 120

@@ -9,9 +9,9 @@ from clusterproof import Bounds, Claims, claim, eventually_always, step
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.check_scope import FaultBudget
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, StaticPodId
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 
 pytestmark = pytest.mark.slow
 

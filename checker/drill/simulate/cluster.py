@@ -50,7 +50,6 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLACED_TWICE
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
@@ -61,6 +60,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
     with_template,
 )
 from clusterproof.models.kubernetes.state.names import ServiceId, WorkloadId
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 
 RELEASED = "clusterproof/release"
 """The annotation that makes a template a new one."""

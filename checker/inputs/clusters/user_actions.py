@@ -21,7 +21,7 @@ from clusterproof.models.kubernetes.components.user_commands import (
     Command,
     Step,
 )
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.wording import series
 
 Names = Mapping[str, Sequence[str]]

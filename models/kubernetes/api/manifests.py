@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Literal, get_args, get_type_hints
 
 from attrs import field
 
@@ -31,6 +32,50 @@ from clusterproof.models.kubernetes.api.storage import (
 from clusterproof.models.kubernetes.api.workloads import DaemonSet, Deployment, ReplicaSet, StatefulSet
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
+
+ModelledObject = (
+    ConfigMap
+    | CronJob
+    | CustomResource
+    | DaemonSet
+    | Deployment
+    | HorizontalPodAutoscaler
+    | Job
+    | Pod
+    | PersistentVolume
+    | PersistentVolumeClaim
+    | PodDisruptionBudget
+    | LimitRange
+    | PriorityClass
+    | Namespace
+    | ReplicaSet
+    | ResourceQuota
+    | Secret
+    | Service
+    | StatefulSet
+    | StorageClass
+    | WebhookConfiguration
+)
+
+DocumentKind = Literal[
+    "Deployment",
+    "ReplicaSet",
+    "StatefulSet",
+    "DaemonSet",
+    "Job",
+    "CronJob",
+    "Pod",
+    "Service",
+    "PodDisruptionBudget",
+    "HorizontalPodAutoscaler",
+    "ResourceQuota",
+    "WebhookConfiguration",
+    "ConfigMap",
+    "CustomResource",
+]
+"""The kinds that kubectl applies in a check. Objects of the other kinds exist from the beginning."""
+DOCUMENT_KINDS: tuple[DocumentKind, ...] = get_args(DocumentKind)
+WORKLOAD_KINDS = ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "Pod")
 
 
 @frozen(kw_only=True)
@@ -77,3 +122,21 @@ class Manifests:
     """The Nodes in the files, which `node_list.topology_of` reads."""
     made: Mapping[tuple[str, str, str], Maker] = field(factory=dict, repr=False, eq=False)
     """The custom object behind each workload, Service and budget of an operator, by kind, namespace and name."""
+
+    def of_kinds(self, *kinds: str) -> Iterator[ModelledObject]:
+        """The objects of some kinds, one kind after the other."""
+        return (each for kind in kinds for each in getattr(self, FIELD_OF[kind]))
+
+
+_FIELDS: Mapping[type, str] = {
+    get_args(hint)[0]: name
+    for name, hint in get_type_hints(Manifests).items()
+    if not {*get_args(hint)}.isdisjoint((*get_args(ModelledObject), OtherObject))
+}
+FIELD_OF = {kind.__name__: name for kind, name in _FIELDS.items()}
+"""The field of `Manifests` that holds the objects of each kind."""
+
+
+def by_field(objects: Sequence[ModelledObject | OtherObject]) -> dict[str, Any]:
+    """Objects sorted into the fields of `Manifests`."""
+    return {name: tuple(each for each in objects if isinstance(each, kind)) for kind, name in _FIELDS.items()}

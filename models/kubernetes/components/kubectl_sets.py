@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.state.names import ControllerRevisionId, Dae
 def scale_stateful_set(c: Cluster, s: StatefulSetId, replicas: Replicas) -> None:
     """`kubectl scale statefulset`. Reading and writing are one step, because a conflict would only be repeated."""
     stateful_set = require(c.stateful_sets.get(s))
-    require(replicas in c.scope.stateful_sets[s].sizes and replicas != stateful_set.replicas)
+    require(replicas in c.scope.user.stateful_set_scales.get(s, ()) and replicas != stateful_set.replicas)
     stateful_set.replicas, stateful_set.observed = replicas, False
     apiserver.update(c, stateful_set)
 
@@ -50,7 +50,7 @@ def _earlier_template(
 )
 def rollout_stateful_set(c: Cluster, s: StatefulSetId) -> None:
     """`kubectl rollout restart statefulset` (or `set image`): the pod template becomes the next one in scope."""
-    require(c.scope.stateful_sets[s].rollout)
+    require(c.scope.user.stateful_set_rollouts.get(s, 0) > 0)
     stateful_set = require(c.stateful_sets.get(s))
     _set_template(c, stateful_set, next_template(c.scope.stateful_sets[s].revisions, stateful_set.template))
 
@@ -58,7 +58,7 @@ def rollout_stateful_set(c: Cluster, s: StatefulSetId) -> None:
 @user.action(writes=("daemon_sets.template", "daemon_sets.observed", "daemon_sets.resource_version", *apiserver.COMMIT))
 def rollout_daemon_set(c: Cluster, d: DaemonSetId) -> None:
     """`kubectl rollout restart daemonset` (or `set image`): the pod template becomes the next one in scope."""
-    require(c.scope.daemon_sets[d].rollout)
+    require(c.scope.user.daemon_set_rollouts.get(d, 0) > 0)
     daemon_set = require(c.daemon_sets.get(d))
     _set_template(c, daemon_set, next_template(c.scope.daemon_sets[d].revisions, daemon_set.template))
 

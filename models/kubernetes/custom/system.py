@@ -24,9 +24,9 @@ from clusterproof.models.kubernetes.manifests.topology import default_topology
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts
 from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pool_of
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import CustomObjectId, DeploymentId, FieldPath
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.state.workload_scopes import CustomObjectScope, Document
 from clusterproof.system import Representatives, Timing
 

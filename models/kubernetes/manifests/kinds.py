@@ -9,28 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from types import MappingProxyType
 
-from clusterproof.models.kubernetes.api import (
-    ConfigMap,
-    CustomResource,
-    DaemonSet,
-    Deployment,
-    Pod,
-    PodDisruptionBudget,
-    ReplicaSet,
-    Service,
-    StatefulSet,
-)
-from clusterproof.models.kubernetes.api.admission import (
-    LimitRange,
-    Namespace,
-    PriorityClass,
-    ResourceQuota,
-    WebhookConfiguration,
-)
-from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
-from clusterproof.models.kubernetes.api.jobs import CronJob, Job
-from clusterproof.models.kubernetes.api.other import OtherObject, Secret
-from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
+from clusterproof.models.kubernetes.api.manifests import ModelledObject
+from clusterproof.models.kubernetes.api.other import OtherObject
 from clusterproof.models.kubernetes.manifests.autoscalers import read_autoscaler, read_autoscaler_v1
 from clusterproof.models.kubernetes.manifests.config_maps import read_config_map, read_secret
 from clusterproof.models.kubernetes.manifests.disruption_budgets import read_disruption_budget
@@ -50,30 +30,6 @@ from clusterproof.models.kubernetes.manifests.webhooks import (
     read_validating_webhooks,
 )
 from clusterproof.models.kubernetes.manifests.workloads import read_deployment, read_replica_set
-
-ModelledObject = (
-    ConfigMap
-    | CronJob
-    | CustomResource
-    | DaemonSet
-    | Deployment
-    | HorizontalPodAutoscaler
-    | Job
-    | Pod
-    | PersistentVolume
-    | PersistentVolumeClaim
-    | PodDisruptionBudget
-    | LimitRange
-    | PriorityClass
-    | Namespace
-    | ReplicaSet
-    | ResourceQuota
-    | Secret
-    | Service
-    | StatefulSet
-    | StorageClass
-    | WebhookConfiguration
-)
 
 Readers = Mapping[tuple[str, str], Callable[[Fields], ModelledObject | OtherObject]]
 """The function that reads an object, by apiVersion and kind."""

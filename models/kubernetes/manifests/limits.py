@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
 MAX_NODES = 110
@@ -42,26 +43,8 @@ def pool_size(replicas: int, per_replica: int = REPLACED_ONCE) -> int:
 
 def refuse_many_objects(applied: Iterable[api.Manifests]) -> None:
     """Raises ManifestError if there are too many objects."""
-    found = [
-        each
-        for m in applied
-        for kind in (
-            m.deployments,
-            m.replica_sets,
-            m.stateful_sets,
-            m.daemon_sets,
-            m.jobs,
-            m.cron_jobs,
-            m.pods,
-            m.services,
-            m.pod_disruption_budgets,
-            m.autoscalers,
-            m.resource_quotas,
-            m.webhook_configurations,
-            m.config_maps,
-        )
-        for each in kind
-    ]
+    checked = [kind for kind in DOCUMENT_KINDS if kind != "CustomResource"]
+    found = [each for m in applied for each in m.of_kinds(*checked)]
     if len(found) > MAX_OBJECTS:
         message = f"there are {len(found):,} objects to check, and {MAX_OBJECTS} at most can be; check fewer at a time"
         raise _error(found[MAX_OBJECTS].source, "document", message)

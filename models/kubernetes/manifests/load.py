@@ -12,32 +12,19 @@ from attrs import Factory, evolve
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import (
     ConfigMap,
-    CustomResource,
-    DaemonSet,
-    Deployment,
     Manifests,
-    Pod,
-    PodDisruptionBudget,
-    ReplicaSet,
     Service,
     Source,
-    StatefulSet,
 )
 from clusterproof.models.kubernetes.api.admission import (
-    LimitRange,
     Namespace,
-    PriorityClass,
-    ResourceQuota,
-    WebhookConfiguration,
 )
-from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
-from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.manifests import ModelledObject, by_field
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
 from clusterproof.models.kubernetes.api.remarks import Remark
 from clusterproof.models.kubernetes.api.setters import setter_of
-from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.api.yaml_nodes import Node
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
@@ -48,7 +35,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_l
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import read_text, resolved
 from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
-from clusterproof.models.kubernetes.manifests.kinds import ModelledObject, Readers, read_object
+from clusterproof.models.kubernetes.manifests.kinds import Readers, read_object
 from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, read_policy
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import GeneratedObjects, generate_objects
@@ -324,28 +311,7 @@ class _Loader:
         left_out = () if self.keep_going else self.stored.warnings(kept)  # a drill plays these pods, or names the owner
         dead_ends = [*missing_backends(written, services)]
         read = Manifests(
-            deployments=tuple(each for each in objects if isinstance(each, Deployment)),
-            replica_sets=tuple(each for each in objects if isinstance(each, ReplicaSet)),
-            stateful_sets=tuple(each for each in objects if isinstance(each, StatefulSet)),
-            daemon_sets=tuple(each for each in objects if isinstance(each, DaemonSet)),
-            jobs=tuple(each for each in objects if isinstance(each, Job)),
-            cron_jobs=tuple(each for each in objects if isinstance(each, CronJob)),
-            pods=tuple(each for each in objects if isinstance(each, Pod)),
-            pod_disruption_budgets=tuple(each for each in objects if isinstance(each, PodDisruptionBudget)),
-            autoscalers=tuple(each for each in objects if isinstance(each, HorizontalPodAutoscaler)),
-            resource_quotas=tuple(each for each in objects if isinstance(each, ResourceQuota)),
-            limit_ranges=tuple(each for each in objects if isinstance(each, LimitRange)),
-            webhook_configurations=tuple(each for each in objects if isinstance(each, WebhookConfiguration)),
-            namespaces=tuple(each for each in objects if isinstance(each, Namespace)),
-            priority_classes=tuple(each for each in objects if isinstance(each, PriorityClass)),
-            services=tuple(each for each in objects if isinstance(each, Service)),
-            config_maps=tuple(each for each in objects if isinstance(each, ConfigMap)),
-            persistent_volume_claims=tuple(each for each in objects if isinstance(each, PersistentVolumeClaim)),
-            persistent_volumes=tuple(each for each in objects if isinstance(each, PersistentVolume)),
-            storage_classes=tuple(each for each in objects if isinstance(each, StorageClass)),
-            secrets=tuple(each for each in objects if isinstance(each, Secret)),
-            custom_resources=tuple(each for each in objects if isinstance(each, CustomResource)),
-            others=tuple(each for each in objects if isinstance(each, OtherObject)),
+            **by_field(objects),
             not_modelled=tuple(self.notes),
             warnings=(*self.warnings, *left_out, *(one_line(str(each)) for each in dead_ends)),
             remarks=(*self.remarks, *dead_ends),

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property
-from typing import Literal
+from typing import Literal, TypeVar
 
 from attrs import Factory
 
@@ -55,7 +55,7 @@ from clusterproof.models.kubernetes.state.needs import NeededScope
 from clusterproof.models.kubernetes.state.static_pods import StaticPodScope, static_pods_of
 from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, VolumeScope
 from clusterproof.models.kubernetes.state.traffic_scope import TrafficScope
-from clusterproof.models.kubernetes.state.user_scope import UserScope
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.state.workload_scopes import (
     ControllerRevisionScope,
     CronJobScope,
@@ -71,6 +71,8 @@ from clusterproof.models.kubernetes.state.workload_scopes import (
 SchedulerChoice = Literal["any-feasible-node", "highest-score"]
 """The rule that picks one of the feasible nodes for a pod. `any-feasible-node` covers all possible scores."""
 
+_Id = TypeVar("_Id")
+
 
 def config_maps_read(spec: api.PodSpec, namespace: str) -> tuple[ConfigMapId, ...]:
     """The ConfigMaps that must exist before the containers of a pod start."""
@@ -78,6 +80,13 @@ def config_maps_read(spec: api.PodSpec, namespace: str) -> tuple[ConfigMapId, ..
     names = [ref.config_map for k in containers for ref in k.config_map_key_refs if not ref.optional]
     names += [name for k in containers for name in k.config_map_env_from]
     return tuple(dict.fromkeys(ConfigMapId(qualified(namespace, n)) for n in (*names, *spec.config_map_volumes)))
+
+
+def _by_pod(selected: Mapping[_Id, tuple[PodId, ...]]) -> dict[PodId, tuple[_Id, ...]]:
+    found: dict[PodId, tuple[_Id, ...]] = {}
+    for selecting, pods in selected.items():
+        found |= {p: (*found.get(p, ()), selecting) for p in pods}
+    return found
 
 
 @frozen(kw_only=True, eq=False)
@@ -135,8 +144,6 @@ class ClusterScope:
     """Whether there are custom resources, which may create unknown pods."""
     pods_of_budget: Mapping[BudgetId, tuple[PodId, ...]] = Factory(dict)
     """The pods that each budget may select, in order."""
-    budgets_of_pod: Mapping[PodId, tuple[BudgetId, ...]] = Factory(dict)
-    """The budgets that select each pod under at least one of its possible templates."""
     preempting_pods: tuple[PodId, ...] = ()
     """The pods that may preempt others, because they have a higher priority."""
     scheduler: SchedulerChoice = "any-feasible-node"
@@ -181,7 +188,7 @@ class ClusterScope:
     """The number of applied documents after each `kubectl apply -f`."""
     processes: Mapping[ProcessId, tuple[str, str]] = Factory(dict)
     """The processes that may be killed, with their type, and their node or static pod."""
-    user: UserScope = Factory(UserScope)
+    user: UserActions = Factory(UserActions)
     custom_objects: Mapping[CustomObjectId, CustomObjectScope] = Factory(dict)
     namespace_labels: Mapping[str, api.Labels] = Factory(dict)
     """The labels of every namespace with pods."""
@@ -237,10 +244,12 @@ class ClusterScope:
     @cached_property
     def services_of_pod(self) -> Mapping[PodId, tuple[ServiceId, ...]]:
         """The Services that may select a pod, if there are any."""
-        found: dict[PodId, tuple[ServiceId, ...]] = {}
-        for s, pods in self.pods_of_service.items():
-            found |= {p: (*found.get(p, ()), s) for p in pods}
-        return found
+        return _by_pod(self.pods_of_service)
+
+    @cached_property
+    def budgets_of_pod(self) -> Mapping[PodId, tuple[BudgetId, ...]]:
+        """The budgets that select a pod under at least one of its possible templates, if there are any."""
+        return _by_pod(self.pods_of_budget)
 
     @cached_property
     def _services_by_label(self) -> Mapping[tuple[str, str], list[ServiceId]]:

@@ -11,6 +11,7 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS, DocumentKind
 from clusterproof.models.kubernetes.api.status import ExistingPod
 from clusterproof.models.kubernetes.state.names import (
     ControllerId,
@@ -25,23 +26,6 @@ from clusterproof.models.kubernetes.state.names import (
     PodId,
     WorkloadId,
 )
-
-DocumentKind = Literal[
-    "Deployment",
-    "ReplicaSet",
-    "StatefulSet",
-    "DaemonSet",
-    "Job",
-    "CronJob",
-    "Pod",
-    "Service",
-    "PodDisruptionBudget",
-    "HorizontalPodAutoscaler",
-    "ResourceQuota",
-    "WebhookConfiguration",
-    "ConfigMap",
-    "CustomResource",
-]
 
 
 @frozen(kw_only=True)
@@ -61,8 +45,7 @@ class Document:
     @property
     def workload(self) -> WorkloadId | None:
         """The workload that it describes; None for other kinds."""
-        is_workload = self.kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "Pod")
-        return WorkloadId(f"{self.kind}/{self.name}") if is_workload else None
+        return WorkloadId(f"{self.kind}/{self.name}") if self.kind in WORKLOAD_KINDS else None
 
 
 @frozen(kw_only=True, eq=False)
@@ -119,10 +102,6 @@ class StatefulSetScope:
     """The revision of each manifest."""
     pods: Mapping[Ordinal, tuple[PodId, ...]]
     """For each ordinal, the pods that may have its name."""
-    sizes: tuple[int, ...] = ()
-    """The sizes to which the user may scale it."""
-    rollout: bool = False
-    """Whether the user may change its template."""
 
     @property
     def all_pods(self) -> tuple[PodId, ...]:
@@ -139,8 +118,6 @@ class DaemonSetScope:
     """The revision of each manifest."""
     pods: Mapping[NodeId, tuple[PodId, ...]]
     """The possible pods of each node. Nodes that can never run one are left out."""
-    rollout: bool = False
-    """Whether the user may change its template."""
 
     @property
     def all_pods(self) -> tuple[PodId, ...]:

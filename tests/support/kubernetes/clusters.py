@@ -23,7 +23,6 @@ from clusterproof.models.kubernetes.components import application
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.manifests.backends import read_backends
 from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.initial.deployed import canonical_steps
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
@@ -35,6 +34,7 @@ from clusterproof.models.kubernetes.state.names import (
     StatefulSetId,
 )
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.topology import default_topology
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.runtime.compiled import Compiled

@@ -16,9 +16,9 @@ from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.manifests import load_manifests
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.topology import load_topology
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.system import Timing

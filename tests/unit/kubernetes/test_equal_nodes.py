@@ -23,12 +23,12 @@ from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE_TAINT
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.initial import equal_nodes as equal_nodes_module
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_nodes
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.properties.nodes import no_double_binding
 

@@ -7,7 +7,7 @@ from support.kubernetes.group_manifests import workload
 
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.topology import default_topology
 
 POD = "{apiVersion: v1, kind: Pod, metadata: {name: web-a}, spec: {containers: [{name: a, image: a}]}}"

@@ -13,10 +13,10 @@ from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.manifests import load_manifests
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.initial import groups
 from clusterproof.models.kubernetes.setup.initial.groups import independent_groups, restricted, restricted_actions
 from clusterproof.models.kubernetes.state.names import DeploymentId, NodeId
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.topology import default_topology
 
 SPREAD = (
@@ -92,6 +92,18 @@ def test_whom_the_scheduler_looks_at(web, db):
 def test_what_the_scheduler_looks_at_in_ones_own_pods():
     """Anti-affinity between the pods of one workload does not affect other workloads."""
     assert len(groups_of(workload("web", spec=AWAY_FROM.format("web")), workload("db"))) == 2
+
+
+def test_labels_that_controllers_add():
+    """Anti-affinity to a label that only the pods have, and not their template, still keeps other workloads away."""
+    selector = "{matchExpressions: [{key: pod-template-hash, operator: Exists}]}"
+    term = f"{{topologyKey: kubernetes.io/hostname, labelSelector: {selector}}}"
+    spec = f"affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: [{term}]}}}}"
+    documents = workload("web", spec=spec), workload("db")
+    scope = build_scope([read(*documents)], default_topology(), UserActions())
+
+    assert len(groups_of(*documents)) == 1
+    assert "web-a" in scope.neighbours["db-a"]
 
 
 def test_config_maps_belong_to_all_who_read_them():

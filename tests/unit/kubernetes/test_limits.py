@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import MAX_OBJECTS, MAX_PODS, pool_size
 from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 
 DEPLOYMENT = """\
 apiVersion: apps/v1

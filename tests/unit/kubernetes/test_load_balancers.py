@@ -28,9 +28,9 @@ from clusterproof.models.kubernetes.components.addresses import address_availabi
 from clusterproof.models.kubernetes.components.endpoints import Availability, availability
 from clusterproof.models.kubernetes.decisions.stop_race import listening_seconds
 from clusterproof.models.kubernetes.manifests.backends import read_backends
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, ServiceId
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.runtime.compiled import Compiled
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}, periodSeconds: 1}"

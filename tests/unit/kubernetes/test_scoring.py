@@ -35,11 +35,11 @@ from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.decisions.scoring import MAX_SCORED_NODES
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.initial.placements import why_in_any_placement
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase, ReplicaSet, StatefulSet
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, PodId, ReplicaSetId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.runtime.compiled import Compiled
 
 WEB_A, WEB_B, WEB_C = PodId("web-a"), PodId("web-b"), PodId("web-c")

@@ -38,7 +38,6 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.components.kubectl import Replicas
 from clusterproof.models.kubernetes.explain.narration import describe
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,
@@ -48,6 +47,7 @@ from clusterproof.models.kubernetes.state.names import (
     ServiceId,
     pod_name,
 )
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 
 FIRST, SECOND = ControllerRevisionId("StatefulSet/db@1"), ControllerRevisionId("StatefulSet/db@2")
 DB_0, DB_0_AGAIN, DB_1, DB_2 = PodId("db-0"), PodId("db-0#2"), PodId("db-1"), PodId("db-2")

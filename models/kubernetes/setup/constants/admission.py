@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
-from clusterproof import Map
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook
+from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels, rule_matches
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
 from clusterproof.models.kubernetes.state.admission_scope import QuotaScope, WebhookScope
-from clusterproof.models.kubernetes.state.admission_state import Resource, ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.state.names import NamespaceId, PodId, QuotaId, ServiceId, WebhookConfigurationId
 
 
@@ -36,20 +35,10 @@ def pods_of_namespaces(names: Iterable[str], pods: Iterable[PossiblePod]) -> dic
     return {NamespaceId(name): tuple(there) for name, there in found.items()}
 
 
-def initial_quotas(scopes: Mapping[QuotaId, QuotaScope]) -> Map[QuotaId, ResourceQuota]:
-    """The quotas before anything is applied."""
-    return Map(
-        {
-            q: ResourceQuota(used=Map(dict.fromkeys(map(Resource, scope.manifest.hard), 0)))
-            for q, scope in scopes.items()
-        }
-    )
-
-
 def labels_of_namespaces(applied: Sequence[api.Manifests]) -> dict[str, api.Labels]:
     """The labels of every namespace with pods. Without a manifest, a namespace has only its name as a label."""
     labels = {each.metadata.name: each.metadata.labels for m in applied for each in m.namespaces}
-    there = dict.fromkeys(namespace for m in applied for namespace in _namespaces(m))
+    there = dict.fromkeys(each.metadata.namespace for m in applied for each in m.of_kinds(*WORKLOAD_KINDS))
     return {name: namespace_labels(name, labels.get(name, {})) for name in there}
 
 
@@ -77,17 +66,6 @@ def build_webhooks(
     )
 
 
-def _namespaces(manifests: api.Manifests) -> Iterator[str]:
-    """The namespaces that workloads and pods are in."""
-    yield from (each.metadata.namespace for each in manifests.deployments)
-    yield from (each.metadata.namespace for each in manifests.replica_sets)
-    yield from (each.metadata.namespace for each in manifests.stateful_sets)
-    yield from (each.metadata.namespace for each in manifests.daemon_sets)
-    yield from (each.metadata.namespace for each in manifests.jobs)
-    yield from (each.metadata.namespace for each in manifests.cron_jobs)
-    yield from (each.metadata.namespace for each in manifests.pods)
-
-
 def service_of(webhook: Webhook) -> ServiceId:
     """The Service of a webhook, by its name in the scope; empty for a URL."""
     return ServiceId("" if webhook.service is None else qualified(*webhook.service))
@@ -99,10 +77,3 @@ def can_refuse(webhook: Webhook, services: Mapping[ServiceId, api.Service]) -> b
     known = service is not None and bool(service.selector)
     asked = any(rule_matches(rule, request) for rule in webhook.rules for request in REQUESTS.values())
     return known and asked and webhook.failure_policy == "Fail" and not webhook.conditional
-
-
-def initial_webhook_configurations(
-    webhooks: Iterable[WebhookScope],
-) -> Map[WebhookConfigurationId, WebhookConfiguration]:
-    """The configurations of webhooks before anything is applied."""
-    return Map({each.configuration: WebhookConfiguration() for each in webhooks})

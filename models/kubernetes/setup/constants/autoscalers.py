@@ -13,12 +13,10 @@ from clusterproof.models.kubernetes.api.autoscalers import CpuMetric
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler as Manifest
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
-from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.constants.documents import name_of, versions_of
 from clusterproof.models.kubernetes.state.autoscaler_scope import AutoscalerScope
 from clusterproof.models.kubernetes.state.autoscaler_state import (
     AutoscalerMemory,
-    CpuDemand,
-    HorizontalPodAutoscaler,
     Period,
     RecentChange,
     Size,
@@ -61,17 +59,12 @@ def target_of(manifest: Manifest) -> Target:
 
 def _workloads(applied: Sequence[api.Manifests]) -> dict[Target, list[Scalable]]:
     """The versions of every workload that has a scale subresource, by kind and name."""
-    found: dict[Target, list[Scalable]] = {}
-    for manifests in applied:
-        by_kind: dict[str, Sequence[Scalable]] = {
-            "Deployment": manifests.deployments,
-            "StatefulSet": manifests.stateful_sets,
-            "ReplicaSet": manifests.replica_sets,
-        }
-        for kind, workloads in by_kind.items():
-            for workload in workloads:
-                found.setdefault((kind, name_of(workload)), []).append(workload)
-    return found
+    by_kind: dict[str, list[Scalable]] = {
+        "Deployment": [each for m in applied for each in m.deployments],
+        "StatefulSet": [each for m in applied for each in m.stateful_sets],
+        "ReplicaSet": [each for m in applied for each in m.replica_sets],
+    }
+    return {(kind, name): found for kind, every in by_kind.items() for name, found in versions_of(every).items()}
 
 
 def _autoscaler(
@@ -118,17 +111,4 @@ def initial_memory(scope: AutoscalerScope) -> AutoscalerMemory:
         keeps_up=Map(dict.fromkeys(sizes if scope.scale_down_window_seconds else (), Timer())),
         keeps_down=Map(dict.fromkeys(sizes if scope.scale_up_window_seconds else (), Timer())),
         changes=Map(dict.fromkeys(map(Period, scope.long_periods), RecentChange())),
-    )
-
-
-def initial_autoscaler_states(
-    scopes: Mapping[AutoscalerId, AutoscalerScope],
-) -> tuple[
-    Map[AutoscalerId, HorizontalPodAutoscaler], Map[AutoscalerId, AutoscalerMemory], Map[AutoscalerId, CpuDemand]
-]:
-    """The autoscalers before anything is applied, with their memory and their initial demand."""
-    return (
-        Map({a: HorizontalPodAutoscaler() for a in scopes}),
-        Map({a: initial_memory(scope) for a, scope in scopes.items()}),
-        Map({a: CpuDemand(millicores=scope.demand) for a, scope in scopes.items()}),
     )

@@ -11,7 +11,7 @@ from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, stages
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.node_lifecycle import node_monitor_grace_seconds, zone_key
@@ -36,7 +36,7 @@ from clusterproof.models.kubernetes.setup.constants.admission import (
 )
 from clusterproof.models.kubernetes.setup.constants.autoscalers import Target, build_autoscalers, largest_sizes
 from clusterproof.models.kubernetes.setup.constants.config_maps import build_config_maps
-from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of, name_of
+from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of, name_of, versions_of
 from clusterproof.models.kubernetes.setup.constants.existing_pods import ByWorkload, with_ids, with_own_templates
 from clusterproof.models.kubernetes.setup.constants.jobs import (
     CRON_JOB_RUNS,
@@ -65,7 +65,6 @@ from clusterproof.models.kubernetes.setup.constants.sets import (
     pods_per_node,
 )
 from clusterproof.models.kubernetes.setup.constants.storage import build_storage
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.setup.workloads import full_name
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,
@@ -78,12 +77,11 @@ from clusterproof.models.kubernetes.state.names import (
     ProcessId,
     ReplicaSetId,
     ServiceId,
-    StatefulSetId,
     ZoneId,
 )
 from clusterproof.models.kubernetes.state.scope import ClusterScope, SchedulerChoice
 from clusterproof.models.kubernetes.state.static_pods import static_pods_of
-from clusterproof.models.kubernetes.state.user_scope import UserScope
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.state.workload_scopes import (
     CronJobScope,
     CustomObjectScope,
@@ -116,8 +114,8 @@ _NO_CUSTOM_PARTS = CustomParts()
 class _Workloads:
     """The workloads of the manifests, while the scope is being built."""
 
-    deployments: dict[DeploymentId, list[api.Deployment]] = Factory(dict)
-    templates: dict[DeploymentId, list[str]] = Factory(dict)
+    deployments: dict[DeploymentId, tuple[api.Deployment, ...]] = Factory(dict)
+    templates: dict[DeploymentId, tuple[str, ...]] = Factory(dict)
     replica_sets: dict[ReplicaSetId, ReplicaSetScope] = Factory(dict)
     replica_set_of: dict[tuple[DeploymentId, str], ReplicaSetId] = Factory(dict)
     pods_of_deployment: dict[DeploymentId, tuple[PodId, ...]] = Factory(dict)
@@ -153,21 +151,23 @@ def build_scope(
     autoscalers = build_autoscalers(everything, actions.demands, _user_sizes(actions))
     scaled = largest_sizes(autoscalers.values())
     if for_check:
-        _refuse_too_large(everything, _pools(everything, actions, len(nodes), scaled))
+        refuse_many_objects(everything)
+        refuse_many_replicas(everything)
+        refuse_many_pods(_pools(everything, actions, len(nodes), scaled))
     workloads = _workloads(everything, actions, nodes, scaled, custom)
     possible_pods, existing = with_own_templates(_possible_pods(workloads, custom), workloads.existing)
-    services, budgets = _services_and_budgets(everything)
+    services = {ServiceId(name_of(s)): s for m in everything for s in m.services}
+    budgets = {BudgetId(name_of(b)): b for m in everything for b in m.pod_disruption_budgets}
     namespaces = labels_of_namespaces(everything)
     refuse_forbidden_pods(everything, namespaces, topology.kubernetes_version)
     storage = build_storage(everything, topology, possible_pods)
     index = PodIndex(possible_pods)
-    pods_of_budget = {b: _unique(covered(budget, index)) for b, budget in budgets.items()}
     return ClusterScope(
         **_node_fields(topology, nodes),
         **_pods_by_template(possible_pods),
         **_endpoints(everything, services, index, len(nodes) if for_check else 0),
-        deployments={d: tuple(found) for d, found in workloads.deployments.items()},
-        templates={d: tuple(found) for d, found in workloads.templates.items()},
+        deployments=workloads.deployments,
+        templates=workloads.templates,
         replica_sets=workloads.replica_sets,
         replica_set_of=workloads.replica_set_of,
         stateful_sets=workloads.sets.stateful_sets,
@@ -188,35 +188,14 @@ def build_scope(
         volumes=storage.volumes,
         pods_of_namespace=pods_of_namespaces(actions.targets.get("delete_namespace", ()), possible_pods),
         pods_of_deployment=workloads.pods_of_deployment,
-        pods_of_budget=pods_of_budget,
-        budgets_of_pod=_budgets_of_pods(pods_of_budget, possible_pods),
+        pods_of_budget={b: _unique(covered(budget, index)) for b, budget in budgets.items()},
         scheduler=scheduler,
         neighbours=neighbours_of(possible_pods, list(nodes.values()), scheduler, namespaces, everyone=not for_check),
         documents=documents_of(applied),
         batches=tuple(accumulate(document_count(manifests) for manifests in applied)),
-        user=_user_scope(actions),
+        user=actions,
         custom_objects=custom.custom_objects,
         most_creates=custom.most_creates,
-    )
-
-
-def _refuse_too_large(everything: Sequence[api.Manifests], pools: Iterable[tuple[Owner, int]]) -> None:
-    refuse_many_objects(everything)
-    refuse_many_replicas(everything)
-    refuse_many_pods(pools)
-
-
-def _user_scope(actions: UserActions) -> UserScope:
-    """The actions that the user may take."""
-    return UserScope(
-        scales=actions.scales,
-        undo_revisions=actions.undo_revisions,
-        cascades=actions.cascades,
-        rollouts=tuple(actions.rollouts),
-        drains=actions.drains,
-        missing_flags=tuple(flag for flag, given in actions.drain_flags.items() if not given),
-        targets=actions.targets,
-        only_if_down=actions.only_if_down,
     )
 
 
@@ -283,27 +262,8 @@ def _endpoints(
         "found_at": found_at(services, served, config_maps),
         "config_maps": config_maps,
         "others_make_pods": any(each.is_custom for manifests in everything for each in manifests.others),
-        "secrets": {
-            qualified(each.metadata.namespace, each.metadata.name): each.keys for m in everything for each in m.secrets
-        },
+        "secrets": {name_of(each): each.keys for m in everything for each in m.secrets},
     }
-
-
-def _budgets_of_pods(
-    pods_of_budget: Mapping[BudgetId, Sequence[PodId]], possible_pods: Sequence[PossiblePod]
-) -> dict[PodId, tuple[BudgetId, ...]]:
-    found: dict[PodId, tuple[BudgetId, ...]] = {p: () for p, _, _ in possible_pods}
-    for b, pods in pods_of_budget.items():
-        found |= {p: (*found[p], b) for p in pods}
-    return found
-
-
-def _services_and_budgets(
-    everything: Sequence[api.Manifests],
-) -> tuple[dict[ServiceId, api.Service], dict[BudgetId, api.PodDisruptionBudget]]:
-    services = {ServiceId(name_of(s)): s for m in everything for s in m.services}
-    budgets = {BudgetId(name_of(b)): b for m in everything for b in m.pod_disruption_budgets}
-    return services, budgets
 
 
 # ---------------------------------------------------------------- workloads
@@ -318,33 +278,19 @@ def _workloads(
 ) -> _Workloads:
     """The workloads. scaled: the largest size that an autoscaler may choose for each."""
     found = _Workloads(existing=with_ids(pod for each in applied for pod in each.existing_pods))
-    found.sets = build_sets(
-        applied,
-        nodes,
-        actions.stateful_set_scales,
-        scaled,
-        actions.stateful_set_rollouts,
-        actions.daemon_set_rollouts,
-        found.existing,
-    )
-    bare: dict[ReplicaSetId, list[api.ReplicaSet]] = {}
-    for manifests in applied:
-        for deployment in manifests.deployments:
-            found.deployments.setdefault(DeploymentId(name_of(deployment)), []).append(deployment)
-        for replica_set in manifests.replica_sets:
-            bare.setdefault(ReplicaSetId(name_of(replica_set)), []).append(replica_set)
-        for pod in manifests.pods:
-            spec = default_toleration_seconds(pod.spec)
-            found.bare_pods.setdefault(PodId(name_of(pod)), attrs.evolve(pod, spec=spec))
+    found.sets = build_sets(applied, nodes, actions, scaled, found.existing)
+    for name, (pod, *_) in versions_of(each for m in applied for each in m.pods).items():
+        found.bare_pods[PodId(name)] = attrs.evolve(pod, spec=default_toleration_seconds(pod.spec))
     # Objects of different kinds may have the same name, but their pods must not.
     taken = {*found.pods(), *(p for each in custom.custom_objects.values() for p in each.pods)}
     taken.update(p for pods in found.existing.values() for p in pods)
-    for r, sizes in bare.items():
+    for name, sizes in versions_of(each for m in applied for each in m.replica_sets).items():
+        r = ReplicaSetId(name)
         made = _bare_replica_set(r, sizes, scaled, actions.pods_per_replica, taken)
         found.replica_sets[r] = attrs.evolve(made, pods=(*made.pods, *found.existing.get(f"ReplicaSet/{r}", ())))
     taken.update(found.pods())
-    for d, versions in found.deployments.items():
-        _add_deployment(found, d, versions, actions, scaled, taken)
+    for name, versions in versions_of(each for m in applied for each in m.deployments).items():
+        _add_deployment(found, DeploymentId(name), versions, actions, scaled, taken)
     taken.update(found.pods())
     found.jobs = build_jobs(applied, taken)
     found.cron_jobs, created = build_cron_jobs(applied, taken)
@@ -362,38 +308,29 @@ def _pools(
     applied: Sequence[api.Manifests], actions: UserActions, nodes: int, scaled: Mapping[Target, int]
 ) -> Iterator[tuple[Owner, int]]:
     """Every owner of pods with the size of its pool, the largest over all its versions."""
-    largest: dict[tuple[str, str], tuple[Owner, int]] = {}
-    for manifests in applied:
-        for pod in manifests.pods:
-            largest["Pod", name_of(pod)] = pod, 1
-        for replica_set in manifests.replica_sets:
-            key = "ReplicaSet", name_of(replica_set)
-            size = pool_size(max(replica_set.replicas, scaled.get(key, 0)), actions.pods_per_replica)
-            largest[key] = max(largest.get(key, (replica_set, 0)), (replica_set, size), key=lambda pool: pool[1])
-        for deployment in manifests.deployments:
-            key = "Deployment", name_of(deployment)
-            size = pool_size(
-                max(deployment.replicas, *actions.scales.get(DeploymentId(key[1]), ()), scaled.get(key, 0)),
-                actions.pods_per_replica,
-            )
-            largest[key] = max(largest.get(key, (deployment, 0)), (deployment, size), key=lambda pool: pool[1])
-        for stateful_set in manifests.stateful_sets:
-            key = "StatefulSet", name_of(stateful_set)
-            ordinals = ordinals_of(
-                [stateful_set], (*actions.stateful_set_scales.get(StatefulSetId(key[1]), ()), scaled.get(key, 0))
-            )
-            pool = stateful_set, PODS_PER_ORDINAL * len(ordinals)
-            largest[key] = max(largest.get(key, pool), pool, key=lambda pool: pool[1])
-        for daemon_set in manifests.daemon_sets:
-            key = "DaemonSet", name_of(daemon_set)
-            names = daemon_set, pods_per_node(daemon_set) * nodes
-            largest[key] = max(largest.get(key, names), names, key=lambda pool: pool[1])
-        for job in manifests.jobs:
-            key, job_pods = ("Job", name_of(job)), (job, job_pool_size(job))
-            largest[key] = max(largest.get(key, job_pods), job_pods, key=lambda pool: pool[1])
-        for cron_job in manifests.cron_jobs:
-            largest["CronJob", name_of(cron_job)] = cron_job, CRON_JOB_RUNS * job_pool_size(cron_job.job)
+    largest: dict[Target, tuple[Owner, int]] = {}
+    sizes = _user_sizes(actions)
+    for m in applied:
+        long_running: list[Owner] = [*m.pods, *m.replica_sets, *m.deployments, *m.stateful_sets, *m.daemon_sets]
+        for owner in (*long_running, *m.jobs, *m.cron_jobs):
+            key = type(owner).__name__, name_of(owner)
+            size = _pool_size(owner, max((*sizes.get(key, ()), scaled.get(key, 0))), actions.pods_per_replica, nodes)
+            if key not in largest or size > largest[key][1]:
+                largest[key] = owner, size
     yield from largest.values()
+
+
+def _pool_size(owner: Owner, scaled: int, per_replica: int, nodes: int) -> int:
+    """The number of possible pods of an owner. scaled: the largest size that the user or an autoscaler may give it."""
+    if isinstance(owner, api.ReplicaSet | api.Deployment):
+        return pool_size(max(owner.replicas, scaled), per_replica)
+    if isinstance(owner, api.StatefulSet):
+        return PODS_PER_ORDINAL * len(ordinals_of([owner], [scaled]))
+    if isinstance(owner, api.DaemonSet):
+        return pods_per_node(owner) * nodes
+    if isinstance(owner, CronJob):
+        return CRON_JOB_RUNS * job_pool_size(owner.job)
+    return job_pool_size(owner) if isinstance(owner, Job) else 1
 
 
 def _bare_replica_set(
@@ -427,8 +364,8 @@ def _add_deployment(
     max_replicas = max([*(v.replicas for v in versions), *actions.scales.get(d, ()), scaled.get(("Deployment", d), 0)])
     existing = found.existing.get(full_name(versions[0]), ())
     pool = (*pool_of(d, max_replicas, actions.pods_per_replica, taken), *existing)
-    found.pods_of_deployment[d] = pool
-    found.templates[d] = [f"revision {number + 1}" for number in numbers]
+    found.deployments[d], found.pods_of_deployment[d] = tuple(versions), pool
+    found.templates[d] = tuple(f"revision {number + 1}" for number in numbers)
     for number, template in enumerate(templates):
         r = ReplicaSetId(f"{d}-{number + 1}")
         while r in found.replica_sets:  # a ReplicaSet in the manifests has this name

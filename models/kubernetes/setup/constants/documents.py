@@ -2,50 +2,31 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TypeVar
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
-from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
-from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
+from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS, ModelledObject
 from clusterproof.models.kubernetes.api.refs import qualified
-from clusterproof.models.kubernetes.state.workload_scopes import Document, DocumentKind
+from clusterproof.models.kubernetes.state.workload_scopes import Document
 
-Named = (
-    api.Deployment
-    | api.ReplicaSet
-    | api.StatefulSet
-    | api.DaemonSet
-    | Job
-    | CronJob
-    | api.Pod
-    | api.Service
-    | api.PodDisruptionBudget
-    | HorizontalPodAutoscaler
-    | ResourceQuota
-    | WebhookConfiguration
-    | api.ConfigMap
-    | api.CustomResource
-)
-"""An object of a kind in the model."""
+_Object = TypeVar("_Object", bound=ModelledObject)
 
 
 def documents_of(applied: Sequence[api.Manifests]) -> tuple[Document, ...]:
     """The documents of manifests that are applied one after the other, in order, each with its version."""
     documents: list[Document] = []
     seen: dict[tuple[str, str], int] = {}
-    contents: dict[str, tuple[int, object]] = {}
+    contents: dict[str, Mapping[str, str]] = {}
     for manifests in applied:
-        listed: list[tuple[api.Source, DocumentKind, str, object]] = []
-        for kind, found in _by_kind(manifests).items():
-            for each in found:
-                listed.append((each.source, kind, name_of(each), _contents(each)))  # noqa: PERF401  (keeps the kind's type)
-        for _, kind, name, data in sorted(listed, key=lambda each: (each[0].file, each[0].line)):
+        listed = [(kind, each) for kind in DOCUMENT_KINDS for each in manifests.of_kinds(kind)]
+        for kind, each in sorted(listed, key=lambda pair: (pair[1].source.file, pair[1].source.line)):
+            name = name_of(each)
             version = seen.get((kind, name), -1) + 1
-            if kind == "ConfigMap":
-                before, held = contents.get(name, (0, None))
-                version = before if held == data and before else before + 1
-                contents[name] = (version, data)
+            if isinstance(each, api.ConfigMap):  # it gets a new version only if its data changes
+                version = seen.get((kind, name), 0) + (contents.get(name) != each.data)
+                contents[name] = each.data
             seen[kind, name] = version
             documents.append(Document(kind=kind, name=name, version=version))
     return tuple(documents)
@@ -68,37 +49,10 @@ def deployed_order(
     return tuple(each for batch in ordered for each in batch)
 
 
-def late_documents(manifests: api.Manifests) -> set[tuple[DocumentKind, str]]:
+def late_documents(manifests: api.Manifests) -> set[tuple[str, str]]:
     """The kind and name of each Job, CronJob and pod that runs to completion. A check begins by applying them."""
-    jobs: set[tuple[DocumentKind, str]] = {("Job", name_of(job)) for job in manifests.jobs}
-    cron_jobs: set[tuple[DocumentKind, str]] = {("CronJob", name_of(cron_job)) for cron_job in manifests.cron_jobs}
     ending = (pod for pod in manifests.pods if pod.spec.restart_policy != "Always")
-    pods: set[tuple[DocumentKind, str]] = {("Pod", name_of(pod)) for pod in ending}
-    return jobs | cron_jobs | pods
-
-
-def _by_kind(manifests: api.Manifests) -> dict[DocumentKind, Sequence[Named]]:
-    return {
-        "Deployment": manifests.deployments,
-        "ReplicaSet": manifests.replica_sets,
-        "StatefulSet": manifests.stateful_sets,
-        "DaemonSet": manifests.daemon_sets,
-        "Job": manifests.jobs,
-        "CronJob": manifests.cron_jobs,
-        "Pod": manifests.pods,
-        "Service": manifests.services,
-        "PodDisruptionBudget": manifests.pod_disruption_budgets,
-        "HorizontalPodAutoscaler": manifests.autoscalers,
-        "ResourceQuota": manifests.resource_quotas,
-        "WebhookConfiguration": manifests.webhook_configurations,
-        "ConfigMap": manifests.config_maps,
-        "CustomResource": manifests.custom_resources,
-    }
-
-
-def _contents(found: Named) -> object:
-    """The data of a ConfigMap, which gets a new version only if the data changes; None for other kinds."""
-    return dict(found.data) if isinstance(found, api.ConfigMap) else None
+    return {(type(each).__name__, name_of(each)) for each in (*manifests.jobs, *manifests.cron_jobs, *ending)}
 
 
 def document_count(manifests: api.Manifests) -> int:
@@ -106,9 +60,17 @@ def document_count(manifests: api.Manifests) -> int:
     return len(documents_of([manifests]))
 
 
-def name_of(found: Named) -> str:
+def name_of(found: ModelledObject) -> str:
     """The name of an object in the scope."""
     if isinstance(found, WebhookConfiguration):
         return f"{found.kind}/{found.metadata.name}"
     name = qualified(found.metadata.namespace, found.metadata.name)
     return f"{found.kind}/{name}" if isinstance(found, api.CustomResource) else name
+
+
+def versions_of(objects: Iterable[_Object]) -> dict[str, list[_Object]]:
+    """The manifests of objects of one kind by name, in the order in which they may be applied."""
+    versions: dict[str, list[_Object]] = {}
+    for each in objects:
+        versions.setdefault(name_of(each), []).append(each)
+    return versions

@@ -52,7 +52,7 @@ def domains_of(start: Cluster) -> dict[Any, Sequence[Any]]:
     """The values for the parameters of actions and properties, if the state does not define them."""
     constants = start.scope
     sizes = {size for sizes in constants.user.scales.values() for size in sizes}
-    sizes |= {size for s in constants.stateful_sets.values() for size in s.sizes}
+    sizes |= {size for s in constants.stateful_sets for size in constants.user.stateful_set_scales.get(s, ())}
     orphans = constants.replica_sets_deleted(PropagationPolicy.ORPHAN)
     return {
         PodId: start.pods.ids,

@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.api.refs import unqualified
 from clusterproof.models.kubernetes.decisions.cron_schedule import next_time, parse_schedule
 from clusterproof.models.kubernetes.manifests.jobs import JOB_NAME_LABELS
 from clusterproof.models.kubernetes.manifests.limits import pool_size
-from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.constants.documents import versions_of
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pod_names
 from clusterproof.models.kubernetes.state.clock import START
 from clusterproof.models.kubernetes.state.names import CronJobId, JobId, PodId
@@ -22,10 +22,7 @@ from clusterproof.models.kubernetes.state.workload_scopes import CronJobScope, J
 
 def build_jobs(applied: Sequence[api.Manifests], taken: Collection[PodId]) -> dict[JobId, JobScope]:
     """The Jobs of manifests that are applied one after the other. taken: the pod names of other workloads."""
-    versions: dict[str, list[Job]] = {}
-    for manifests in applied:
-        for job in manifests.jobs:
-            versions.setdefault(name_of(job), []).append(job)
+    versions = versions_of(job for m in applied for job in m.jobs)
     taken = frozenset(taken)
     return {JobId(f"Job/{name}"): _job(name, _as_kept(found), taken) for name, found in versions.items()}
 
@@ -46,10 +43,7 @@ def build_cron_jobs(
 
     A Job's name ends with its scheduled minute, as upstream. A schedule such as 31 February has no Jobs.
     """
-    versions: dict[str, list[CronJob]] = {}
-    for manifests in applied:
-        for cron_job in manifests.cron_jobs:
-            versions.setdefault(name_of(cron_job), []).append(cron_job)
+    versions = versions_of(cron_job for m in applied for cron_job in m.cron_jobs)
     cron_jobs: dict[CronJobId, CronJobScope] = {}
     jobs: dict[JobId, JobScope] = {}
     for name, found in versions.items():

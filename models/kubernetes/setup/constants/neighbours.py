@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 
-from clusterproof.models.kubernetes.api import Labels, NodeSpec, PodTemplate
+from clusterproof.models.kubernetes.api import Labels, NodeSpec, PodSpec, PodTemplate
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.decisions.scheduler import depends_on_pods, static_feasible
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.state.names import PodId
@@ -27,7 +28,7 @@ def neighbours_of(
     everyone: whether to skip the analysis, which is slow in a large cluster, and give all pods for every pod.
     """
     pods = tuple(dict.fromkeys(p for p, _, _ in possible_pods))
-    if everyone:
+    if everyone or any(_avoids_by_revision(template.spec) for _, _, template in possible_pods):
         return dict.fromkeys(pods, pods)
     placed = {
         id(t): PlacedPod(
@@ -42,6 +43,13 @@ def neighbours_of(
         for key, pod in placed.items()
     }
     return {p: pods for p, _, template in possible_pods if looks[id(template)]}
+
+
+def _avoids_by_revision(spec: PodSpec) -> bool:
+    """Whether a pod keeps others away by a label such as pod-template-hash, which their templates lack."""
+    selectors = filter(None, (term.label_selector for term in spec.required_pod_anti_affinity))
+    keys = {key for each in selectors for key in (*each.match_labels, *(one.key for one in each.match_expressions))}
+    return not keys.isdisjoint(REVISION_LABELS.values())
 
 
 def has_a_choice(pod: PlacedPod, nodes: Sequence[NodeSpec]) -> bool:

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from typing import TypeVar
 
 import attrs
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions.daemonset import (
     add_or_update_daemon_pod_tolerations,
@@ -18,6 +16,7 @@ from clusterproof.models.kubernetes.decisions.daemonset import (
     replace_daemon_set_pod_node_name_node_affinity,
 )
 from clusterproof.models.kubernetes.decisions.daemonset_update import allows_surge
+from clusterproof.models.kubernetes.setup.constants.documents import versions_of
 from clusterproof.models.kubernetes.setup.constants.existing_pods import ByWorkload, ordinals_by_pod
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pod_names, revisions_of
 from clusterproof.models.kubernetes.state.names import (
@@ -28,6 +27,7 @@ from clusterproof.models.kubernetes.state.names import (
     PodId,
     StatefulSetId,
 )
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.state.workload_scopes import (
     ControllerRevisionScope,
     DaemonSetScope,
@@ -39,8 +39,6 @@ POD_NAME = "statefulset.kubernetes.io/pod-name"
 
 PODS_PER_ORDINAL = 2
 """The number of pod ids for each ordinal: one for the current pod, and one for a deleted pod that is referenced."""
-
-_Set = TypeVar("_Set", api.StatefulSet, api.DaemonSet)
 
 
 @frozen(kw_only=True)
@@ -60,62 +58,45 @@ class Sets:
 def build_sets(
     applied: Sequence[api.Manifests],
     nodes: Mapping[NodeId, api.NodeSpec],
-    sizes: Mapping[StatefulSetId, tuple[int, ...]],
+    actions: UserActions,
     scaled: Mapping[tuple[str, str], int],
-    rollouts: Mapping[StatefulSetId, int],
-    daemon_rollouts: Mapping[DaemonSetId, int],
     existing: ByWorkload,
 ) -> Sets:
     """The StatefulSets and DaemonSets of manifests that are applied one after the other.
 
-    sizes: the replica counts that the user may choose for each StatefulSet.
     scaled: the largest size that an autoscaler may choose, by kind and name.
-    rollouts, daemon_rollouts: how often the user may change the template of each set.
     """
     stateful_sets: dict[StatefulSetId, StatefulSetScope] = {}
     daemon_sets: dict[DaemonSetId, DaemonSetScope] = {}
     revisions: dict[ControllerRevisionId, ControllerRevisionScope] = {}
-    for name, versions in _versions(each for m in applied for each in m.stateful_sets).items():
+    for name, versions in versions_of(each for m in applied for each in m.stateful_sets).items():
         s = StatefulSetId(name)
-        pods = _pods_of_ordinals(s, versions, (*sizes.get(s, ()), scaled.get(("StatefulSet", s), 0)))
+        sizes, rollouts = actions.stateful_set_scales.get(s, ()), actions.stateful_set_rollouts.get(s, 0)
+        pods = _pods_of_ordinals(s, versions, (*sizes, scaled.get(("StatefulSet", s), 0)))
         for p, n in ordinals_by_pod(existing.get(f"StatefulSet/{s}", {}), versions[0].metadata.name, pods).items():
             later = (PodId(f"{q}#{PODS_PER_ORDINAL + 1}") if q == p else q for q in pods.get(Ordinal(n), ()))
             pods[Ordinal(n)] = (*sorted(later), p)
-        templates, numbers = revisions_of((v.template for v in versions), rollouts.get(s, 0))
-        ids = [ControllerRevisionId(f"StatefulSet/{s}@{number + 1}") for number in range(len(templates))]
-        for r, template in zip(ids, templates, strict=True):
-            revisions[r] = _stateful_revision(s, versions, template, pods)
-        stateful_sets[s] = StatefulSetScope(
-            manifests=tuple(versions),
-            revisions=tuple(ids[number] for number in numbers),
-            pods=pods,
-            sizes=tuple(sorted(sizes.get(s, ()))),
-            rollout=bool(rollouts.get(s, 0)),
-        )
-    for name, daemon_versions in _versions(each for m in applied for each in m.daemon_sets).items():
+        ids, written = _revisions(f"StatefulSet/{s}", versions, rollouts)
+        revisions |= {r: _stateful_revision(s, versions, template, pods) for r, template in written.items()}
+        stateful_sets[s] = StatefulSetScope(manifests=tuple(versions), revisions=ids, pods=pods)
+    for name, daemon_versions in versions_of(each for m in applied for each in m.daemon_sets).items():
         d = DaemonSetId(name)
         pods_of_node = _pods_of_nodes(d, daemon_versions, nodes)
         for p, each in existing.get(f"DaemonSet/{d}", {}).items():
             pods_of_node[NodeId(each.status.node)] = (*pods_of_node.get(NodeId(each.status.node), ()), p)
-        templates, numbers = revisions_of((v.template for v in daemon_versions), daemon_rollouts.get(d, 0))
-        ids = [ControllerRevisionId(f"DaemonSet/{d}@{number + 1}") for number in range(len(templates))]
-        for r, template in zip(ids, templates, strict=True):
-            revisions[r] = _daemon_revision(d, daemon_versions, template, pods_of_node)
-        daemon_sets[d] = DaemonSetScope(
-            manifests=tuple(daemon_versions),
-            revisions=tuple(ids[number] for number in numbers),
-            pods=pods_of_node,
-            rollout=bool(daemon_rollouts.get(d, 0)),
-        )
+        ids, written = _revisions(f"DaemonSet/{d}", daemon_versions, actions.daemon_set_rollouts.get(d, 0))
+        revisions |= {r: _daemon_revision(d, daemon_versions, each, pods_of_node) for r, each in written.items()}
+        daemon_sets[d] = DaemonSetScope(manifests=tuple(daemon_versions), revisions=ids, pods=pods_of_node)
     return Sets(stateful_sets=stateful_sets, daemon_sets=daemon_sets, controller_revisions=revisions)
 
 
-def _versions(found: Iterable[_Set]) -> dict[str, list[_Set]]:
-    """The manifests of a set by name, in the order in which they may be applied."""
-    versions: dict[str, list[_Set]] = {}
-    for each in found:
-        versions.setdefault(qualified(each.metadata.namespace, each.metadata.name), []).append(each)
-    return versions
+def _revisions(
+    owner: str, versions: Sequence[api.StatefulSet | api.DaemonSet], rollouts: int
+) -> tuple[tuple[ControllerRevisionId, ...], dict[ControllerRevisionId, api.PodTemplate]]:
+    """The revision for each manifest and each rollout of a set, and the template of each revision."""
+    templates, numbers = revisions_of((each.template for each in versions), rollouts)
+    ids = [ControllerRevisionId(f"{owner}@{number + 1}") for number in range(len(templates))]
+    return tuple(ids[number] for number in numbers), dict(zip(ids, templates, strict=True))
 
 
 # ---------------------------------------------------------------- StatefulSets

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from attrs import Factory
 
-from clusterproof import Map
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import qualified
@@ -15,10 +14,10 @@ from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, PersistentVolumeClaim, StorageClass
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
 from clusterproof.models.kubernetes.state.names import ClaimId, NodeId, PodId, VolumeId
 from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, VolumeScope
-from clusterproof.models.kubernetes.state.storage_state import Claim
 
 NO_PROVISIONER = "kubernetes.io/no-provisioner"
 NODE_DISKS = (
@@ -75,7 +74,7 @@ def build_storage(
 
 def claims_given(applied: Sequence[api.Manifests], claims: Iterable[ClaimId]) -> dict[ClaimId, PersistentVolumeClaim]:
     """The claims that are in manifests, or that StatefulSets create for their pods."""
-    found = {qualified(each.metadata.namespace, each.metadata.name): each for each in _written(applied)}
+    found = {name_of(each): each for m in applied for each in m.persistent_volume_claims}
     made = {
         qualified(each.metadata.namespace, f"{template.metadata.name}-{each.metadata.name}"): template
         for manifests in applied
@@ -86,19 +85,10 @@ def claims_given(applied: Sequence[api.Manifests], claims: Iterable[ClaimId]) ->
     return {claim: given for claim, given in either.items() if given is not None}
 
 
-def _written(applied: Iterable[api.Manifests]) -> Iterator[PersistentVolumeClaim]:
-    return (claim for manifests in applied for claim in manifests.persistent_volume_claims)
-
-
 def assumed_claim(claim: ClaimId) -> PersistentVolumeClaim:
     """The assumed claim, if pods use one that is in no manifest."""
     source = api.Source(file="", line=0)
     return PersistentVolumeClaim(metadata=api.ObjectMeta(name=claim), source=source)
-
-
-def initial_claims(scopes: Mapping[ClaimId, ClaimScope]) -> Map[ClaimId, Claim]:
-    """The claims before any pod uses them."""
-    return Map({c: Claim() for c in scopes})
 
 
 @define

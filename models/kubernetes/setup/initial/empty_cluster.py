@@ -8,12 +8,7 @@ from itertools import chain
 from clusterproof import Map, SetOf, Table, Timer
 from clusterproof.models.kubernetes.components.leases import first_leases
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
-from clusterproof.models.kubernetes.setup.constants.admission import (
-    initial_quotas,
-    initial_webhook_configurations,
-)
-from clusterproof.models.kubernetes.setup.constants.autoscalers import initial_autoscaler_states
-from clusterproof.models.kubernetes.setup.constants.storage import initial_claims
+from clusterproof.models.kubernetes.setup.constants.autoscalers import initial_memory
 from clusterproof.models.kubernetes.state import (
     Cluster,
     ConfigMap,
@@ -31,21 +26,29 @@ from clusterproof.models.kubernetes.state import (
     StaticPod,
     WorkItem,
 )
-from clusterproof.models.kubernetes.state.admission_state import Namespace
+from clusterproof.models.kubernetes.state.admission_scope import QuotaScope
+from clusterproof.models.kubernetes.state.admission_state import (
+    Namespace,
+    Resource,
+    ResourceQuota,
+    WebhookConfiguration,
+)
+from clusterproof.models.kubernetes.state.autoscaler_state import CpuDemand, HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.state.deployment_state import DeploymentFinalizers, OwnedReplicaSet, RolloutProgress
 from clusterproof.models.kubernetes.state.names import (
     REGISTRY,
     ConfigMapId,
-    DeploymentId,
     PodId,
-    ReplicaSetId,
 )
 from clusterproof.models.kubernetes.state.needs import Presence
 from clusterproof.models.kubernetes.state.nodes import NodeMemory, Registry
 from clusterproof.models.kubernetes.state.pods import FailingPods
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.state.storage_state import Claim
 from clusterproof.models.kubernetes.state.traffic import LoadBalancer, TargetGroup
 from clusterproof.models.kubernetes.state.workload_scopes import Document
+
+_WITH_FINALIZER = (PropagationPolicy.FOREGROUND, PropagationPolicy.ORPHAN)
 
 
 def empty_cluster(scope: ClusterScope) -> Cluster:
@@ -56,14 +59,15 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
     pools += [each.pods for each in scope.custom_objects.values()]
     pools.append(scope.job_of)
     pods = tuple(dict.fromkeys(chain.from_iterable(pools)))
-    autoscalers, autoscaler_memories, cpu_demands = initial_autoscaler_states(scope.autoscalers)
+    orphaning = scope.deployments_deleted(PropagationPolicy.ORPHAN)
+    with_owner = (r for how in _WITH_FINALIZER for r in scope.replica_sets_deleted(how))
     without_rules = Proxy(rules=Map((s, SetOf(scope.pods_of_service[s])) for s in scope.services))
     return Cluster(
         scope=scope,
         deployments=Table(scope.deployments),
-        rollout_progress=_initial_progress(scope),
-        deployment_finalizers=_initial_finalizers(scope),
-        owned_replica_sets=_initial_ownership(scope),
+        rollout_progress=Map((d, RolloutProgress()) for d in scope.deployments_with_deadline),
+        deployment_finalizers=Map(dict.fromkeys(orphaning, DeploymentFinalizers())),
+        owned_replica_sets=Map(dict.fromkeys(with_owner, OwnedReplicaSet())),
         replica_sets=Table(scope.replica_sets),
         pods=Table(pods),
         services=Map((s, Service(endpoints=Table(scope.pods_of_service[s]))) for s in scope.services),
@@ -89,17 +93,17 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
         stateful_sets=Table(scope.stateful_sets),
         daemon_sets=Table(scope.daemon_sets),
         controller_revisions=Table(scope.controller_revisions),
-        autoscalers=autoscalers,
-        autoscaler_memories=autoscaler_memories,
-        cpu_demands=cpu_demands,
-        quotas=initial_quotas(scope.quotas),
-        webhook_configurations=initial_webhook_configurations(scope.webhooks),
+        autoscalers=Map((a, HorizontalPodAutoscaler()) for a in scope.autoscalers),
+        autoscaler_memories=Map((a, initial_memory(each)) for a, each in scope.autoscalers.items()),
+        cpu_demands=Map((a, CpuDemand(millicores=each.demand)) for a, each in scope.autoscalers.items()),
+        quotas=Map((q, _unused(each)) for q, each in scope.quotas.items()),
+        webhook_configurations=Map({each.configuration: WebhookConfiguration() for each in scope.webhooks}),
         refused=Map({w: False for d in scope.documents if (w := d.workload) and _may_be_refused(scope, d)}),
         namespaces=Map((n, Namespace()) for n in scope.namespaces),
         jobs=Table(scope.jobs),
         cron_jobs=Table(scope.cron_jobs),
         job_pods=Table(scope.job_of),
-        claims=initial_claims(scope.claims),
+        claims=Map((claim, Claim()) for claim in scope.claims),
         target_groups=Map(
             (g, TargetGroup(targets=Table(scope.pods_of_service[of.service]))) for g, of in scope.traffic.groups.items()
         ),
@@ -113,6 +117,10 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
     )
 
 
+def _unused(quota: QuotaScope) -> ResourceQuota:
+    return ResourceQuota(used=Map(dict.fromkeys(map(Resource, quota.manifest.hard), 0)))
+
+
 def _may_be_refused(scope: ClusterScope, document: Document) -> bool:
     limits_pods = bool(scope.limit_ranges) or scope.enforces_pod_security
     return bool(scope.quotas or scope.webhooks) or (document.kind == "Pod" and limits_pods)
@@ -121,19 +129,3 @@ def _may_be_refused(scope: ClusterScope, document: Document) -> bool:
 def _is_applied(scope: ClusterScope, m: ConfigMapId) -> bool:
     folders = (folder for o in scope.custom_objects.values() for folder in o.folders)
     return any(d.kind == "ConfigMap" and d.name == m for d in chain(scope.documents, *folders))
-
-
-def _initial_progress(scope: ClusterScope) -> Map[DeploymentId, RolloutProgress]:
-    """The Progressing condition of each Deployment that sets progressDeadlineSeconds."""
-    return Map((d, RolloutProgress()) for d in scope.deployments_with_deadline)
-
-
-def _initial_finalizers(scope: ClusterScope) -> Map[DeploymentId, DeploymentFinalizers]:
-    """The finalizers of Deployments that may be deleted with --cascade=orphan."""
-    return Map((d, DeploymentFinalizers()) for d in scope.deployments_deleted(PropagationPolicy.ORPHAN))
-
-
-def _initial_ownership(scope: ClusterScope) -> Map[ReplicaSetId, OwnedReplicaSet]:
-    """The owner metadata of ReplicaSets whose Deployment may be deleted with --cascade=orphan or foreground."""
-    policies = (PropagationPolicy.FOREGROUND, PropagationPolicy.ORPHAN)
-    return Map(dict.fromkeys((r for how in policies for r in scope.replica_sets_deleted(how)), OwnedReplicaSet()))

@@ -19,31 +19,24 @@ from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.manifests import FIELD_OF, WORKLOAD_KINDS, ModelledObject
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.components.scheduler import from_template
 from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, pod_requests
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
-from clusterproof.models.kubernetes.setup.constants.documents import Named, name_of
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.needs import SERVICE
-from clusterproof.models.kubernetes.setup.constants.user_actions import UserActions
 from clusterproof.models.kubernetes.state.names import DeploymentId, OwnerId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope, SchedulerChoice
+from clusterproof.models.kubernetes.state.user_actions import UserActions
 
 ObjectName = str
 """The kind of an object and its name in the scope: `Deployment/web`."""
 
 KINDS: Mapping[str, str] = {
-    "deployments": "Deployment",
-    "replica_sets": "ReplicaSet",
-    "stateful_sets": "StatefulSet",
-    "daemon_sets": "DaemonSet",
-    "jobs": "Job",
-    "cron_jobs": "CronJob",
-    "pods": "Pod",
-    "pod_disruption_budgets": "PodDisruptionBudget",
-    "autoscalers": "HorizontalPodAutoscaler",
-    "services": "Service",
-    "config_maps": "ConfigMap",
+    FIELD_OF[kind]: kind
+    for kind in (*WORKLOAD_KINDS, "PodDisruptionBudget", "HorizontalPodAutoscaler", "Service", "ConfigMap")
 }
 """The fields of manifests that can be divided. If any other object exists, nothing is divided."""
 
@@ -259,16 +252,7 @@ def _workload(
     made: Sequence[tuple[PodId, OwnerId | None]],
 ) -> _Workload:
     """A workload. made: pairs of a pod and an owner that cover each possible template at least once."""
-    templates: dict[int, PlacedPod] = {}
-    for p, owner in made:
-        template = scope.template(p, owner)
-        namespace = scope.namespace(p, owner)
-        templates[id(template)] = PlacedPod(
-            namespace=namespace,
-            namespace_labels=scope.namespace_labels.get(namespace, {}),
-            labels=template.labels,
-            spec=template.spec,
-        )
+    templates = {(id(scope.template(p, owner)), owner): from_template(scope, p, owner) for p, owner in made}
     read = {m for p, owner in made for m in scope.config_maps_of(p, owner)}
     return _Workload(
         name=name,
@@ -400,5 +384,5 @@ def _groups(
     )
 
 
-def _name(kind: str, each: Named) -> ObjectName:
+def _name(kind: str, each: ModelledObject) -> ObjectName:
     return f"{kind}/{name_of(each)}"

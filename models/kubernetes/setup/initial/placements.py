@@ -11,13 +11,13 @@ from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.api import LabelSelector
 from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.components.scheduler import from_template
 from clusterproof.models.kubernetes.components.scoring import selector_of_controller
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread_scoring import default_selector, selects
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.setup.constants.neighbours import has_a_choice
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.models.kubernetes.state.template_hashes import hash_label
 
 
 def why_in_any_placement(scope: ClusterScope, deployed: int) -> str:
@@ -80,7 +80,4 @@ def _pods(scope: ClusterScope) -> Iterator[tuple[PlacedPod, OwnerId | None]]:
     made: list[tuple[PodId, OwnerId | None]] = [(p, r) for r, of in scope.replica_sets.items() for p in of.pods[:1]]
     made += [(p, revision) for revision, of in scope.controller_revisions.items() for p in of.pods]
     made += [(p, None) for p in scope.bare_pods if p not in scope.ending_pods]
-    for p, owner in made:
-        template = scope.template(p, owner)
-        labels = {**template.labels, **hash_label(scope, owner)}
-        yield PlacedPod(namespace=scope.namespace(p, owner), labels=labels, spec=template.spec), owner
+    return ((from_template(scope, p, owner), owner) for p, owner in made)

@@ -49,3 +49,8 @@ class UserActions:
             "--delete-emptydir-data": self.delete_emptydir_data,
             "--force": self.force,
         }
+
+    @property
+    def missing_flags(self) -> tuple[str, ...]:
+        """The flags that `kubectl drain` does not get."""
+        return tuple(flag for flag, given in self.drain_flags.items() if not given)
