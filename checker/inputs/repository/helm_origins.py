@@ -17,9 +17,9 @@ from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.setters import FieldPath
-from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, node_at
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.resources import Resource, node_at, value_of
+from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
 
 _KEY = re.compile(r"( *(?:- +)?)([\w./-]+):(?: +(.*))?$")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")

@@ -13,7 +13,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import ObjectMeta, Source
 from clusterproof.models.kubernetes.api.quantity import parse_quantity
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters, setter_of
-from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, node_at
 
 ObjectKey = tuple[str, str, str, str]
 """The group, kind, namespace and name of an object. Unlike a `Ref`, it tells equal kinds of two groups apart."""
@@ -70,7 +70,7 @@ class WrittenObject:
     def value(self, path: str, defaults: Defaults = NO_DEFAULTS) -> object:
         """The plain value of a field such as `spec.selector`, None if it is missing."""
         found = self._entry(path)
-        return None if found is None else plain(found[1], defaults)
+        return None if found is None else plain(found.node, defaults)
 
     def has(self, path: str) -> bool:
         """Whether a field is written, even as null."""
@@ -85,7 +85,7 @@ class WrittenObject:
         while path:
             found = self._entry(path)
             if found is not None:
-                return found[0]
+                return found.line
             path = path.rpartition(".")[0]
         return self.source.line
 
@@ -103,16 +103,10 @@ class WrittenObject:
         inside = (place for field, place in self.setters.items() if field[: len(path)] == path and not place.key)
         return setter_of(self.setters, path) or next(inside, None)
 
-    def _entry(self, path: str) -> tuple[int, Node] | None:
-        node = self.node
+    def _entry(self, path: str) -> Entry | None:
         *parents, last = path.split(".")
-        for name in parents:
-            entry = node.entries.get(name)
-            if entry is None or not isinstance(entry.node, MapNode):
-                return None
-            node = entry.node
-        entry = node.entries.get(last)
-        return None if entry is None else (entry.line, entry.node)
+        parent = node_at(self.node, *parents)
+        return parent.entries.get(last) if isinstance(parent, MapNode) else None
 
 
 def _paths(change: object, path: FieldPath) -> Iterator[FieldPath]:

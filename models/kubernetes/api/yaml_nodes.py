@@ -67,3 +67,17 @@ class ParsedDocument:
 
     node: Node
     file: str
+
+
+def is_null(node: Node) -> bool:
+    """Whether a node is null, which the API treats like a missing field."""
+    return isinstance(node, ScalarNode) and node.value is None
+
+
+def node_at(node: Node, *path: str) -> Node | None:
+    """The node at a path, None if there is none."""
+    for name in path:
+        if not isinstance(node, MapNode) or name not in node.entries:
+            return None
+        node = node.entries[name].node
+    return node

@@ -93,9 +93,7 @@ def _read_definition(top: Fields) -> CustomResourceDefinition:
     names.close()
     if metadata.name != f"{plural}.{group}":
         top.required_fields("metadata", "").fail("name", f"must be {plural}.{group}: spec.names.plural and spec.group")
-    scope = spec.choice("scope", ("Namespaced", "Cluster"), None)
-    if scope is None:
-        spec.fail("scope", "is missing; write Namespaced or Cluster")
+    scope = spec.required_choice("scope", ("Namespaced", "Cluster"), "Namespaced or Cluster")
     version, schema = _read_stored_version(spec)
     spec.close(("conversion", "preserveUnknownFields"))
     top.close(("status",))

@@ -6,7 +6,7 @@ pkg/apis/autoscaling/v2/defaults.go and pkg/apis/autoscaling/validation/validati
 
 from __future__ import annotations
 
-from clusterproof.models.kubernetes.api import ObjectMeta, defaults
+from clusterproof.models.kubernetes.api import defaults
 from clusterproof.models.kubernetes.api.autoscalers import (
     CpuMetric,
     HorizontalPodAutoscaler,
@@ -24,8 +24,6 @@ from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 
-"""The target CPU utilization in percent of an autoscaler without metrics."""
-
 MAX_POLICY_SECONDS = 1800
 MAX_WINDOW_SECONDS = 3600
 METRIC_FIELDS = {
@@ -39,30 +37,15 @@ METRIC_FIELDS = {
 
 
 def read_autoscaler(top: Fields) -> HorizontalPodAutoscaler:
-    """A HorizontalPodAutoscaler of autoscaling/v2 with its defaults."""
+    """A HorizontalPodAutoscaler with its defaults. autoscaling/v1 supports only the CPU and no behavior.
+
+    Source: validateHorizontalPodAutoscalerSpec
+    """
     metadata = read_metadata(top)
     spec = top.required_fields("spec", "write the spec with scaleTargetRef and maxReplicas")
-    metrics, others = _read_metrics(spec)
-    return _autoscaler(top, spec, metadata, metrics, others, _read_behavior(spec))
-
-
-def read_autoscaler_v1(top: Fields) -> HorizontalPodAutoscaler:
-    """An autoscaler of autoscaling/v1, which supports only the CPU and no behavior."""
-    metadata = read_metadata(top)
-    spec = top.required_fields("spec", "write the spec with scaleTargetRef and maxReplicas")
-    percentage = spec.integer("targetCPUUtilizationPercentage", defaults.CPU_UTILIZATION, minimum=1)
-    return _autoscaler(top, spec, metadata, (CpuMetric(average_utilization=percentage),), (), None)
-
-
-def _autoscaler(
-    top: Fields,
-    spec: Fields,
-    metadata: ObjectMeta,
-    metrics: tuple[CpuMetric, ...],
-    others: tuple[str, ...],
-    behavior: ScalingBehavior | None,
-) -> HorizontalPodAutoscaler:
-    """Source: validateHorizontalPodAutoscalerSpec"""
+    is_v1 = top.text("apiVersion", "") == "autoscaling/v1"
+    metrics, others = _read_target_of_v1(spec) if is_v1 else _read_metrics(spec)
+    behavior = None if is_v1 else _read_behavior(spec)
     target = spec.required_fields("scaleTargetRef", "write kind and name of what is scaled")
     min_replicas = spec.integer("minReplicas", defaults.AUTOSCALER["minReplicas"], minimum=1)
     max_replicas = spec.required_integer("maxReplicas", minimum=1)
@@ -91,14 +74,17 @@ def _autoscaler(
 # ---------------------------------------------------------------- metrics
 
 
+def _read_target_of_v1(spec: Fields) -> tuple[tuple[CpuMetric, ...], tuple[str, ...]]:
+    percentage = spec.integer("targetCPUUtilizationPercentage", defaults.CPU_UTILIZATION, minimum=1)
+    return (CpuMetric(average_utilization=percentage),), ()
+
+
 def _read_metrics(spec: Fields) -> tuple[tuple[CpuMetric, ...], tuple[str, ...]]:
     """The CPU metrics, and the names of the others. The default is 80 percent of the requested CPU."""
     found: list[CpuMetric] = []
     others: list[str] = []
     for metric in spec.items("metrics"):
-        kind = metric.choice("type", METRIC_FIELDS, None)
-        if kind is None:
-            metric.fail("type", f"is missing; write one of {', '.join(METRIC_FIELDS)}")
+        kind = metric.required_choice("type", METRIC_FIELDS)
         source = metric.required_fields(METRIC_FIELDS[kind], f"write what a metric of type {kind} measures")
         name = source.required_text("name", "write cpu for example") if kind == "Resource" else kind
         if kind == "Resource" and name == "cpu":
@@ -115,9 +101,7 @@ def _read_metrics(spec: Fields) -> tuple[tuple[CpuMetric, ...], tuple[str, ...]]
 def _read_cpu(source: Fields) -> CpuMetric:
     """Source: validateResourceMetricSource, validateMetricTarget"""
     target = source.required_fields("target", "write {type: Utilization, averageUtilization: 80} for example")
-    kind = target.choice("type", ("Utilization", "AverageValue", "Value"), None)
-    if kind is None:
-        target.fail("type", "is missing; write Utilization or AverageValue")
+    target.required_choice("type", ("Utilization", "AverageValue", "Value"), "Utilization or AverageValue")
     utilization = target.integer("averageUtilization", None, minimum=1)
     text = target.scalar_text("averageValue")
     if (utilization is None) == (text is None):
@@ -166,9 +150,7 @@ def _read_rules(behavior: Fields, name: str, default: ScalingRules) -> ScalingRu
 
 
 def _read_policy(policy: Fields) -> ScalingPolicy:
-    kind = policy.choice("type", ("Pods", "Percent"), None)
-    if kind is None:
-        policy.fail("type", "is missing; write Pods or Percent")
+    kind = policy.required_choice("type", ("Pods", "Percent"), "Pods or Percent")
     value = policy.required_integer("value", minimum=1)
     period = policy.required_integer("periodSeconds", minimum=1, maximum=MAX_POLICY_SECONDS)
     policy.close()

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import traffic
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.traffic import (
     INJECT_AUTO_MODE_GATE,
     INJECT_GATE,
@@ -63,9 +64,9 @@ def _route_backends(manifests: api.Manifests, gates: _Gates) -> Iterator[Backend
         label = _gate_label(route_class.controller)
         yield Backend(
             address=address_of(route),
-            service=_qualified(service.metadata),
+            service=Ref.to(service).qualified_name,
             sender=sender.name,
-            controller=_qualified(controller.metadata) if controller else "",
+            controller=Ref.to(controller).qualified_name if controller else "",
             missing_controller=_describe_controller(route.by, route_class) if in_cluster and not controller else "",
             gate=gates.of(service, sender, label),
             gate_label=label,
@@ -75,10 +76,10 @@ def _route_backends(manifests: api.Manifests, gates: _Gates) -> Iterator[Backend
 
 
 def _load_balancer_backends(manifests: api.Manifests, gates: _Gates) -> Iterator[Backend]:
-    written = {_qualified(each.metadata): each for each in manifests.written if each.kind == "Service"}
+    written = {Ref.to(each).qualified_name: each for each in manifests.written if each.kind == "Service"}
     for service in manifests.services:
         if service.type == "LoadBalancer":
-            name = _qualified(service.metadata)
+            name = Ref.to(service).qualified_name
             own = written.get(name)
             its_class = str(own.value("spec.loadBalancerClass") or "") if own else ""
             sender, label = (own and _named_sender(own)) or _load_balancer(service, its_class), _gate_label(its_class)
@@ -93,13 +94,9 @@ def _load_balancer_backends(manifests: api.Manifests, gates: _Gates) -> Iterator
             )
 
 
-def _qualified(metadata: api.ObjectMeta) -> str:
-    return metadata.name if metadata.namespace in ("", "default") else f"{metadata.namespace}/{metadata.name}"
-
-
 def address_of(route: Route) -> str:
     """The host and path of a route. A route without a host is named after its object."""
-    return route.address if route.has_host else f"{route.by.kind}/{_qualified(route.by.metadata)}{route.address}"
+    return route.address if route.has_host else f"{route.by.kind}/{Ref.to(route.by).qualified_name}{route.address}"
 
 
 def _describe_controller(route: WrittenObject, route_class: RouteClass) -> str:

@@ -19,20 +19,18 @@ POLICIES = ("IfHealthyBudget", "AlwaysAllow")
 def read_disruption_budget(top: Fields) -> PodDisruptionBudget:
     """A PodDisruptionBudget. Without a spec it selects nothing, with an empty selector everything."""
     metadata = read_metadata(top, syntax=PATH_SEGMENT)
-    budget = PodDisruptionBudget(metadata=metadata, source=top.source)
-    spec = top.fields("spec")
-    if spec is not None:
-        budget = PodDisruptionBudget(
-            metadata=metadata,
-            selector=read_label_selector(spec, "selector"),
-            min_available=read_count_or_percent(spec, "minAvailable"),
-            max_unavailable=read_count_or_percent(spec, "maxUnavailable"),
-            unhealthy_pod_eviction_policy=_read_policy(spec),
-            source=top.source,
-        )
-        if budget.min_available is not None and budget.max_unavailable is not None:
-            spec.fail("maxUnavailable", "may not be given together with minAvailable; remove one of them")
-        spec.close()
+    spec = top.fields_or_empty("spec")
+    budget = PodDisruptionBudget(
+        metadata=metadata,
+        selector=read_label_selector(spec, "selector"),
+        min_available=read_count_or_percent(spec, "minAvailable"),
+        max_unavailable=read_count_or_percent(spec, "maxUnavailable"),
+        unhealthy_pod_eviction_policy=_read_policy(spec),
+        source=top.source,
+    )
+    if budget.min_available is not None and budget.max_unavailable is not None:
+        spec.fail("maxUnavailable", "may not be given together with minAvailable; remove one of them")
+    spec.close()
     top.close(("status",))
     return budget
 

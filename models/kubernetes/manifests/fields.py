@@ -20,7 +20,7 @@ from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.written import POD_DEFAULTS, SERVICE_DEFAULTS, canonical, plain
-from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, is_null
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.yaml_tree import describe
@@ -109,25 +109,23 @@ class Fields:
 
     def has(self, name: str) -> bool:
         """Whether a field exists and is not null. This does not count as reading it."""
-        return name in self.node.entries and not _is_null(self.node.entries[name].node)
+        return name in self.node.entries and not is_null(self.node.entries[name].node)
 
     def names(self) -> Iterator[str]:
         """The names of the existing fields that are not null."""
-        return (name for name, entry in self.node.entries.items() if not _is_null(entry.node))
+        return (name for name, entry in self.node.entries.items() if not is_null(entry.node))
 
     def _get(self, name: str) -> Entry | None:
         self._asked.add(name)
         entry = self.node.entries.get(name)
-        return None if entry is None or _is_null(entry.node) else entry
+        return None if entry is None or is_null(entry.node) else entry
 
-    def _scalar(self, name: str, expected: str, kinds: type | tuple[type, ...]) -> ScalarNode | None:
+    def _scalar(self, name: str, expected: str, kinds: tuple[type, ...]) -> ScalarNode | None:
         entry = self._get(name)
         if entry is None:
             return None
         node = entry.node
-        if not isinstance(node, ScalarNode) or not isinstance(node.value, kinds):
-            self.fail(name, f"must be {expected}, not {describe(node)}")
-        if isinstance(node.value, bool) and kinds is not bool:
+        if not isinstance(node, ScalarNode) or type(node.value) not in kinds:
             self.fail(name, f"must be {expected}, not {describe(node)}")
         return node
 
@@ -152,6 +150,13 @@ class Fields:
             return default
         if value not in allowed:
             self.fail(name, f"{quoted(value)} is unknown{did_you_mean(value, allowed)}; write {series(allowed, 'or')}")
+        return value
+
+    def required_choice(self, name: str, allowed: Collection[str], hint: str = "") -> str:
+        """One of a few words, which must exist; hint says what to write, if not any of them."""
+        value = self.choice(name, allowed, None)
+        if value is None:
+            self.fail(name, f"is missing; write {hint or 'one of ' + ', '.join(allowed)}")
         return value
 
     def integer(
@@ -186,7 +191,7 @@ class Fields:
 
     def boolean(self, name: str, *, default: bool) -> bool:
         """true or false."""
-        node = self._scalar(name, "true or false", bool)
+        node = self._scalar(name, "true or false", (bool,))
         return default if node is None else node.value is True
 
     def scalar_text(self, name: str) -> str | None:
@@ -233,7 +238,7 @@ class Fields:
 
     def items(self, name: str) -> tuple[Fields, ...]:
         """A list of mappings; a null item is an empty one, as in Go."""
-        nodes = (_empty(node.line) if _is_null(node) else node for node in self._list(name))
+        nodes = (_empty(node.line) if is_null(node) else node for node in self._list(name))
         return tuple(Fields.of(node, f"{self.place(name)}[{index}]", self.document) for index, node in enumerate(nodes))
 
     def texts(self, name: str) -> tuple[str, ...]:
@@ -251,7 +256,7 @@ class Fields:
         """A list of whole numbers."""
         found: list[int] = []
         for node in self._list(name):
-            value = 0 if _is_null(node) else _whole(node)
+            value = 0 if is_null(node) else _whole(node)
             if value is None or not -INT32_MAX - 1 <= value <= INT32_MAX:
                 self.fail(name, f"must be whole numbers, not {describe(node)}; write for example [1, 2]")
             found.append(value)
@@ -267,9 +272,7 @@ class Fields:
 
     def text_map(self, name: str) -> dict[str, str]:
         """A mapping of strings to strings, such as labels."""
-        nested = self.fields(name)
-        if nested is None:
-            return {}
+        nested = self.fields_or_empty(name)
         return {key: nested.text(key, "") for key in nested.node.entries}
 
     def ignore(self, *names: str) -> None:
@@ -342,10 +345,6 @@ def _integer_in(text: str) -> int | None:
     except ValueError:
         return None
     return int(number) if number.is_integer() else None
-
-
-def _is_null(node: Node) -> bool:
-    return isinstance(node, ScalarNode) and node.value is None
 
 
 def _is_empty(node: Node) -> bool:

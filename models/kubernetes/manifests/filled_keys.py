@@ -10,13 +10,12 @@ from attrs import evolve
 
 from clusterproof.models.kubernetes.api import ConfigMap, Manifests
 from clusterproof.models.kubernetes.api.other import Secret
+from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.errors import one_line, shortened
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs
 
 ConfigObject = TypeVar("ConfigObject", ConfigMap, Secret)
-Identity = tuple[str, str, str]
-"""The kind, namespace and name of a Secret or ConfigMap."""
 
 MARKS: Mapping[str, str] = {
     "cert-manager.io/allow-direct-injection": "cert-manager",

@@ -144,9 +144,7 @@ def _read_failure_policy(
 
 
 def _read_failure_rule(rule: Fields, template: PodTemplate, per_index: int | None) -> PodFailurePolicyRule:
-    action = rule.choice("action", FAILURE_ACTIONS, None)
-    if action is None:
-        rule.fail("action", f"is missing; write one of {', '.join(FAILURE_ACTIONS)}")
+    action = rule.required_choice("action", FAILURE_ACTIONS)
     if action == "FailIndex" and per_index is None:
         rule.fail("action", "FailIndex needs backoffLimitPerIndex; write that, or FailJob")
     codes, conditions = rule.fields("onExitCodes"), rule.items("onPodConditions")
@@ -155,9 +153,7 @@ def _read_failure_rule(rule: Fields, template: PodTemplate, per_index: int | Non
     rule.close()
     if codes is None:
         return PodFailurePolicyRule(action=action, conditions=tuple(map(_read_condition, conditions)))
-    operator = codes.choice("operator", ("In", "NotIn"), None)
-    if operator is None:
-        codes.fail("operator", "is missing; write In or NotIn")
+    operator = codes.required_choice("operator", ("In", "NotIn"), "In or NotIn")
     values = codes.integers("values")
     if not values:
         codes.fail("values", "is missing or empty; write exit codes, such as [42]")

@@ -11,7 +11,7 @@ from types import MappingProxyType
 
 from clusterproof.models.kubernetes.api.manifests import ModelledObject
 from clusterproof.models.kubernetes.api.other import OtherObject
-from clusterproof.models.kubernetes.manifests.autoscalers import read_autoscaler, read_autoscaler_v1
+from clusterproof.models.kubernetes.manifests.autoscalers import read_autoscaler
 from clusterproof.models.kubernetes.manifests.config_maps import read_config_map, read_secret
 from clusterproof.models.kubernetes.manifests.disruption_budgets import read_disruption_budget
 from clusterproof.models.kubernetes.manifests.errors import shortened
@@ -25,9 +25,8 @@ from clusterproof.models.kubernetes.manifests.services import read_service
 from clusterproof.models.kubernetes.manifests.sets import read_daemon_set, read_stateful_set
 from clusterproof.models.kubernetes.manifests.storage import read_claim, read_storage_class, read_volume
 from clusterproof.models.kubernetes.manifests.webhooks import (
-    read_mutating_webhooks,
     read_namespace,
-    read_validating_webhooks,
+    read_webhook_configuration,
 )
 from clusterproof.models.kubernetes.manifests.workloads import read_deployment, read_replica_set
 
@@ -35,13 +34,13 @@ Readers = Mapping[tuple[str, str], Callable[[Fields], ModelledObject | OtherObje
 """The function that reads an object, by apiVersion and kind."""
 
 READERS: Readers = {
-    ("admissionregistration.k8s.io/v1", "MutatingWebhookConfiguration"): read_mutating_webhooks,
-    ("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration"): read_validating_webhooks,
+    ("admissionregistration.k8s.io/v1", "MutatingWebhookConfiguration"): read_webhook_configuration,
+    ("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration"): read_webhook_configuration,
     ("apps/v1", "DaemonSet"): read_daemon_set,
     ("apps/v1", "Deployment"): read_deployment,
     ("apps/v1", "ReplicaSet"): read_replica_set,
     ("apps/v1", "StatefulSet"): read_stateful_set,
-    ("autoscaling/v1", "HorizontalPodAutoscaler"): read_autoscaler_v1,
+    ("autoscaling/v1", "HorizontalPodAutoscaler"): read_autoscaler,
     ("autoscaling/v2", "HorizontalPodAutoscaler"): read_autoscaler,
     ("batch/v1", "CronJob"): read_cron_job,
     ("batch/v1", "Job"): read_job,

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, is_null, node_at
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 
@@ -21,7 +21,7 @@ def flatten(node: Node, file: str) -> Iterator[Node]:
     if kind is None or not kind.endswith("List") or (items is None and kind != "List"):
         yield node
         return
-    if items is None or (isinstance(items.node, ScalarNode) and items.node.value is None):
+    if items is None or is_null(items.node):
         return
     if not isinstance(items.node, ListNode):
         raise ManifestError(file, items.line, "items", "must be a list of objects; write lines starting with -")
@@ -42,12 +42,8 @@ def _with_list_kind(item: MapNode, parent: Node, kind: str) -> MapNode:
 
 def text_at(node: Node, *path: str) -> str | None:
     """The string at a path, or None if there is none."""
-    for name in path:
-        entry = node.entries.get(name) if isinstance(node, MapNode) else None
-        if entry is None:
-            return None
-        node = entry.node
-    return node.value if isinstance(node, ScalarNode) and isinstance(node.value, str) else None
+    found = node_at(node, *path)
+    return found.value if isinstance(found, ScalarNode) and isinstance(found.value, str) else None
 
 
 def in_namespace(nodes: Iterable[Node], namespace: str) -> Iterator[Node]:

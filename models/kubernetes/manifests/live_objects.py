@@ -7,6 +7,7 @@ from typing import Any
 
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
+from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.manifests.certificates import CERTIFICATE_KEY
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
@@ -33,8 +34,6 @@ ROLLOUT = "Rollout"
 """The only custom kind whose whole spec a drill reads."""
 
 Object = dict[str, Any]
-Identity = tuple[str, str, str]
-"""Kind, namespace and name."""
 
 
 def reduced(item: Object) -> Object | None:

@@ -10,18 +10,9 @@ from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node, ScalarN
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, Syntax, read_labels
 
-NOT_MODELLED = (
-    "creationTimestamp",
-    "deletionGracePeriodSeconds",
-    "deletionTimestamp",
-    "generateName",
-    "generation",
-    "managedFields",
-    "ownerReferences",
-    "resourceVersion",
-    "selfLink",
-    "uid",
-)
+SERVER_FIELDS = ("generation", "managedFields", "ownerReferences", "resourceVersion", "selfLink", "uid")
+"""The metadata that the API server writes. Source: staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/types.go"""
+NOT_MODELLED = (*SERVER_FIELDS, "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generateName")
 GENERATED = "xxxxx"
 """Stands for the random characters that the API server appends to a generateName."""
 
@@ -77,9 +68,7 @@ def _generated_name(top: Fields, metadata: Fields) -> str:
 
 def read_template_metadata(template: Fields) -> tuple[dict[str, str], dict[str, str]]:
     """The labels and annotations of a pod template. A name or namespace there has no effect."""
-    metadata = template.fields("metadata")
-    if metadata is None:
-        return {}, {}
+    metadata = template.fields_or_empty("metadata")
     labels = read_labels(metadata, "labels")
     annotations = metadata.text_map("annotations")
     metadata.close((*NOT_MODELLED, "name", "namespace", "finalizers"))

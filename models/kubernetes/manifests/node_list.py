@@ -92,14 +92,14 @@ def _read_node(top: Fields) -> NodeSpec:
     metadata = top.required_fields("metadata", "write metadata: {name: NODE}")
     name = metadata.required_text("name", "write the name of the node")
     labels = metadata.text_map("labels")
-    spec, status = top.fields("spec"), top.fields("status")
+    spec, status = top.fields_or_empty("spec"), top.fields_or_empty("status")
     return NodeSpec(
         name=name,
         role=CONTROL_PLANE if any(label in labels for label in CONTROL_PLANE_LABELS) else WORKER,
         labels={HOSTNAME: name, **labels},
-        taints=() if spec is None else _read_taints(spec),
-        allocatable={**DEFAULT_ALLOCATABLE, **({} if status is None else read_resource_amounts(status, "allocatable"))},
-        unschedulable=spec is not None and spec.boolean("unschedulable", default=False),
+        taints=_read_taints(spec),
+        allocatable={**DEFAULT_ALLOCATABLE, **read_resource_amounts(status, "allocatable")},
+        unschedulable=spec.boolean("unschedulable", default=False),
     )
 
 
@@ -120,10 +120,9 @@ def _read_taints(spec: Fields) -> tuple[Taint, ...]:
 
 def _read_version(top: Fields, *, is_exact: bool) -> str:
     """The version of the kubelet, which is never newer than the API server."""
-    status = top.fields("status")
-    info = None if status is None else status.fields("nodeInfo")
-    given = None if info is None else info.text("kubeletVersion", None)
-    if info is None or not given:
+    info = top.fields_or_empty("status").fields_or_empty("nodeInfo")
+    given = info.text("kubeletVersion", None)
+    if not given:
         return DEFAULT_VERSION
     try:
         return known_version(given) if is_exact else nearest_version(given)

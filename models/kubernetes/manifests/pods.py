@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Generator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import Any
 
 from attrs import evolve
 
@@ -25,7 +24,7 @@ from clusterproof.models.kubernetes.manifests.probes import check_pre_stop_sleep
 from clusterproof.models.kubernetes.manifests.references import with_references
 from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.manifests.scheduling import read_affinity, read_tolerations, read_topology_spread
-from clusterproof.models.kubernetes.manifests.volumes import read_volumes
+from clusterproof.models.kubernetes.manifests.volumes import with_volumes
 
 NOT_MODELLED = (
     "activeDeadlineSeconds",
@@ -62,8 +61,7 @@ def read_pod(top: Fields) -> Pod:
     """A pod without a controller."""
     metadata = read_metadata(top)
     spec = top.required_fields("spec", "write the pod's spec with its containers")
-    read = with_references(read_pod_spec(spec), spec)
-    pod = Pod(metadata=metadata, spec=_with_annotations(read, metadata.annotations), source=top.source)
+    pod = Pod(metadata=metadata, spec=_read_spec(spec, metadata.annotations), source=top.source)
     top.close(("status",))
     return pod
 
@@ -79,30 +77,25 @@ def read_pod_template(
     template = workload.required_fields("template", "write the pod template (render patches first)")
     labels, annotations = read_template_metadata(template)
     spec_fields = template.required_fields("spec", "write the template's spec with its containers")
-    spec = read_pod_spec(spec_fields, claims)
-    spec = with_references(spec, spec_fields, claims)
+    spec = _read_spec(spec_fields, annotations, claims)
     if spec.restart_policy not in restart_policies:
         words = " or ".join(restart_policies)
         spec_fields.fail("restartPolicy", f"is {spec.restart_policy}; write {words}, no other is allowed here")
     template.close()
-    return PodTemplate(labels=labels, annotations=annotations, spec=_with_annotations(spec, annotations))
+    return PodTemplate(labels=labels, annotations=annotations, spec=spec)
 
 
-def _with_annotations(spec: PodSpec, annotations: Mapping[str, str]) -> PodSpec:
-    """The spec with the violations of Pod Security in the pod's annotations."""
-    return evolve(spec, security=(*spec.security, *evaluate_annotations(annotations)))
-
-
-def read_pod_spec(spec: Fields, made_claims: Collection[str] = ()) -> PodSpec:
+def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collection[str] = ()) -> PodSpec:
     """The spec of a pod with its defaults, before admission.
 
+    annotations: those of the pod, which may violate Pod Security, too.
     made_claims: the volumeClaimTemplates of a StatefulSet, which replace volumes with the same names.
     """
     affinity, class_name = read_affinity(spec), DNS_SUBDOMAIN.optional(spec, "priorityClassName")
     host_network = spec.boolean("hostNetwork", default=False)
     containers, init_containers = _read_containers(spec, host_network=host_network)
-    volumes = read_volumes(spec, made_claims)
-    read = PodSpec(
+    read = evolve(
+        with_volumes(affinity, spec, made_claims),
         containers=containers,
         init_containers=init_containers,
         restart_policy=spec.choice("restartPolicy", ("Always", "OnFailure", "Never"), "Always"),
@@ -110,22 +103,12 @@ def read_pod_spec(spec: Fields, made_claims: Collection[str] = ()) -> PodSpec:
         node_name=DNS_SUBDOMAIN.optional(spec, "nodeName") or None,
         scheduling_gates=_read_scheduling_gates(spec),
         node_selector=read_labels(spec, "nodeSelector"),
-        required_node_affinity=affinity.node,
-        required_pod_affinity=affinity.pod,
-        required_pod_anti_affinity=affinity.pod_anti,
-        preferred_node_affinity=affinity.preferred_node,
-        preferred_pod_affinity=affinity.preferred_pod,
-        preferred_pod_anti_affinity=affinity.preferred_pod_anti,
         topology_spread_constraints=read_topology_spread(spec),
         tolerations=read_tolerations(spec),
         priority=SYSTEM_PRIORITIES.get(class_name, spec.integer("priority", 0)),
         priority_class_name=class_name,
         preemption_policy=spec.choice("preemptionPolicy", POLICIES, POLICIES[0]),
         host_network=host_network,
-        config_map_volumes=volumes.config_maps,
-        has_empty_dir=volumes.has_empty_dir,
-        has_host_path=volumes.has_host_path,
-        claims=volumes.claims,
         requests=_read_requests(spec, containers),
         limits=read_resources(spec)[1],
         overhead=read_container_amounts(spec, "overhead"),
@@ -134,12 +117,9 @@ def read_pod_spec(spec: Fields, made_claims: Collection[str] = ()) -> PodSpec:
     for fields, container in zip(all_fields, (*containers, *init_containers), strict=True):
         check_pre_stop_sleep(fields, container.pre_stop_sleep_seconds, read.termination_grace_period_seconds)
     spec.close(NOT_MODELLED)
-    return evolve(read, not_modelled=spec.not_modelled(), security=evaluate_pod(_plain_spec(spec)))
-
-
-def _plain_spec(spec: Fields) -> Mapping[str, Any]:
-    found = plain(spec.node)
-    return found if isinstance(found, dict) else {}
+    written = plain(spec.node)
+    security = (*evaluate_pod(written if isinstance(written, dict) else {}), *evaluate_annotations(annotations))
+    return with_references(evolve(read, not_modelled=spec.not_modelled(), security=security), spec, made_claims)
 
 
 def _read_grace(spec: Fields) -> int:

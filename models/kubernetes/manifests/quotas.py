@@ -48,9 +48,7 @@ def read_limit_range(top: Fields) -> LimitRange:
         if "/" in custom:  # Kubernetes does not enforce a custom type
             others.append(f"limits of type {custom}")
             continue
-        kind = fields.choice("type", TYPES, None)
-        if kind is None:
-            fields.fail("type", "is missing; write Container or Pod")
+        kind = fields.required_choice("type", TYPES, "Container or Pod")
         ratio = read_resource_amounts(fields, "maxLimitRequestRatio", rounded_amount)
         others += [f"maxLimitRequestRatio of a {kind}"] if ratio else []
         item = _read_item(fields, kind)

@@ -44,8 +44,7 @@ def with_references(read: PodSpec, spec: Fields, claims: Collection[str] = ()) -
     for volume in volumes:
         keys += _keys_of_files(volume, "secretName")
         secrets += filter(None, [_required_name(volume, "secret", "secretName")])
-        projected = volume.fields("projected")
-        for source in () if projected is None else projected.items("sources"):
+        for source in volume.fields_or_empty("projected").items("sources"):
             keys += _keys_of_files(source, "name")
             secrets += filter(None, [_required_name(source, "secret", "name")])
     secrets += (key.name for key in keys if key.kind == "Secret")

@@ -11,7 +11,15 @@ from attrs import Factory, evolve
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.setters import FieldPath, Setters, setter_of
-from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ParsedDocument, ScalarNode
+from clusterproof.models.kubernetes.api.yaml_nodes import (
+    Entry,
+    ListNode,
+    MapNode,
+    Node,
+    ParsedDocument,
+    ScalarNode,
+    node_at,
+)
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.lists import text_at
@@ -104,15 +112,6 @@ class Resource(ParsedDocument):
             entry = node.entries[name]
             node, line = entry.node, entry.line
         return setter_of(self.setters, path) or Source(self.file, line)
-
-
-def node_at(node: Node, *path: str) -> Node | None:
-    """The node at a path, None if there is none."""
-    for name in path:
-        if not isinstance(node, MapNode) or name not in node.entries:
-            return None
-        node = node.entries[name].node
-    return node
 
 
 def value_of(node: Node) -> Any:

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import (
     NodeSelectorTerm,
     PodAffinityTerm,
+    PodSpec,
     PreferredSchedulingTerm,
     Toleration,
     TopologySpreadConstraint,
@@ -34,34 +34,22 @@ MAX_WEIGHT = 100
 _KEY_HINT = "write a node label such as kubernetes.io/hostname"
 
 
-@frozen(kw_only=True)
-class Affinity:
-    """The terms of a pod's affinity: required ones filter, preferred ones change scores."""
-
-    node: tuple[NodeSelectorTerm, ...] | None = None
-    pod: tuple[PodAffinityTerm, ...] = ()
-    pod_anti: tuple[PodAffinityTerm, ...] = ()
-    preferred_node: tuple[PreferredSchedulingTerm, ...] = ()
-    preferred_pod: tuple[WeightedPodAffinityTerm, ...] = ()
-    preferred_pod_anti: tuple[WeightedPodAffinityTerm, ...] = ()
-
-
-def read_affinity(spec: Fields) -> Affinity:
-    """The affinity of a pod."""
+def read_affinity(spec: Fields) -> PodSpec:
+    """A spec with only the affinity of a pod: required terms filter, preferred ones change scores."""
     affinity = spec.fields("affinity")
     if affinity is None:
-        return Affinity()
+        return PodSpec()
     node, preferred_node = _read_node_affinity(affinity)
     pod, preferred_pod = _read_pod_affinity(affinity, "podAffinity")
     pod_anti, preferred_pod_anti = _read_pod_affinity(affinity, "podAntiAffinity")
     affinity.close()
-    return Affinity(
-        node=node,
-        pod=pod,
-        pod_anti=pod_anti,
-        preferred_node=preferred_node,
-        preferred_pod=preferred_pod,
-        preferred_pod_anti=preferred_pod_anti,
+    return PodSpec(
+        required_node_affinity=node,
+        required_pod_affinity=pod,
+        required_pod_anti_affinity=pod_anti,
+        preferred_node_affinity=preferred_node,
+        preferred_pod_affinity=preferred_pod,
+        preferred_pod_anti_affinity=preferred_pod_anti,
     )
 
 
@@ -187,9 +175,9 @@ def read_topology_spread(spec: Fields) -> tuple[TopologySpreadConstraint, ...]:
 
 
 def _read_constraint(fields: Fields) -> TopologySpreadConstraint:
-    when_unsatisfiable = fields.choice("whenUnsatisfiable", ("DoNotSchedule", "ScheduleAnyway"), None)
-    if when_unsatisfiable is None:
-        fields.fail("whenUnsatisfiable", "is missing; write DoNotSchedule or ScheduleAnyway")
+    when_unsatisfiable = fields.required_choice(
+        "whenUnsatisfiable", ("DoNotSchedule", "ScheduleAnyway"), "DoNotSchedule or ScheduleAnyway"
+    )
     constraint = TopologySpreadConstraint(
         max_skew=fields.required_integer("maxSkew", minimum=1),
         topology_key=fields.required_text("topologyKey", _KEY_HINT),

@@ -76,7 +76,7 @@ class SecretValues:
 
     def learn(self, resources: Iterable[Resource]) -> None:
         """Remember the values of the Secrets among some objects."""
-        for secret in filter(_is_secret, resources):
+        for secret in (each for each in resources if each.kind == "Secret"):
             for section in _DATA:
                 self.add_all(secret.part(section))
             for key in secret.keys("data"):
@@ -153,10 +153,6 @@ class SecretValues:
         if is_free and isinstance(value, int) and str(value) in self.values:
             return 0
         return self._without_values(value) if is_free and isinstance(value, str) else value
-
-
-def _is_secret(resource: Resource) -> bool:
-    return resource.kind == "Secret"
 
 
 def _only_keys(data: Any) -> Any:

@@ -36,9 +36,7 @@ def read_requirement(fields: Fields, operators: tuple[str, ...], syntax: Syntax 
     syntax: the rules for the values; None where the API server accepts any value.
     """
     key = LABEL_KEY.required(fields, "key", "write the label's key")
-    operator = fields.choice("operator", operators, None)
-    if operator is None:
-        fields.fail("operator", f"is missing; write one of {', '.join(operators)}")
+    operator = fields.required_choice("operator", operators)
     values = fields.texts("values")
     if operator in ("In", "NotIn") and not values:
         fields.fail("values", f"{operator} needs at least one value; write values: [...]")

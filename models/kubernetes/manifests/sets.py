@@ -8,8 +8,6 @@ pkg/apis/apps/validation/validation.go (ValidateStatefulSetSpec, ValidateDaemonS
 
 from __future__ import annotations
 
-from typing import NamedTuple
-
 from clusterproof.models.kubernetes.api import DaemonSet, IntOrPercent, StatefulSet, defaults
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX, Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
@@ -18,7 +16,7 @@ from clusterproof.models.kubernetes.manifests.pods import read_pod_template
 from clusterproof.models.kubernetes.manifests.rules import read_count_or_percent, unless_disabled
 from clusterproof.models.kubernetes.manifests.selectors import read_workload_selector
 from clusterproof.models.kubernetes.manifests.storage import read_claim_templates
-from clusterproof.models.kubernetes.manifests.workloads import SPEC_HINT
+from clusterproof.models.kubernetes.manifests.workloads import SPEC_HINT, ZERO, read_rolling_update
 
 STRATEGIES = ("RollingUpdate", "OnDelete")
 POLICIES = ("OrderedReady", "Parallel")
@@ -70,7 +68,7 @@ def _read_stateful_strategy(spec: Fields) -> tuple[str, int, IntOrPercent | None
 
 def _read_max_unavailable(rolling: Fields) -> IntOrPercent | None:
     max_unavailable = read_count_or_percent(rolling, "maxUnavailable")
-    if max_unavailable in (0, "0%"):
+    if max_unavailable in ZERO:
         rolling.fail("maxUnavailable", "is 0, so that no pod could ever be updated; write 1 for example")
     return max_unavailable
 
@@ -101,25 +99,19 @@ def _read_start(spec: Fields) -> int:
     return start
 
 
-class _DaemonStrategy(NamedTuple):
-    kind: str = "RollingUpdate"
-    max_surge: IntOrPercent = defaults.DAEMON_SET_UPDATE["maxSurge"]
-    max_unavailable: IntOrPercent = defaults.DAEMON_SET_UPDATE["maxUnavailable"]
-
-
 def read_daemon_set(top: Fields) -> DaemonSet:
     """A DaemonSet with its defaults."""
     metadata = read_metadata(top)
     spec = top.required_fields("spec", SPEC_HINT)
     template = read_pod_template(spec)
-    strategy = _read_daemon_strategy(spec)
+    strategy, max_surge, max_unavailable = _read_daemon_strategy(spec)
     daemon_set = DaemonSet(
         metadata=metadata,
         selector=read_workload_selector(spec, template.labels),
         template=template,
-        strategy=strategy.kind,
-        max_surge=strategy.max_surge,
-        max_unavailable=strategy.max_unavailable,
+        strategy=strategy,
+        max_surge=max_surge,
+        max_unavailable=max_unavailable,
         min_ready_seconds=spec.integer("minReadySeconds", 0, minimum=0),
         revision_history_limit=spec.integer(
             "revisionHistoryLimit", defaults.DAEMON_SET["revisionHistoryLimit"], minimum=0
@@ -131,26 +123,15 @@ def read_daemon_set(top: Fields) -> DaemonSet:
     return daemon_set
 
 
-def _read_daemon_strategy(spec: Fields) -> _DaemonStrategy:
-    """Exactly one of maxSurge and maxUnavailable must be 0. Source: ValidateRollingUpdateDaemonSet."""
-    strategy = spec.fields("updateStrategy")
-    if strategy is None:
-        return _DaemonStrategy()
+def _read_daemon_strategy(spec: Fields) -> tuple[str, IntOrPercent, IntOrPercent]:
+    """The type, maxSurge and maxUnavailable, of which exactly one must be 0. Source: ValidateRollingUpdateDaemonSet."""
+    strategy, default = spec.fields_or_empty("updateStrategy"), defaults.DAEMON_SET_UPDATE
     kind = strategy.choice("type", STRATEGIES, "RollingUpdate")
-    rolling = strategy.fields("rollingUpdate")
+    rolling = strategy.fields_or_empty("rollingUpdate")
     strategy.close()
-    if rolling is None or kind == "OnDelete":
-        return _DaemonStrategy(kind)
-    given_surge, given_unavailable = (
-        read_count_or_percent(rolling, "maxSurge"),
-        read_count_or_percent(rolling, "maxUnavailable"),
-    )
-    surge = _DaemonStrategy().max_surge if given_surge is None else given_surge
-    unavailable = _DaemonStrategy().max_unavailable if given_unavailable is None else given_unavailable
-    surges, spares = surge not in (0, "0%"), unavailable not in (0, "0%")
-    if surges and spares:
+    if kind == "OnDelete":
+        return kind, default["maxSurge"], default["maxUnavailable"]
+    surge, unavailable = read_rolling_update(rolling, default, max_surge_percent=100)
+    if surge not in ZERO and unavailable not in ZERO:
         rolling.fail("maxSurge", f"may not be set while maxUnavailable is {unavailable}; write maxUnavailable: 0")
-    if not surges and not spares:
-        rolling.fail("maxUnavailable", "is 0 and so is maxSurge, so nothing could ever change; write 1 for one")
-    rolling.close()
-    return _DaemonStrategy(kind, surge, unavailable)
+    return kind, surge, unavailable

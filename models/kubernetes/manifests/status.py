@@ -19,7 +19,7 @@ from clusterproof.models.kubernetes.api.status import (
     PodStatus,
     WorkloadStatus,
 )
-from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node
+from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node, node_at
 from clusterproof.models.kubernetes.manifests.certificates import read_managed_certificate, read_secret_certificate
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -163,6 +163,5 @@ class StatusReader:
 
 def _replicas(spec: Fields) -> int:
     """The replicas of a specification. Its own reader reports a mistake in them."""
-    entry = spec.node.entries.get("replicas")
-    value = getattr(entry and entry.node, "value", 1)
+    value = getattr(node_at(spec.node, "replicas"), "value", 1)
     return value if type(value) is int else 1

@@ -100,8 +100,7 @@ def read_volume(top: Fields) -> PersistentVolume:
     """A PersistentVolume."""
     metadata = read_metadata(top, namespaced=False)
     spec = top.required_fields("spec", "write capacity, accessModes and where the volume is")
-    affinity = spec.fields("nodeAffinity")
-    required = None if affinity is None else affinity.fields("required")
+    required = spec.fields_or_empty("nodeAffinity").fields("required")
     terms = None if required is None else tuple(map(read_node_selector_term, required.items("nodeSelectorTerms")))
     if spec.has("local") and not terms:
         spec.fail("nodeAffinity", "is missing; a local volume needs the node that it is on")

@@ -13,25 +13,17 @@ from attrs import Factory, evolve
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, node_at
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.kinds import REMOVED
 from clusterproof.models.kubernetes.manifests.lists import text_at
+from clusterproof.models.kubernetes.manifests.metadata import SERVER_FIELDS
 from clusterproof.models.kubernetes.manifests.volumes import ROOT_CERTIFICATE
 
 WORKLOADS = ("CronJob", "DaemonSet", "Deployment", "Job", "ReplicaSet", "StatefulSet")
 MADE_BY_CONTROLLERS = ("ControllerRevision", "EndpointSlice", "Endpoints", "Event", "Lease", "Node")
 MADE_IN_EACH_NAMESPACE = (("ConfigMap", ROOT_CERTIFICATE), ("ServiceAccount", "default"))
 
-SERVER_FIELDS = (
-    "generation",
-    "managedFields",
-    "ownerReferences",
-    "resourceVersion",
-    "selfLink",
-    "uid",
-)
-"""The metadata that the API server writes. Source: staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/types.go"""
 
 MADE_IN_SPEC = {
     "Job": ("manualSelector", "selector"),
@@ -99,23 +91,17 @@ def is_made_by_owner(node: MapNode) -> bool:
 
 def is_stored(node: MapNode) -> bool:
     """Whether an object comes from a cluster: it has a status, or metadata that only the API server writes."""
-    metadata, status = node.entries.get("metadata"), node.entries.get("status")
-    given = metadata.node.entries if metadata is not None and isinstance(metadata.node, MapNode) else {}
-    has_status = status is not None and isinstance(status.node, MapNode) and bool(status.node.entries)
-    return has_status or not {*SERVER_FIELDS, "ownerReferences"}.isdisjoint(given)
+    status = node_at(node, "status")
+    has_status = isinstance(status, MapNode) and bool(status.entries)
+    return has_status or any(node_at(node, "metadata", name) for name in SERVER_FIELDS)
 
 
 def _controller_of(node: MapNode) -> KindAndName | None:
     """Kind and name of the controller of an object."""
-    metadata = node.entries["metadata"].node if "metadata" in node.entries else None
-    references = metadata.entries.get("ownerReferences") if isinstance(metadata, MapNode) else None
-    for each in references.node.items if references is not None and isinstance(references.node, ListNode) else ():
-        is_controller = each.entries.get("controller") if isinstance(each, MapNode) else None
-        if (
-            is_controller is not None
-            and isinstance(is_controller.node, ScalarNode)
-            and is_controller.node.value is True
-        ):
+    references = node_at(node, "metadata", "ownerReferences")
+    for each in references.items if isinstance(references, ListNode) else ():
+        is_controller = node_at(each, "controller")
+        if isinstance(is_controller, ScalarNode) and is_controller.value is True:
             return text_at(each, "kind") or "", text_at(each, "name") or ""
     return None
 
@@ -160,7 +146,7 @@ def _in_current_api(node: MapNode) -> MapNode:
     if removed is None or spec is None or not isinstance(spec.node, MapNode):
         return node
     # Metrics had another form, and an empty selector of a budget selected no pod.
-    selector = getattr(spec.node.entries.get("selector"), "node", None)
+    selector = node_at(spec.node, "selector")
     dropped = ("metrics", *(["selector"] if isinstance(selector, MapNode) and not selector.entries else []))
     current = Entry(node.line, ScalarNode(removed[1], removed[1], node.line))
     kept = Entry(spec.line, _without(spec.node, *dropped))

@@ -27,16 +27,14 @@ _JOB = {
 _MUTABLE_WHILE_SUSPENDED = ("nodeAffinity", "nodeSelector", "resources", "schedulingGates", "tolerations")
 """Resources may change only behind a feature gate, which is assumed to be on."""
 
-IMMUTABLE_IN_MODEL: Mapping[str, tuple[str, Mapping[str, str]]] = {
-    "CronJob": (
-        "cron_jobs",
-        {"schedule": "spec.schedule"} | {f"job.{name}": f"spec.jobTemplate.spec.{path}" for name, path in _JOB.items()},
-    ),
-    "Job": ("jobs", {name: f"spec.{path}" for name, path in _JOB.items()}),
-    "Pod": ("pods", {"spec": "spec"}),
-    "ReplicaSet": ("replica_sets", {"template": "spec.template", "min_ready_seconds": "spec.minReadySeconds"}),
+IMMUTABLE_IN_MODEL: Mapping[str, Mapping[str, str]] = {
+    "CronJob": {"schedule": "spec.schedule"}
+    | {f"job.{name}": f"spec.jobTemplate.spec.{path}" for name, path in _JOB.items()},
+    "Job": {name: f"spec.{path}" for name, path in _JOB.items()},
+    "Pod": {"spec": "spec"},
+    "ReplicaSet": {"template": "spec.template", "min_ready_seconds": "spec.minReadySeconds"},
 }
-"""The fields that cannot change in a check, by kind: the attribute of `Manifests`, and the path of each field."""
+"""The fields that cannot change in a check, by kind, each with its path."""
 
 
 @frozen
@@ -127,8 +125,8 @@ def _read_objects(manifests: Manifests) -> dict[tuple[str, str, str], Any]:
     """The objects with fields that cannot change in a check, by kind, namespace and name."""
     return {
         (kind, each.metadata.namespace, each.metadata.name): each
-        for kind, (field, _) in IMMUTABLE_IN_MODEL.items()
-        for each in getattr(manifests, field)
+        for kind in IMMUTABLE_IN_MODEL
+        for each in manifests.of_kinds(kind)
     }
 
 
@@ -169,7 +167,7 @@ def _refuse_unsupported(old: WrittenObject, new: WrittenObject, was_read: object
 
 
 def _changed(kind: str, old: object, new: object) -> Iterator[str]:
-    _, fields = IMMUTABLE_IN_MODEL[kind]
+    fields = IMMUTABLE_IN_MODEL[kind]
     return (path for name, path in fields.items() if attrgetter(name)(old) != attrgetter(name)(new))
 
 

@@ -7,56 +7,22 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from clusterproof.data_classes import frozen
+from attrs import evolve
+
+from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.manifests import storage
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.rules import at_most_one_of, refuse_repeats
 
 ROOT_CERTIFICATE = "kube-root-ca.crt"
 """A ConfigMap that a controller creates in each namespace. Source: pkg/controller/certificates/rootcacertpublisher"""
 
-VOLUME_SOURCES = (
-    "awsElasticBlockStore",
-    "azureDisk",
-    "azureFile",
-    "cephfs",
-    "cinder",
-    "csi",
-    "downwardAPI",
-    "emptyDir",
-    "ephemeral",
-    "fc",
-    "flexVolume",
-    "flocker",
-    "gcePersistentDisk",
-    "gitRepo",
-    "glusterfs",
-    "hostPath",
-    "image",
-    "iscsi",
-    "nfs",
-    "photonPersistentDisk",
-    "portworxVolume",
-    "quobyte",
-    "rbd",
-    "scaleIO",
-    "secret",
-    "storageos",
-    "vsphereVolume",
-)
-"""The sources that are not modelled."""
+_ONLY_IN_PODS = ("downwardAPI", "emptyDir", "ephemeral", "gitRepo", "image", "secret")
+VOLUME_SOURCES = sorted({*storage.VOLUME_SOURCES, *_ONLY_IN_PODS} - {"local"})
+"""The sources that are not modelled. Only a PersistentVolume can be local."""
 
 # Versions that do not know image volumes drop them before they count the sources.
 _EXCLUSIVE = ("configMap", "persistentVolumeClaim", "projected", *(each for each in VOLUME_SOURCES if each != "image"))
-
-
-@frozen
-class Volumes:
-    """The ConfigMaps and claims that must exist before the pod's containers start, and the kinds of local data."""
-
-    config_maps: tuple[str, ...]
-    claims: tuple[str, ...]
-    has_empty_dir: bool
-    has_host_path: bool
 
 
 def volumes_of(spec: Fields, made_claims: Collection[str]) -> list[Fields]:
@@ -64,8 +30,8 @@ def volumes_of(spec: Fields, made_claims: Collection[str]) -> list[Fields]:
     return [volume for volume in spec.items("volumes") if volume.text("name", "") not in made_claims]
 
 
-def read_volumes(spec: Fields, made_claims: Collection[str]) -> Volumes:
-    """The ConfigMaps, claims and emptyDirs among the volumes. A volume without a source is an emptyDir."""
+def with_volumes(read: PodSpec, spec: Fields, made_claims: Collection[str]) -> PodSpec:
+    """The spec with the ConfigMaps, claims and local data among its volumes. One without a source is an emptyDir."""
     volumes = volumes_of(spec, made_claims)
     refuse_repeats(((each, each.required_text("name", "write the volume's name")) for each in volumes), "name")
     config_maps: list[str] = []
@@ -85,8 +51,13 @@ def read_volumes(spec: Fields, made_claims: Collection[str]) -> Volumes:
             claim.ignore("readOnly")
             claim.close()
         volume.close(VOLUME_SOURCES)
-    has_host_path = any(volume.has("hostPath") for volume in volumes)
-    return Volumes(tuple(dict.fromkeys(config_maps)), tuple(dict.fromkeys(claims)), has_empty_dir, has_host_path)
+    return evolve(
+        read,
+        config_map_volumes=tuple(dict.fromkeys(config_maps)),
+        claims=tuple(dict.fromkeys(claims)),
+        has_empty_dir=has_empty_dir,
+        has_host_path=any(volume.has("hostPath") for volume in volumes),
+    )
 
 
 def _read_config_map_source(volume: Fields) -> list[str]:

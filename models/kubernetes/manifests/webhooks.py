@@ -20,30 +20,20 @@ OPERATIONS = ("CREATE", "UPDATE", "DELETE", "CONNECT", "*")
 SCOPES = ("Cluster", "Namespaced", "*")
 
 
-def read_validating_webhooks(top: Fields) -> WebhookConfiguration:
-    """A ValidatingWebhookConfiguration."""
-    return _read_configuration(top, "ValidatingWebhookConfiguration")
-
-
-def read_mutating_webhooks(top: Fields) -> WebhookConfiguration:
-    """A MutatingWebhookConfiguration."""
-    return _read_configuration(top, "MutatingWebhookConfiguration")
-
-
 def read_namespace(top: Fields) -> Namespace:
     """A Namespace."""
     metadata = read_metadata(top, syntax=DNS_LABEL, namespaced=False)
     refuse_unknown_policy(top.required_fields("metadata", ""), metadata.labels)
-    spec = top.fields("spec")
-    if spec is not None:
-        spec.ignore("finalizers")
-        spec.close()
+    spec = top.fields_or_empty("spec")
+    spec.ignore("finalizers")
+    spec.close()
     top.close(("status",))
     return Namespace(metadata=metadata, source=top.source)
 
 
-def _read_configuration(top: Fields, kind: str) -> WebhookConfiguration:
-    metadata = read_metadata(top, namespaced=False)
+def read_webhook_configuration(top: Fields) -> WebhookConfiguration:
+    """A ValidatingWebhookConfiguration or MutatingWebhookConfiguration."""
+    kind, metadata = top.text("kind", ""), read_metadata(top, namespaced=False)
     items = top.items("webhooks")
     webhooks = tuple(_read_webhook(fields, kind) for fields in items)
     refuse_repeats(zip(items, (each.name for each in webhooks), strict=True), "name")

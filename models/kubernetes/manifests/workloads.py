@@ -6,6 +6,7 @@ pkg/apis/apps/v1/defaults.go (SetDefaults_Deployment), pkg/apis/apps/validation/
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import TypeVar
 
 from clusterproof.models.kubernetes.api import (
@@ -25,8 +26,9 @@ from clusterproof.models.kubernetes.manifests.selectors import read_workload_sel
 
 ReplicatedWorkload = TypeVar("ReplicatedWorkload", ReplicaSet, Rollout)
 
-DEFAULT_SHARE: str = defaults.DEPLOYMENT_UPDATE["maxSurge"]
 SPEC_HINT = "write the spec with selector and template (render patches first)"
+
+ZERO = (0, "0%")
 
 
 def read_deployment(top: Fields) -> Deployment:
@@ -65,30 +67,27 @@ def read_deployment(top: Fields) -> Deployment:
 
 def _read_strategy(spec: Fields) -> tuple[str, IntOrPercent, IntOrPercent]:
     """The strategy's type, maxSurge and maxUnavailable; the last two have no effect for Recreate."""
-    strategy = spec.fields("strategy")
-    if strategy is None:
-        return "RollingUpdate", DEFAULT_SHARE, DEFAULT_SHARE
+    strategy = spec.fields_or_empty("strategy")
     kind = strategy.choice("type", ("RollingUpdate", "Recreate"), "RollingUpdate")
-    rolling = strategy.fields("rollingUpdate")
-    if kind == "Recreate" and rolling is not None:
+    rolling = strategy.fields_or_empty("rollingUpdate")
+    if kind == "Recreate" and strategy.has("rollingUpdate"):
         strategy.fail("rollingUpdate", "may not be given with type: Recreate; remove it or write type: RollingUpdate")
     strategy.close()
-    if rolling is None:
-        return kind, DEFAULT_SHARE, DEFAULT_SHARE
-    max_surge = read_count_or_percent(rolling, "maxSurge", percent_maximum=None)
-    max_unavailable = read_count_or_percent(rolling, "maxUnavailable")
-    if _is_zero(max_surge) and _is_zero(max_unavailable):
+    return kind, *read_rolling_update(rolling, defaults.DEPLOYMENT_UPDATE, max_surge_percent=None)
+
+
+def read_rolling_update(
+    rolling: Fields, default: Mapping[str, IntOrPercent], *, max_surge_percent: int | None
+) -> tuple[IntOrPercent, IntOrPercent]:
+    """maxSurge and maxUnavailable, which must not both be 0."""
+    given = read_count_or_percent(rolling, "maxSurge", percent_maximum=max_surge_percent)
+    surge = default["maxSurge"] if given is None else given
+    given = read_count_or_percent(rolling, "maxUnavailable")
+    unavailable = default["maxUnavailable"] if given is None else given
+    if surge in ZERO and unavailable in ZERO:
         rolling.fail("maxUnavailable", "is 0 and so is maxSurge, so nothing could ever change; write 1 for one")
     rolling.close()
-    return (
-        kind,
-        DEFAULT_SHARE if max_surge is None else max_surge,
-        DEFAULT_SHARE if max_unavailable is None else max_unavailable,
-    )
-
-
-def _is_zero(value: IntOrPercent | None) -> bool:
-    return value in (0, "0%")
+    return surge, unavailable
 
 
 def read_replica_set(top: Fields) -> ReplicaSet:

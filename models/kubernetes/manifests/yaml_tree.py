@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, Scalar, ScalarNode
+from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, Scalar, ScalarNode, is_null
 from clusterproof.models.kubernetes.manifests.allowance import TOO_MANY_VALUES, Allowance
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.yaml_scalars import resolve
@@ -56,7 +56,7 @@ def parse_documents(
 
     def composed(parser: Any) -> tuple[Node, ...]:
         composer = _Composer(parser.get_event, allowance.nodes, needed, unique_keys=unique_keys)
-        documents = tuple(document for document in composer.documents() if not _is_null(document))
+        documents = tuple(document for document in composer.documents() if not is_null(document))
         allowance.nodes = composer.nodes_left
         return documents
 
@@ -86,10 +86,6 @@ def _syntax_error(error: Exception, text: str, file: str) -> ManifestError:
         problem, line = error.problem or error.context or "cannot be parsed", mark.line + 1 if mark else 1
     hint = _template_hint(text) or _character_hint(text, line)
     return ManifestError(file, line, "YAML", f"not valid YAML: {problem}{hint}")
-
-
-def _is_null(node: Node) -> bool:
-    return isinstance(node, ScalarNode) and node.value is None
 
 
 def _character_hint(text: str, line: int) -> str:
