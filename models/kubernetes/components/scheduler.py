@@ -22,7 +22,7 @@ from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, OwnerId, PodId
 from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.models.kubernetes.state.template_hashes import hash_label
+from clusterproof.models.kubernetes.state.template_hashes import distinct_hash_label
 
 scheduler = Component("scheduler", runs_when=scheduler_runs, fair=weak)
 
@@ -67,7 +67,7 @@ def from_template(
         volumes=usable,
         namespace=namespace,
         namespace_labels=scope.namespace_labels.get(namespace, {}),
-        labels={**template.labels, **hash_label(scope, owner)},
+        labels={**template.labels, **distinct_hash_label(scope, owner)},
         spec=template.spec,
         node=node,
         terminating=terminating,

@@ -22,7 +22,7 @@ from clusterproof.models.kubernetes.state.names import (
     StatefulSetId,
 )
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.models.kubernetes.state.template_hashes import replica_set_selector
+from clusterproof.models.kubernetes.state.template_hashes import distinct_hash_label, replica_set_selector
 
 
 def best_nodes(
@@ -57,7 +57,7 @@ def selector_of_controller(scope: ClusterScope, owner: OwnerId | None) -> LabelS
     """The selector of the ReplicaSet or StatefulSet that owns a pod; other owners do not count."""
     r, revision = ReplicaSetId(owner or ""), scope.controller_revisions.get(ControllerRevisionId(owner or ""))
     if r in scope.replica_sets:
-        return replica_set_selector(scope, r)
+        return replica_set_selector(scope, r, distinct_hash_label(scope, r))
     if revision is None or revision.kind != "StatefulSet":
         return None
     return scope.stateful_sets[StatefulSetId(revision.owner)].manifests[0].selector

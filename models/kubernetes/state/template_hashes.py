@@ -31,13 +31,18 @@ def hash_label(scope: ClusterScope, owner: OwnerId | None) -> Labels:
     return {CONTROLLER_REVISION_HASH: revision_name(r) if revision.kind == "StatefulSet" else r.rpartition("@")[2]}
 
 
-def replica_set_selector(scope: ClusterScope, r: ReplicaSetId) -> LabelSelector:
+def distinct_hash_label(scope: ClusterScope, owner: OwnerId | None) -> Labels:
+    """The same label for the scheduler: unlike the number of a template, a hash differs between two workloads."""
+    return dict.fromkeys(hash_label(scope, owner), (owner or "").rpartition("/")[2])
+
+
+def replica_set_selector(scope: ClusterScope, r: ReplicaSetId, hashed: Labels) -> LabelSelector:
     """The selector of a ReplicaSet: its own, or that of its Deployment with the hash.
 
     Source: pkg/controller/deployment/sync.go, getNewReplicaSet
     """
     selector = scope.replica_sets[r].selector
-    return attrs.evolve(selector, match_labels={**selector.match_labels, **hash_label(scope, r)})
+    return attrs.evolve(selector, match_labels={**selector.match_labels, **hashed})
 
 
 def revision_name(r: ControllerRevisionId) -> str:

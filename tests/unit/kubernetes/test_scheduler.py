@@ -129,3 +129,16 @@ def test_pods_have_the_labels_of_their_revision() -> None:
 
     assert nodes_of(first) == {WORKER2}
     assert nodes_of(second) == {WORKER}
+
+
+def test_two_deployments_have_different_hashes() -> None:
+    """An anti-affinity with matchLabelKeys [pod-template-hash] does not keep the pods of two Deployments apart."""
+    term = "topologyKey: kubernetes.io/hostname, labelSelector: {}, matchLabelKeys: [pod-template-hash]"
+    web = deployment(
+        spec=f"affinity: {{podAntiAffinity: {{requiredDuringSchedulingIgnoredDuringExecution: [{{{term}}}]}}}}"
+    )
+    both = f"{web}\n---\n{web.replace('web', 'canary')}"
+    (start,) = small_system(both, workers=1, start="apply", properties=()).initial_states
+    placed, waiting = PodId("web-a"), PodId("canary-a")
+    pods = {placed: Pod(owner=ReplicaSetId("web-1"), node=WORKER), waiting: Pod(owner=ReplicaSetId("canary-1"))}
+    assert is_enabled(evolve(start, pods=Table(start.pods.ids, pods)), scheduler.bind, waiting)

@@ -62,7 +62,7 @@ def _replica_set(instant: Instant, r: ReplicaSetId, replica_set: ReplicaSet) -> 
         spec=given(
             replicas=replica_set.replicas,
             minReadySeconds=fixed.min_ready_seconds or None,
-            selector=label_selector(replica_set_selector(c.scope, r)),
+            selector=label_selector(replica_set_selector(c.scope, r, hashed)),
             template=pod_template(template, hashed),
         ),
         status={
