@@ -12,10 +12,10 @@ from typing import Any
 
 import pytest
 from attrs import evolve
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.decisions.network_policy import End, KnownLabels, Truth, connection
 from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL, namespace_labels
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.network_policies import network_policies
 
 PORTS = [*product((53, 80, 8080, 8085), ("TCP", "UDP"))]

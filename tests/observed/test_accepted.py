@@ -18,6 +18,7 @@ from observed.control_plane import ControlPlane
 from observed.dry_run import Answer, dry_run
 from observed.edge_manifests import Edge, Json, edges, seeds
 from support.harness.effort import is_thorough
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import Pod
 from clusterproof.models.kubernetes.manifests.admission import without_default_tolerations
@@ -25,7 +26,6 @@ from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.kinds import READERS, read_object
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 pytestmark = pytest.mark.slow

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 import yaml
 from observed.control_plane import ControlPlane
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.manifests.immutable_fields import IMMUTABLE_FIELDS
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.updates import refused_updates
 
 pytestmark = pytest.mark.slow

@@ -13,9 +13,10 @@ from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, may_run_on
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 

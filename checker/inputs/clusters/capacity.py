@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, p
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.decisions.scheduler import NODE_FILTERS, NodeInfo, PlacedPod, node_rules
+from clusterproof.models.kubernetes.decisions.scheduler import NODE_FILTERS, node_rules
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import node_affinity
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
@@ -29,6 +29,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread imp
     hard_constraints,
     pod_topology_spread,
 )
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, is_constrained_by
+from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.setup.constants.sets import identity_labels
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 

@@ -48,17 +48,8 @@ def come(c: Cluster, k: CronJobId) -> None:
 @controller.action(writes=("jobs", *apiserver.COMMIT))
 def create_job(c: Cluster, k: CronJobId) -> None:
     """A past time has no Job yet: create it. Of several missed times, only the last one gets a Job."""
-    cron_job, manifest = require(c.cron_jobs.get(k)), manifest_of(c, k)
-    require(
-        decisions.starts_job(
-            last_schedule=cron_job.last_schedule,
-            passed=cron_job.passed,
-            suspend=manifest.suspend,
-            too_late=_is_too_late(c, k),
-            concurrency_policy=manifest.concurrency_policy,
-            active=len(active_jobs(c, k)),
-        )
-    )
+    cron_job = require(c.cron_jobs.get(k))
+    require(_next_step(c, k, active_jobs(c, k)) == "create")
     j = c.scope.cron_jobs[k].jobs[cron_job.passed - 1]
     apiserver.create(c, "Job", j, Job(manifest=cron_job.manifest), cron_job.manifest)
 
@@ -66,19 +57,22 @@ def create_job(c: Cluster, k: CronJobId) -> None:
 @controller.action(writes=("jobs", *apiserver.COMMIT))
 def replace_job(c: Cluster, k: CronJobId) -> None:
     """With concurrencyPolicy Replace, an unfinished Job is deleted when the next time has passed."""
-    cron_job, manifest = require(c.cron_jobs.get(k)), manifest_of(c, k)
+    cron_job = require(c.cron_jobs.get(k))
     active = [j for j in active_jobs(c, k) if j != c.scope.cron_jobs[k].jobs[cron_job.passed - 1]]
-    require(
-        decisions.replaces(
-            last_schedule=cron_job.last_schedule,
-            passed=cron_job.passed,
-            suspend=manifest.suspend,
-            too_late=_is_too_late(c, k),
-            concurrency_policy=manifest.concurrency_policy,
-            active=len(active),
-        )
-    )
+    require(_next_step(c, k, active) == "replace")
     apiserver.remove(c, "Job", active[0])
+
+
+def _next_step(c: Cluster, k: CronJobId, active: list[JobId]) -> str:
+    cron_job, manifest = c.cron_jobs[k], manifest_of(c, k)
+    return decisions.next_step(
+        last_schedule=cron_job.last_schedule,
+        passed=cron_job.passed,
+        suspend=manifest.suspend,
+        too_late=_is_too_late(c, k),
+        concurrency_policy=manifest.concurrency_policy,
+        active=len(active),
+    )
 
 
 @controller.action(writes=("cron_jobs.last_schedule", "cron_jobs.resource_version", *apiserver.COMMIT))

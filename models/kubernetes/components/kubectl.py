@@ -27,6 +27,7 @@ from clusterproof.models.kubernetes.decisions import deployment as deployment_de
 from clusterproof.models.kubernetes.decisions import eviction as eviction_decisions
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.decisions.deployment import Rollback
+from clusterproof.models.kubernetes.decisions.disruption import DELETION_TIMEOUT_SECONDS
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling
 from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod
 from clusterproof.models.kubernetes.state.names import BudgetId, DeploymentId, NodeId, PodId, pod_name
@@ -37,10 +38,6 @@ Template = TypeVar("Template", bound=str)
 Replicas = NewType("Replicas", int)
 Revision = NewType("Revision", int)
 """A revision for a rollback by number."""
-
-
-DISRUPTED_SECONDS = 120
-"""How long a granted eviction counts against the budget if its pod is not deleted (disruption.DeletionTimeout)."""
 
 
 def may(c: Cluster, action: str, name: str) -> bool:
@@ -326,7 +323,7 @@ def evict(c: Cluster, n: NodeId, p: PodId) -> None:
     elif decision.outcome is Handling.DECREMENT_AND_DELETE:
         budget = c.budgets[covering[0]]
         budget.disruptions_allowed = budget.disruptions_allowed - 1
-        pod.disrupted = Timer(DISRUPTED_SECONDS)
+        pod.disrupted = Timer(DELETION_TIMEOUT_SECONDS)
         pod.evicting = True
         apiserver.update(c, budget)
 

@@ -6,6 +6,7 @@ Source: pkg/controller/cronjob/cronjob_controllerv2.go (syncCronJob, cleanupFini
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Literal
 
 from clusterproof.data_classes import frozen
 
@@ -19,16 +20,10 @@ class FinishedJob:
     failed: bool
 
 
-def starts_job(
-    *,
-    last_schedule: int,
-    passed: int,
-    suspend: bool,
-    too_late: bool,
-    concurrency_policy: str,
-    active: int,
-) -> bool:
-    """Whether the latest scheduled time gets a Job now. Earlier times that were missed never do.
+def next_step(
+    *, last_schedule: int, passed: int, suspend: bool, too_late: bool, concurrency_policy: str, active: int
+) -> Literal["create", "replace", "wait"]:
+    """Whether the latest scheduled time gets a Job now, or first replaces others. Earlier, missed times get none.
 
     last_schedule: the number of the last scheduled time that was handled.
     passed: how many scheduled times have passed.
@@ -38,16 +33,10 @@ def starts_job(
     Source: syncCronJob
     """
     if suspend or passed <= last_schedule or too_late:
-        return False
-    return concurrency_policy == "Allow" or active == 0
-
-
-def replaces(
-    *, last_schedule: int, passed: int, suspend: bool, too_late: bool, concurrency_policy: str, active: int
-) -> bool:
-    """Whether unfinished Jobs are deleted for the next one. Source: syncCronJob (ReplaceConcurrent)"""
-    due = not suspend and passed > last_schedule and not too_late
-    return due and concurrency_policy == "Replace" and active > 0
+        return "wait"
+    if concurrency_policy == "Allow" or active == 0:
+        return "create"
+    return "replace" if concurrency_policy == "Replace" else "wait"
 
 
 def jobs_to_delete(finished: Sequence[FinishedJob], successful_limit: int, failed_limit: int) -> tuple[int, ...]:

@@ -42,24 +42,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.snapshot import Filter,
 from clusterproof.models.kubernetes.decisions.scheduling.taint_toleration import taint_toleration
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import volume_binding
 
-__all__ = [
-    "FILTERS",
-    "NODE_FIELDS",
-    "NODE_FILTERS",
-    "NodeInfo",
-    "PlacedPod",
-    "depends_on_pods",
-    "explain",
-    "feasible",
-    "find_nodes_that_fit",
-    "fit_error",
-    "is_constrained_by",
-    "may_run_on",
-    "node_rules",
-    "static_feasible",
-    "status_code",
-]
-
 FILTERS: tuple[Filter, ...] = (
     scheduling_gates,
     node_unschedulable,

@@ -95,19 +95,6 @@ def load_objects(
     return loader.manifests()
 
 
-def load_document_texts(
-    texts: Iterable[tuple[str, str]],
-    schemas: None = None,  # noqa: ARG001 (callers pass it by position)
-    custom: Readers = MappingProxyType({}),
-    namespace: str = "",
-) -> Manifests:
-    """All objects in the texts, each given with the name of its file."""
-    allowance, loader = Allowance(), _Loader(custom, namespace)
-    for file, text in texts:
-        loader.add_documents(parse_manifests(text, file, allowance), file)
-    return loader.manifests()
-
-
 def load_resources(
     resources: Iterable[Resource], custom: Readers, operator_kinds: Table, parsed: dict[int, Parsed] | None = None
 ) -> Manifests:

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 import yaml
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import LabelSelector, Manifests
 from clusterproof.models.kubernetes.api.autoscalers import ScalingPolicy, ScalingRules
@@ -26,7 +27,6 @@ from clusterproof.models.kubernetes.kubectl.api_objects.services import service_
 from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import stateful_set_spec
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import is_selector_update_allowed
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 from .conversion import Adapter, Expect, Given
 

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from typing import Any
 
 import yaml
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 Object = dict[str, Any]
 Fields = Mapping[str, Any]

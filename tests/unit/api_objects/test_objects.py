@@ -35,6 +35,7 @@ from support.kubernetes.clusters import (
     without,
 )
 from support.kubernetes.runs import Run
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof import Table, Timer, evolve
 from clusterproof.checker.search.shared.memo import Memo
@@ -68,7 +69,6 @@ from clusterproof.models.kubernetes.kubectl.api_objects.stateful_sets import sta
 from clusterproof.models.kubernetes.kubectl.api_server.resources import RESOURCES
 from clusterproof.models.kubernetes.kubectl.client.get import as_json, as_yaml, get
 from clusterproof.models.kubernetes.kubectl.client.request import request
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import BudgetId, NodeId, Ordinal, PodId, ReplicaSetId
 from clusterproof.models.kubernetes.state.static_pods import SCHEDULER, static_pod

@@ -7,7 +7,7 @@ from datetime import datetime
 import pytest
 
 from clusterproof.models.kubernetes.decisions.cron_schedule import next_time, parse_schedule
-from clusterproof.models.kubernetes.decisions.cronjob import FinishedJob, jobs_to_delete, replaces, starts_job
+from clusterproof.models.kubernetes.decisions.cronjob import FinishedJob, jobs_to_delete, next_step
 
 FRIDAY = datetime(2026, 1, 2, 23, 50)  # noqa: DTZ001  (the schedule knows no zone)
 
@@ -84,15 +84,13 @@ def test_when_a_job_starts() -> None:
         "concurrency_policy": "Forbid",
         "active": 0,
     }
-    assert starts_job(**due)
-    assert not starts_job(**{**due, "passed": 1})
-    assert not starts_job(**{**due, "suspend": True})
-    assert not starts_job(**{**due, "too_late": True})
-    assert not starts_job(**{**due, "active": 1})
-    assert starts_job(**{**due, "active": 1, "concurrency_policy": "Allow"})
-    assert not starts_job(**{**due, "active": 1, "concurrency_policy": "Replace"})
-    assert replaces(**{**due, "active": 1, "concurrency_policy": "Replace"})
-    assert not replaces(**{**due, "active": 1})
+    assert next_step(**due) == "create"
+    assert next_step(**{**due, "passed": 1}) == "wait"
+    assert next_step(**{**due, "suspend": True}) == "wait"
+    assert next_step(**{**due, "too_late": True}) == "wait"
+    assert next_step(**{**due, "active": 1}) == "wait"
+    assert next_step(**{**due, "active": 1, "concurrency_policy": "Allow"}) == "create"
+    assert next_step(**{**due, "active": 1, "concurrency_policy": "Replace"}) == "replace"
 
 
 def test_the_oldest_jobs_go() -> None:

@@ -15,7 +15,8 @@ from clusterproof.models.kubernetes.decisions.preemption import (
     pod_eligible_to_preempt_others,
     select_victims_on_node,
 )
-from clusterproof.models.kubernetes.decisions.scheduler import NodeInfo, PlacedPod, feasible
+from clusterproof.models.kubernetes.decisions.scheduler import feasible
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
 
 def pod(priority: int, cpu: int = 1, **more: object) -> PlacedPod:

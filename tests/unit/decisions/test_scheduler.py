@@ -19,8 +19,6 @@ from clusterproof.models.kubernetes.api import (
     TopologySpreadConstraint,
 )
 from clusterproof.models.kubernetes.decisions.scheduler import (
-    NodeInfo,
-    PlacedPod,
     depends_on_pods,
     explain,
     feasible,
@@ -41,6 +39,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit impo
     InsufficientResource,
     lack_of,
 )
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 
 CONTROL_PLANE = Taint(key="node-role.kubernetes.io/control-plane")
 ROOM = {"cpu": 1000, "memory": 1000, "pods": 3}

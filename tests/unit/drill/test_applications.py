@@ -20,12 +20,12 @@ from support.kubernetes.builder import (
     thing,
     workload,
 )
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.plan.selecting import services_without_workload
 from clusterproof.checker.drill.plan.shape import shape_of
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.workloads import bare_name, full_name, template_of
 
 BACK = {"tier": "back"}

@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from support.kubernetes.texts import load_document_texts
+
 from clusterproof.models.kubernetes.manifests.live_objects import reduced, written_objects
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 SPEC = {"containers": [{"name": "main", "image": "web", "env": [{"name": "TOKEN", "value": "of the pod"}]}]}
 DEPLOYMENT = {

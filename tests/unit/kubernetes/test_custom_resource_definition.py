@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 from support.kubernetes.custom_controllers import definition
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import CustomResource
 from clusterproof.models.kubernetes.custom.crd import read_crd
 from clusterproof.models.kubernetes.custom.schema_values import scalars_of
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 
 def read(spec: str, *, old: str = "", new: str = "") -> CustomResource:

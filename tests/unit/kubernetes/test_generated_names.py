@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 from support.kubernetes.group_manifests import workload
+from support.kubernetes.texts import load_document_texts
 
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.topology import default_topology

@@ -7,11 +7,11 @@ import pytest
 from support.kubernetes import builder
 from support.kubernetes.clusters import limit_range, quota, webhook
 from support.kubernetes.group_manifests import AWAY_FROM, autoscaler, budget, daemon_set, service, workload
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.manifests import load_manifests
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.initial import groups
 from clusterproof.models.kubernetes.setup.initial.groups import independent_groups, restricted, restricted_actions

@@ -7,11 +7,11 @@ name of the object that exceeds the limit.
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import NodeSpec, Topology
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import MAX_OBJECTS, MAX_PODS, pool_size
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 

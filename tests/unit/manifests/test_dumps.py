@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api.written import plain
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 DUMP = """
 items:

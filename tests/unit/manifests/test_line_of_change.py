@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 from attrs import evolve
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 
 WEB = """\
 apiVersion: apps/v1

@@ -12,12 +12,12 @@ import pytest
 import yaml
 from hypothesis import given
 from hypothesis import strategies as st
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.manifests import ManifestError, files, load_manifests
 from clusterproof.models.kubernetes.manifests.allowance import READ_LESS, Allowance
 from clusterproof.models.kubernetes.manifests.files import SIZE_LIMIT_BYTES
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 

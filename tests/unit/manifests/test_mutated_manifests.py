@@ -11,13 +11,13 @@ import yaml
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from support.harness.effort import scaled
+from support.kubernetes.texts import load_document_texts
 from support.strategies import mutations
 
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.manifests import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.topology import default_topology, load_topology
 
 MUTATED_MANIFESTS = scaled(1_000)

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.texts import load_document_texts
 
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.routes import routes
 
 SERVICE = """

@@ -6,11 +6,11 @@ from contextlib import nullcontext
 
 import pytest
 from support.kubernetes.clusters import deployment, small_system
+from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import LabelSelector, Manifests
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.immutable_fields import is_selector_update_allowed
-from clusterproof.models.kubernetes.manifests.load import load_document_texts
 from clusterproof.models.kubernetes.manifests.updates import refuse_changed_fields
 
 ONE, OTHER = LabelSelector(match_labels={"app": "a"}), LabelSelector(match_labels={"app": "b"})

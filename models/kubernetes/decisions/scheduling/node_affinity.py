@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from clusterproof.models.kubernetes.api import NodeSelectorTerm, NodeSpec, PodSpec, Requirement
+from clusterproof.models.kubernetes.api import NodeSelectorTerm, NodeSpec, PodSpec, Requirement, name_patterns
 from clusterproof.models.kubernetes.api.selectors import matches_labels, parse_int64, requirement_matches
 from clusterproof.models.kubernetes.decisions.scheduling.normalize_score import default_normalize_score
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
@@ -20,10 +20,6 @@ NOT_SELECTED = Refusal(
     fields=("nodeSelector and affinity.nodeAffinity",),
     is_unresolvable=True,
 )
-
-
-LABEL_VALUE = re.compile(r"(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?")
-"""Source: staging/src/k8s.io/apimachinery/pkg/util/validation/validation.go, labelValueFmt"""
 
 
 def node_affinity(pod: PlacedPod, node: NodeInfo, _all_nodes: Sequence[NodeInfo]) -> Refusal | None:
@@ -82,7 +78,7 @@ def is_well_formed(requirement: Requirement) -> bool:
     values = requirement.values
     match requirement.operator:
         case "In" | "NotIn":
-            return bool(values) and all(len(value) <= 63 and LABEL_VALUE.fullmatch(value) for value in values)
+            return bool(values) and all(re.fullmatch(name_patterns.VALUE, value) for value in values)
         case "Exists" | "DoesNotExist":
             return not values
     return requirement.operator in ("Gt", "Lt") and len(values) == 1 and parse_int64(values[0]) is not None

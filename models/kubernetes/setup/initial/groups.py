@@ -22,8 +22,9 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.manifests import FIELD_OF, WORKLOAD_KINDS, ModelledObject
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.scheduler import from_template
-from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, is_constrained_by, may_run_on
+from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, pod_requests
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.needs import SERVICE
