@@ -44,10 +44,10 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.needs import Need
+from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE, REPLACED_TWICE
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
-from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE, REPLACED_TWICE
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import (

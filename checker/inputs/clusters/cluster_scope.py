@@ -13,11 +13,11 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
 from clusterproof.models.kubernetes.api import Topology
+from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, FaultBudget, Scope
 from clusterproof.models.kubernetes.components import user_commands
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
-from clusterproof.models.kubernetes.manifests.limits import REPLACED_TWICE
 from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
 from clusterproof.properties.catalogue import NEED_DELAYS

@@ -21,6 +21,9 @@ from clusterproof.models.kubernetes.api.scheduling import (
 )
 from clusterproof.models.kubernetes.api.security import Violation
 
+REPLACED_ONCE, REPLACED_TWICE = 2, 3
+"""The pods for each replica: the current one, and one or two replaced pods that still exist."""
+
 
 @frozen(kw_only=True)
 class Probe:

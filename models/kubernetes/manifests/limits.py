@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS
+from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
 MAX_NODES = 110
@@ -23,8 +24,6 @@ MAX_PODS = 600
 MAX_RULES = 100_000
 """The limit for rules of kube-proxy: one for each node, Service and pod that the Service may select."""
 
-REPLACED_ONCE, REPLACED_TWICE = 2, 3
-"""The pods for each replica: the current one, and one or two replaced pods that still exist."""
 
 Owner = api.Deployment | api.ReplicaSet | api.StatefulSet | api.DaemonSet | Job | CronJob | api.Pod | api.CustomResource
 

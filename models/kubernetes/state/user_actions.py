@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
-from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
 from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, NodeId, StatefulSetId
 
 

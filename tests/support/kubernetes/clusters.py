@@ -15,6 +15,7 @@ from support.kubernetes.builder import as_yaml, block, flow, with_metadata
 from clusterproof import Action, Map, Property, System, Table, evolve
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE
 from clusterproof.models.kubernetes.api.storage import StorageKind
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
@@ -22,7 +23,6 @@ from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components import application
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.manifests.backends import read_backends
-from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
 from clusterproof.models.kubernetes.setup.initial.deployed import canonical_steps
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (

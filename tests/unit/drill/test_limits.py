@@ -16,7 +16,7 @@ from clusterproof.checker.drill.simulate import world
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.search.simulator import OutOfIdsError, Simulator, StepLimitError
-from clusterproof.models.kubernetes.manifests.limits import REPLACED_ONCE
+from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE
 from clusterproof.models.kubernetes.setup.constants import pod_templates
 
 WEB = app("web", replicas=3)

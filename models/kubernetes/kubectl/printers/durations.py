@@ -37,7 +37,8 @@ def human_duration(seconds: float) -> str:
     whole = int(seconds)  # towards zero, as Go converts
     if whole < 0:
         return "0s" if whole == -1 else "<invalid>"
-    large, *small = next((units for limit, units in _FORMS if whole < limit), "y")
+    form = next((units for limit, units in _FORMS if whole < limit), "y")
+    large, small = form[0], form[1:]
     count, rest = divmod(whole, _UNITS[large])
     return f"{count}{large}" + "".join(f"{rest // _UNITS[unit]}{unit}" for unit in small if rest >= _UNITS[unit])
 

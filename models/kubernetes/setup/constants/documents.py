@@ -52,7 +52,8 @@ def deployed_order(
 def late_documents(manifests: api.Manifests) -> set[tuple[str, str]]:
     """The kind and name of each Job, CronJob and pod that runs to completion. A check begins by applying them."""
     ending = (pod for pod in manifests.pods if pod.spec.restart_policy != "Always")
-    return {(type(each).__name__, name_of(each)) for each in (*manifests.jobs, *manifests.cron_jobs, *ending)}
+    late: list[ModelledObject] = [*manifests.jobs, *manifests.cron_jobs, *ending]
+    return {(type(each).__name__, name_of(each)) for each in late}
 
 
 def document_count(manifests: api.Manifests) -> int:
