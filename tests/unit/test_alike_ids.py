@@ -109,6 +109,7 @@ def test_who_is_in_which_state(wrong, judged):
     assert answers(system, engine="learned") == {("works", ""): (Verdict.REFUTED, 6 if judged else 7)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("wanted", "declared", "judged"),
     [

@@ -112,6 +112,7 @@ def test_a_fair_loop_refutes_liveness() -> None:
     assert audit_of(counting(ends_at_zero, components=[wheel])).traces[0].loop_from is not None
 
 
+@pytest.mark.slow
 def test_true_proofs_stay() -> None:
     """An audit that finds nothing changes no verdict, and takes the same steps every time."""
     first, second = (audit_of(counting(not_negative, ends_at_five)) for _ in range(2))
@@ -121,6 +122,7 @@ def test_true_proofs_stay() -> None:
     assert first.to_json()["audit"]["steps"] > 0
 
 
+@pytest.mark.slow
 def test_runs_stay_within_the_constraint() -> None:
     """No run goes on beyond the constraint, or counts the state there as an end or a deadlock."""
     assert audit_of(counting(bounded, ends_at_five, constraint=small, deadlock="forbidden")).verdict is Verdict.PROVED
@@ -170,6 +172,7 @@ def test_a_proof_without_reductions_is_not_audited() -> None:
     assert (written["reductions"], written["audit"]) == ([], None)
 
 
+@pytest.mark.slow
 def test_a_cluster_names_its_reductions() -> None:
     """The JSON names the reductions of each proof, and what they rest on."""
     written = check_system(small_system(deployment(), service(), properties=["service-available"])).to_json()

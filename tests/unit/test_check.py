@@ -27,6 +27,7 @@ from clusterproof.checker.search.engines import choice
 from clusterproof.models import two_phase_commit
 
 
+@pytest.mark.slow
 def test_many_first_states_are_no_small_system():
     """With thousands of initial states, the learned engine begins."""
     system = planted([rise])
@@ -35,6 +36,7 @@ def test_many_first_states_are_no_small_system():
     assert check_system(many).engine == "learned"
 
 
+@pytest.mark.slow
 def test_a_large_system_is_noticed_early(monkeypatch):
     """With many states at one depth, the learned engine begins earlier, and finds the same."""
     seen = []

@@ -90,6 +90,7 @@ def test_depths_count_from_the_nearest_initial_state():
     assert graph.depths() == [0, 0, 1, 1, 2]
 
 
+@pytest.mark.slow
 @given(graphs(truncated=True))
 def test_depths_agree_with_relaxing_edges(graph):
     """No edge gives a shorter path than the stored depths."""

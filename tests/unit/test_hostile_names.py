@@ -29,6 +29,8 @@ from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
 
+pytestmark = pytest.mark.slow
+
 PIECES = (
     "<script>alert(1)</script>", "<b>", "</TABLE>", ">", "&", "&amp;", "&#60;", '"', "'", "\\", "\\N", "\\G", "{|}",
     "[", "](http://x)", "\x1b[31m", "\x1b]0;t\x07", "\x9b2J", "\u202e", "\u2066", "\u200b", "\ufeff", "\n", "\r",
@@ -84,7 +86,6 @@ def test_text_is_printable(trace: Trace, command: str) -> None:
 
 
 @given(traces())
-@pytest.mark.slow
 def test_markdown_holds_no_markup(trace: Trace) -> None:
     """A name in Markdown cannot add a tag, a line or a cell, or end a code block."""
     diagram, table = sequence_diagram(trace), step_table(trace)
@@ -97,7 +98,6 @@ def test_markdown_holds_no_markup(trace: Trace) -> None:
 
 
 @given(traces(), names)
-@pytest.mark.slow
 def test_dot_holds_no_syntax(trace: Trace, name: str) -> None:
     """A name in a graph cannot add a tag or an attribute."""
     for graph in (
@@ -113,7 +113,6 @@ def test_dot_holds_no_syntax(trace: Trace, name: str) -> None:
 
 
 @given(traces())
-@pytest.mark.slow
 def test_json_is_read_back(trace: Trace) -> None:
     """The JSON of a trace is plain ASCII, and is read back as the same trace, whatever its names are."""
     text = json.dumps(to_json(trace))

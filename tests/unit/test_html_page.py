@@ -60,6 +60,7 @@ def data_of(text: str) -> Any:
 PLAIN = [tag for tag, _ in Elements(page(document())).found]
 
 
+@pytest.mark.slow
 @settings(max_examples=30, deadline=None)
 @given(st.text())
 @example(NASTY)

@@ -215,6 +215,7 @@ def test_contradictory_promises_are_not_both_kept(graph, fairness, good):
     assert find_always_eventually_violation(graph, fairness, where())
 
 
+@pytest.mark.slow
 @given(graphs(), promises(), state_sets())
 def test_what_settles_returns(graph, fairness, good):
     """A property that holds forever in the end also holds again and again, and is then reached from every state."""

@@ -25,6 +25,7 @@ def reached_from(graph, start, within):
     return set(reached)
 
 
+@pytest.mark.slow
 @given(graphs(max_states=8, max_edges=16))
 def test_components_are_the_states_that_reach_each_other(graph):
     """Two states are in the same component exactly if each can be reached from the other."""
@@ -74,6 +75,7 @@ def test_long_paths_and_long_cycles():
     assert [len(component) for component in nontrivial_components(cycle)] == [size]
 
 
+@pytest.mark.slow
 @given(graphs(max_states=8, max_edges=16), promises())
 def test_fair_components_keep_every_promise(graph, fairness):
     """In each fair component, every fair label is taken, or is disabled as its fairness allows."""

@@ -68,6 +68,7 @@ def said(directory: Path, method: str, line: str) -> tuple[str, str]:
     return out.strip(), errors
 
 
+@pytest.mark.slow
 def test_every_task_has_its_result(tmp_path: Path, method: str) -> None:
     """Each result belongs to its task, and comes from another process."""
     expected = [(n, (n * n, False)) for n in range(5)]
@@ -75,6 +76,7 @@ def test_every_task_has_its_result(tmp_path: Path, method: str) -> None:
     assert said(tmp_path, method, "answer(square, 2, range(5))") == (f"{expected} False", "")
 
 
+@pytest.mark.slow
 def test_an_exception_is_raised_here(tmp_path: Path, method: str) -> None:
     """If a task fails in another process, the caller gets its exception."""
     _, errors = said(tmp_path, method, "answer(share, 2, (1, 0))")
@@ -82,6 +84,7 @@ def test_an_exception_is_raised_here(tmp_path: Path, method: str) -> None:
     assert errors.strip().endswith("ZeroDivisionError: integer division or modulo by zero")
 
 
+@pytest.mark.slow
 def test_a_process_that_dies(tmp_path: Path, method: str) -> None:
     """If a process dies, its task and the remaining ones are done by the first process, and none is lost."""
     expected = [(n, n) for n in range(5)]
@@ -89,6 +92,7 @@ def test_a_process_that_dies(tmp_path: Path, method: str) -> None:
     assert said(tmp_path, method, "answer(fragile, 2, range(5))") == (f"{expected} False", "")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows tells all processes by itself")
 def test_an_interruption_reaches_all_processes(tmp_path: Path, method: str) -> None:
     """After one Ctrl-C, running tasks return what they have, and no other task begins."""
@@ -99,6 +103,7 @@ def test_an_interruption_reaches_all_processes(tmp_path: Path, method: str) -> N
     assert program.communicate(timeout=60) == ("[(0, 'interrupted'), (1, 'interrupted')] True\n", "")
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="looks at processes in /proc")
 def test_processes_end_with_the_first_one(tmp_path: Path, method: str) -> None:
     """If the first process is killed, no other one remains."""

@@ -178,6 +178,7 @@ def test_only_actions_and_edits_change_the_state() -> None:
     assert sum(simulator.state.used.values()) == 4
 
 
+@pytest.mark.slow
 def test_worlds_are_independent_and_survive_a_fork() -> None:
     """A world that is half done ends the same way in a child process, and while another one runs."""
     simulator, context = bakery(), multiprocessing.get_context("fork")

@@ -76,6 +76,7 @@ def test_the_shortest_story_is_found() -> None:
     )
 
 
+@pytest.mark.slow
 def test_what_holds_passes_under_users_settings() -> None:
     """The TestCase of the class accepts settings, and passes if no property is violated."""
     case = to_state_machine(shop(done_is_done, jobs=2)).TestCase
@@ -141,6 +142,7 @@ def dark(lamp: Lamp) -> Any:
     yield claim(not lamp.on, "the lamp is off")
 
 
+@pytest.mark.slow
 def test_names_that_are_taken_are_told_apart() -> None:
     """An action with the name of a method of the state machine gets another name for its rule."""
     machine = to_state_machine(System(Lamp(), components=[check], properties=[dark]))

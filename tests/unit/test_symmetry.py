@@ -56,6 +56,7 @@ def party(door):
     return System(start, components=[door], properties=[nobody_twice], symmetric=[Guest])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "system", [party(fair_door), two_phase_commit.system(4), mini_cluster.system()], ids=["party", "2pc", "cluster"]
 )

@@ -87,6 +87,7 @@ def test_errors_always_fail() -> None:
         check(numbers(inverse_is_small, only=[walk, arrive]), allow_undetermined=True)
 
 
+@pytest.mark.slow
 def test_exploring_demands_no_counterexample() -> None:
     """`explore` passes without a proof if there is no counterexample, and otherwise shows it."""
     few = Bounds(seconds=2)

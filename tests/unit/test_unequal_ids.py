@@ -31,6 +31,8 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.orbits import merging
 
+pytestmark = pytest.mark.slow
+
 MAX_STATES = 600
 
 
@@ -110,7 +112,6 @@ def test_a_claim_about_an_equal_id_is_enough():
     assert [one.verdict for one in result.properties] == [Verdict.PROVED] * 4
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("pure_functions")
 def test_random_crews():
     """Answers about one id, two ids or all of them are those of a search that merges nothing."""

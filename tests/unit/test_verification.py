@@ -58,6 +58,7 @@ def test_engines_pass(name: str, system: System[Any]):
     assert found.states == check_system(system).states
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ENGINES)
 def test_of_a_large_system_complete_levels_are_compared(name: str):
     """In a large system, complete levels are compared up to the given number of states."""

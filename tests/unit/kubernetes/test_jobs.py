@@ -114,6 +114,7 @@ def test_a_bare_pod_runs_to_completion_too() -> None:
     assert c.pods[bare].phase is PodPhase.SUCCEEDED
 
 
+@pytest.mark.slow
 def test_what_a_reboot_takes_has_failed_where_it_is_not_restarted() -> None:
     """After a reboot, a running pod that is not restarted has failed, and one
     that had completed has still succeeded.
@@ -139,6 +140,7 @@ def test_an_ended_pod_frees_its_place() -> None:
 # ---------------------------------------------------------------- counting
 
 
+@pytest.mark.slow
 def test_an_end_is_counted_in_three_writes() -> None:
     """The end of a pod is counted in three writes: it is noted, the finalizer is removed, and the counter increases."""
     c = completed(busy())
@@ -155,6 +157,7 @@ def test_an_end_is_counted_in_three_writes() -> None:
     assert A not in counted.job_pods
 
 
+@pytest.mark.slow
 def test_a_finalizer_is_removed_only_once_the_end_is_noted() -> None:
     """The finalizer of a pod is removed only after its end was noted, so that a restarted controller does not forget
     it.
@@ -309,6 +312,7 @@ def test_the_pod_collector_fails_what_no_kubelet_takes_leave_of() -> None:
     assert not is_enabled(busy(), pod_gc.fail_unscheduled_pod, A)
 
 
+@pytest.mark.slow
 def test_the_pods_of_a_deleted_job_go() -> None:
     """After a Job is deleted, its pods lose their finalizers, and the garbage collector deletes them."""
     c = after(busy(), kubectl_jobs.delete_job, PI)
@@ -362,6 +366,7 @@ def test_a_resumed_job_says_so() -> None:
     assert [(one["status"], one["reason"]) for (one,) in shown] == [("True", "JobSuspended"), ("False", "JobResumed")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("policy", "expected"),
     [("", Verdict.REFUTED), ("podReplacementPolicy: Failed", Verdict.PROVED)],
@@ -379,6 +384,7 @@ def test_two_pods_of_an_index_run_at_a_time(policy: str, expected: Verdict) -> N
     assert {found.doc.split()[0]: found.verdict for found in check_system(system).properties}["At"] is expected
 
 
+@pytest.mark.slow
 def test_a_surplus_pod_goes_when_parallelism_shrinks() -> None:
     """When parallelism decreases, any one of equally ranked pods may be deleted."""
     two, one = job("completions: 3\nparallelism: 2"), job("completions: 3\nparallelism: 1")
@@ -392,6 +398,7 @@ def test_a_surplus_pod_goes_when_parallelism_shrinks() -> None:
     assert not is_enabled(unready, job_controller.delete_pod, B)
 
 
+@pytest.mark.slow
 def test_a_work_queue_starts_no_new_pod_after_the_first_success() -> None:
     """A work queue starts no new pod after its first success, and is complete when no pod runs."""
     c = synced(completed(busy("parallelism: 2")))
@@ -438,6 +445,7 @@ def test_a_job_on_a_lost_machine_does_not_finish() -> None:
     assert verdicts == {"1.30": {Verdict.PROVED}, "1.35": {Verdict.REFUTED}}
 
 
+@pytest.mark.slow
 def test_a_state_names_its_jobs() -> None:
     """The description of a state has the succeeded and the wanted pods of each Job, and their nodes."""
     assert describe(busy()) == ["Job/pi 0/1: pi-a runs on kind-worker"]

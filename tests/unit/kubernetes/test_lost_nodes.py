@@ -90,6 +90,7 @@ def test_a_cluster_whose_user_gives_no_node_up_knows_nothing_of_it() -> None:
     assert not running_cluster(pod()).removable_nodes
 
 
+@pytest.mark.slow
 def test_a_deleted_node_is_gone_with_all_that_was_said_of_it() -> None:
     """Deleting a Node removes its cordon, taints, conditions and heartbeat timer, but does not change the machine."""
     c = changed(silent(calm(pod())), "nodes", WORKER, unschedulable=True, unreachable_no_execute=True, grace=DUE)
@@ -112,6 +113,7 @@ def test_only_the_nodes_that_are_named_are_given_up() -> None:
     assert not is_enabled(c, kubectl_nodes.taint_out_of_service, LOST)
 
 
+@pytest.mark.slow
 def test_a_careful_user_waits_until_the_machine_is_down() -> None:
     """With only_if_down, a node can be given up only while its machine is down."""
     c = calm(pod(), only_if_down=(("delete_node", WORKER),))
@@ -121,6 +123,7 @@ def test_a_careful_user_waits_until_the_machine_is_down() -> None:
     assert is_enabled(silent(c), kubectl_nodes.delete_node, LOST)
 
 
+@pytest.mark.slow
 def test_nothing_is_scheduled_to_a_node_that_is_gone() -> None:
     """No pod is scheduled to a deleted Node, and explanations do not mention it."""
     c = changed(deleted(pod()), "pods", BARE, node=None, phase=PodPhase.PENDING)
@@ -133,6 +136,7 @@ def test_nothing_is_scheduled_to_a_node_that_is_gone() -> None:
     assert is_enabled(c, scheduler.report_unschedulable, BARE)
 
 
+@pytest.mark.slow
 def test_kubectl_finds_no_node_to_cordon_or_drain() -> None:
     """kubectl cannot cordon or drain a deleted Node."""
     c = deleted(pod(), drains=(WORKER,))
@@ -141,6 +145,7 @@ def test_kubectl_finds_no_node_to_cordon_or_drain() -> None:
     assert not is_enabled(c, kubectl.drain, WORKER)
 
 
+@pytest.mark.slow
 def test_nobody_counts_the_heartbeats_of_a_node_that_is_gone() -> None:
     """The heartbeats of a deleted Node are not monitored, even after the controller manager restarts."""
     c = after(deleted(pod()), faults.crash_node, WORKER)
@@ -162,6 +167,7 @@ def test_a_zone_whose_only_ready_node_is_gone_is_lost() -> None:
     assert not is_enabled(c, node_lifecycle.taint_no_execute, WORKER2)
 
 
+@pytest.mark.slow
 def test_a_wait_of_the_taint_eviction_outlives_the_node() -> None:
     """A planned eviction is cancelled when the taint is removed, but not when the Node is deleted."""
     c = changed(calm(pod()), "pods", BARE, eviction=Timer(300))
@@ -170,6 +176,7 @@ def test_a_wait_of_the_taint_eviction_outlives_the_node() -> None:
     assert not is_enabled(after(c, kubectl_nodes.delete_node, LOST), taint_eviction.cancel, BARE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("further", "stays"), [("", False), ("publishNotReadyAddresses: true", True)])
 def test_a_pod_of_a_node_that_is_gone_has_no_endpoint(further: str, stays: bool) -> None:
     """A pod on a deleted Node has no endpoint, unless the Service publishes all addresses."""
@@ -178,6 +185,7 @@ def test_a_pod_of_a_node_that_is_gone_has_no_endpoint(further: str, stays: bool)
     assert is_enabled(c, endpointslice_controller.sync, WEB) is not stays
 
 
+@pytest.mark.slow
 def test_a_node_that_is_gone_runs_no_daemon_pod() -> None:
     """If a Node is deleted, its daemon pods that were not scheduled are deleted, and the others are left to the garbage
     collector.
@@ -201,6 +209,7 @@ def orphaned(c: Cluster) -> Cluster:
     return changed(c, "removable_nodes", WORKER, quarantine=DUE)
 
 
+@pytest.mark.slow
 def test_the_pods_of_a_node_that_is_gone_wait_for_forty_seconds() -> None:
     """The pods of a deleted Node are deleted only if it is still missing after 40 seconds."""
     c = deleted(pod())
@@ -217,11 +226,13 @@ def test_the_pods_of_a_node_that_is_gone_wait_for_forty_seconds() -> None:
     assert after(c, pod_gc.end_quarantine, LOST).removable_nodes[WORKER].quarantine == Timer()
 
 
+@pytest.mark.slow
 def test_a_node_without_pods_has_no_quarantine() -> None:
     """A deleted Node without pods needs no quarantine."""
     assert not is_enabled(without(deleted(pod()), "pods", BARE), pod_gc.quarantine, LOST)
 
 
+@pytest.mark.slow
 def test_a_node_that_is_there_again_keeps_its_pods() -> None:
     """If a Node is registered again within 40 seconds, its pods stay."""
     c = changed(orphaned(deleted(pod())), "removable_nodes", WORKER, exists=True)
@@ -230,6 +241,7 @@ def test_a_node_that_is_there_again_keeps_its_pods() -> None:
     assert after(c, pod_gc.end_quarantine, LOST).removable_nodes[WORKER] == RemovableNode()
 
 
+@pytest.mark.slow
 def test_a_controller_manager_that_ends_forgets_the_quarantine() -> None:
     """A restarted controller manager starts the quarantine again, because it was only in memory."""
     c = after(deleted(pod()), pod_gc.quarantine, LOST)
@@ -238,6 +250,7 @@ def test_a_controller_manager_that_ends_forgets_the_quarantine() -> None:
     assert c.removable_nodes[WORKER].quarantine == Timer()
 
 
+@pytest.mark.slow
 def test_an_orphaned_pod_of_a_job_becomes_failed_and_is_held() -> None:
     """An orphaned pod of a Job becomes Failed, and its finalizer keeps the object until the Job has counted it."""
     c = after(
@@ -256,6 +269,7 @@ def test_an_orphaned_pod_of_a_job_becomes_failed_and_is_held() -> None:
 # ---------------------------------------------------------------- the kubelet of a node that is gone
 
 
+@pytest.mark.slow
 def test_a_kubelet_that_runs_on_never_registers_its_node_again() -> None:
     """A kubelet that keeps running never registers its deleted Node again, and the explanation says that a restart
     helps.
@@ -269,6 +283,7 @@ def test_a_kubelet_that_runs_on_never_registers_its_node_again() -> None:
     )
 
 
+@pytest.mark.slow
 def test_a_kubelet_that_is_restarted_creates_its_node_first() -> None:
     """A restarted kubelet first registers its Node, ready and without taints, and then lists its pods."""
     c = changed(deleted(pod()), "machines", WORKER, synced=False)
@@ -281,6 +296,7 @@ def test_a_kubelet_that_is_restarted_creates_its_node_first() -> None:
     assert is_enabled(c, kubelet.sync, WORKER)
 
 
+@pytest.mark.slow
 def test_a_drain_ends_when_its_node_is_there_again() -> None:
     """A drain ends when its Node is registered again, and new pods there are not evicted."""
     c = changed(deleted(pod()), "machines", WORKER, synced=False)
@@ -291,6 +307,7 @@ def test_a_drain_ends_when_its_node_is_there_again() -> None:
     assert not is_enabled(c, kubectl.evict, WORKER, BARE)
 
 
+@pytest.mark.slow
 def test_a_kubelet_that_is_cut_off_registers_nothing() -> None:
     """A kubelet without a connection to the API server cannot register its Node."""
     assert not is_enabled(
@@ -298,6 +315,7 @@ def test_a_kubelet_that_is_cut_off_registers_nothing() -> None:
     )
 
 
+@pytest.mark.slow
 def test_a_kubelet_stops_what_was_taken_from_it() -> None:
     """A kubelet stops a pod whose object is gone as soon as it learns of this."""
     c = after(orphaned(deleted(pod())), pod_gc.delete_orphaned_pod, BARE, LOST)
@@ -314,6 +332,7 @@ def out_of_service(*documents: str) -> Cluster:
     return after(calm(*documents), kubectl_nodes.taint_out_of_service, LOST)
 
 
+@pytest.mark.slow
 def test_a_node_out_of_service_takes_no_pod_and_keeps_none() -> None:
     """A node out of service accepts no pods, and those on it are deleted, with their own grace period if the machine is
     up.
@@ -327,6 +346,7 @@ def test_a_node_out_of_service_takes_no_pod_and_keeps_none() -> None:
     assert not is_enabled(c, pod_gc.delete_pod_out_of_service, BARE, LOST)
 
 
+@pytest.mark.slow
 def test_a_terminating_pod_of_a_silent_node_out_of_service_goes() -> None:
     """A terminating pod on a silent node out of service is deleted by force, and other pods there are not."""
     c = silent(out_of_service(pod()))
@@ -339,6 +359,7 @@ def test_a_terminating_pod_of_a_silent_node_out_of_service_goes() -> None:
     )
 
 
+@pytest.mark.slow
 def test_the_taint_is_taken_away_again() -> None:
     """Only the user can remove the out-of-service taint."""
     c = out_of_service(pod())
@@ -347,6 +368,7 @@ def test_the_taint_is_taken_away_again() -> None:
     assert not is_enabled(calm(pod()), kubectl_nodes.untaint_out_of_service, LOST)
 
 
+@pytest.mark.slow
 def test_a_daemon_pod_does_not_tolerate_it() -> None:
     """A daemon pod does not tolerate the out-of-service taint."""
     c = out_of_service(daemon_set())
@@ -379,6 +401,7 @@ def story(action: str, fault: str, *, careful: bool = False, nodes: tuple[NodeId
     return {name: verdict.name if verdict is not None else "" for name, verdict in about.items()}
 
 
+@pytest.mark.slow
 def test_without_anybody_the_pod_of_a_lost_node_stays_terminating() -> None:
     """Without a user action, a StatefulSet never replaces a pod on a lost node, and the explanation says what would
     help.
@@ -392,6 +415,7 @@ def test_without_anybody_the_pod_of_a_lost_node_stays_terminating() -> None:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("action", ["taint_out_of_service", "delete_node"])
 def test_a_careful_user_gets_the_pod_back(action: str) -> None:
     """If a user checks the lost node and gives it up, the pod runs elsewhere, and never twice."""
@@ -400,6 +424,7 @@ def test_a_careful_user_gets_the_pod_back(action: str) -> None:
     assert found["lost-pods-are-replaced"] == found["at-most-one-pod-per-ordinal"] == "PROVED"
 
 
+@pytest.mark.slow
 def test_a_lost_node_that_nobody_may_give_up_is_waited_for() -> None:
     """If no user may give up a lost node, nothing is claimed about the pods that are lost with it."""
     assert story("delete_node", "crash-node", careful=True, nodes=(WORKER,))["lost-pods-are-replaced"] == "PROVED"

@@ -8,6 +8,8 @@ from support.kubernetes.clusters import config_map, deployment, small_system
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 
+pytestmark = pytest.mark.slow
+
 SECRET = "{apiVersion: v1, kind: Secret, metadata: {name: settings}, stringData: {PORT: '80'}}"
 
 

@@ -57,6 +57,7 @@ def terminating(version: str = "1.35") -> Cluster:
     return after(calm(version), namespace_controller.delete_namespace, SHOP)
 
 
+@pytest.mark.slow
 def test_nothing_is_created_in_a_namespace_that_goes() -> None:
     """No object can be created in a namespace that is being deleted or is gone, and the error is that of the API
     server.
@@ -78,6 +79,7 @@ def test_other_namespaces_go_on() -> None:
     assert not is_enabled(c, namespace_controller.delete_pod, PodId("solo-a"), SHOP)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("version", "waits"), [("1.35", True), ("1.33", True), ("1.32", False)])
 def test_pods_go_first(version: str, waits: bool) -> None:
     """From 1.33 on, other objects of a namespace are deleted only after its pods (OrderedNamespaceDeletion)."""
@@ -133,6 +135,7 @@ def test_a_namespace_stays_while_something_is_left() -> None:
     assert not is_enabled(c, namespace_controller.delete_namespace, SHOP)
 
 
+@pytest.mark.slow
 def test_a_namespace_that_goes_takes_nothing_from_kubectl() -> None:
     """A second `kubectl apply` into a deleted namespace is refused."""
     options = {**DELETED, "actions": {"delete-namespace": 1, "apply": 1}}
@@ -149,6 +152,7 @@ def test_a_namespace_that_nobody_deletes_costs_nothing() -> None:
     assert dict(running_cluster(in_shop(deployment())).namespaces) == {}
 
 
+@pytest.mark.slow
 def test_a_lost_node_keeps_a_namespace() -> None:
     """A pod on a lost node stays Terminating, and so does its namespace; without faults both are deleted."""
     verdicts = []

@@ -33,6 +33,7 @@ def with_db(c: Cluster) -> Cluster:
     return evolve(c, needed=Map({DB: Presence.THERE}))
 
 
+@pytest.mark.slow
 def test_needs_are_off_unless_asked_for() -> None:
     """Without the setting a probe that names a Service adds no slot and no instance, and it is an assumption."""
     plain = app("web", probe("liveness", "true"))
@@ -46,6 +47,7 @@ def test_needs_are_off_unless_asked_for() -> None:
     assert "--set dependencies=on" in inputs_of(ASKS, app("db"), switch="off").assumed[0]
 
 
+@pytest.mark.slow
 def test_a_liveness_probe_kills_after_its_threshold() -> None:
     """Three missed probes kill the container, unless the Service is back before."""
     failing = after(without_db(ASKS), needs.fail_probes, WEB)
@@ -58,6 +60,7 @@ def test_a_liveness_probe_kills_after_its_threshold() -> None:
     assert not after(with_db(failing), needs.answer_probes, WEB).containers[WEB].liveness.armed
 
 
+@pytest.mark.slow
 def test_the_return_of_a_service_repairs_no_fault() -> None:
     """A probe that a fault has silenced stays silent."""
     silenced = after(without_db(ASKS), faults.fail_probe, WEB, "liveness")
@@ -66,6 +69,7 @@ def test_the_return_of_a_service_repairs_no_fault() -> None:
     assert not is_enabled(with_db(silenced), needs.answer_probes, WEB)
 
 
+@pytest.mark.slow
 def test_an_init_container_waits_or_fails() -> None:
     """With a loop it goes on as soon as the Service is back; without one it exits."""
     waiting, failing = (
@@ -84,6 +88,7 @@ def test_an_init_container_waits_or_fails() -> None:
     assert after(failing, kubelet.finish_init_container, WORKER, WEB).containers[WEB].state is ContainerState.EXITED
 
 
+@pytest.mark.slow
 def test_an_application_exits_at_its_start() -> None:
     """A restarted container that lacks its Service exits again, and waits for its back-off."""
     crashed = after(without_db(app("web", needs="db: start")), faults.crash_container, WEB)

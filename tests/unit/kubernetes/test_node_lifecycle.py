@@ -54,6 +54,7 @@ def test_a_node_becomes_unknown_when_its_grace_is_over_and_not_before() -> None:
     assert after(due, node_lifecycle.mark_unreachable, WORKER).nodes[WORKER].ready is UNKNOWN
 
 
+@pytest.mark.slow
 def test_pods_of_an_unknown_node_lose_their_ready_condition() -> None:
     """The pods of an Unknown node lose their condition Ready, which removes their endpoints."""
     c = after(silent(), node_lifecycle.mark_pod_not_ready, BARE)
@@ -61,6 +62,7 @@ def test_pods_of_an_unknown_node_lose_their_ready_condition() -> None:
     assert (c.pods[BARE].ready, c.containers[BARE].ready) == (False, True)
 
 
+@pytest.mark.slow
 def test_what_a_kubelet_that_is_back_reports_stands() -> None:
     """A kubelet that returns reports its pods as ready, and the controller does not overwrite this."""
     c = after(after(silent(), node_lifecycle.mark_pod_not_ready, BARE), faults.mend_link, WORKER)
@@ -71,6 +73,7 @@ def test_what_a_kubelet_that_is_back_reports_stands() -> None:
     assert not is_enabled(c, node_lifecycle.mark_pod_not_ready, BARE)
 
 
+@pytest.mark.slow
 def test_a_posted_node_status_is_a_heartbeat() -> None:
     """A node that reports itself ready is not marked as silent at the same moment."""
     c = after(after(silent(), faults.mend_link, WORKER), kubelet.report_node_ready, WORKER)
@@ -79,6 +82,7 @@ def test_a_posted_node_status_is_a_heartbeat() -> None:
     assert not is_enabled(c, node_lifecycle.mark_unreachable, WORKER)
 
 
+@pytest.mark.slow
 def test_the_no_schedule_taint_follows_the_condition() -> None:
     """A node has the NoSchedule taint exactly while it is Unknown."""
     c = after(silent(), node_lifecycle.mirror_no_schedule, WORKER)
@@ -88,6 +92,7 @@ def test_the_no_schedule_taint_follows_the_condition() -> None:
     assert not after(back, node_lifecycle.mirror_no_schedule, WORKER).nodes[WORKER].unreachable_no_schedule
 
 
+@pytest.mark.slow
 def test_one_node_per_zone_is_tainted_every_ten_seconds() -> None:
     """In each zone, one node gets the NoExecute taint every ten seconds."""
     c = changed(silent(2), "nodes", WORKER2, ready=UNKNOWN)
@@ -106,6 +111,7 @@ def disrupted(workers: int, lost: int) -> Cluster:
     return c
 
 
+@pytest.mark.slow
 def test_a_small_zone_that_is_partly_disrupted_is_left_alone() -> None:
     """In a small zone with at least three lost nodes and 55 % of the zone, evictions stop.
 
@@ -116,6 +122,7 @@ def test_a_small_zone_that_is_partly_disrupted_is_left_alone() -> None:
     assert is_enabled(disrupted(5, lost=3), node_lifecycle.taint_no_execute, WORKER)
 
 
+@pytest.mark.slow
 def test_a_large_zone_that_is_partly_disrupted_is_emptied_slowly() -> None:
     """In a partly lost zone with more than 50 nodes, one node is tainted every 100 seconds."""
     well, ill = (after(disrupted(55, lost), node_lifecycle.taint_no_execute, WORKER) for lost in (30, 31))
@@ -123,6 +130,7 @@ def test_a_large_zone_that_is_partly_disrupted_is_emptied_slowly() -> None:
     assert (well.zones[ZONE], ill.zones[ZONE]) == (Timer(10), Timer(100))
 
 
+@pytest.mark.slow
 def test_a_node_may_be_left_out_of_the_state_of_its_zone() -> None:
     """A lost node with the label exclude-disruption does not count for the state of its zone."""
     c = disrupted(4, lost=3)
@@ -132,6 +140,7 @@ def test_a_node_may_be_left_out_of_the_state_of_its_zone() -> None:
     assert is_enabled(evolve(c, scope=evolve(c.scope, nodes=nodes)), node_lifecycle.taint_no_execute, WORKER)
 
 
+@pytest.mark.slow
 def test_no_node_is_tainted_when_all_zones_are_lost() -> None:
     """If no node is ready, no pod is evicted, because the control plane itself is probably disconnected.
 
@@ -143,6 +152,7 @@ def test_no_node_is_tainted_when_all_zones_are_lost() -> None:
     assert not is_enabled(c, node_lifecycle.taint_no_execute, WORKER)
 
 
+@pytest.mark.slow
 def test_taints_go_when_all_zones_are_lost() -> None:
     """If all zones are lost, existing NoExecute taints are removed."""
     c = after(silent(), node_lifecycle.taint_no_execute, WORKER)
@@ -152,6 +162,7 @@ def test_taints_go_when_all_zones_are_lost() -> None:
     assert not after(c, node_lifecycle.untaint_no_execute, WORKER).nodes[WORKER].unreachable_no_execute
 
 
+@pytest.mark.slow
 def test_a_ready_node_loses_its_taint_at_once() -> None:
     """A node that is ready again loses its NoExecute taint at once."""
     c = after(silent(), node_lifecycle.taint_no_execute, WORKER)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 
+import pytest
 from support.kubernetes.clusters import CONTROL_PLANE, WORKER, changed, deployment, running_cluster, service, without
 from support.kubernetes.runs import Run
 
@@ -25,6 +26,7 @@ def thing(run: Run, heading: str, name: str) -> PictureItem:
     return next(each for each in picture(run.now)[heading] if each.name == name)
 
 
+@pytest.mark.slow
 def test_what_runs_is_reported_as_running() -> None:
     """In a healthy cluster, the picture and kubectl agree."""
     worker = thing(Run(calm()), "Nodes", WORKER)

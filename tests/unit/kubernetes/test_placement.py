@@ -81,6 +81,7 @@ def test_a_pod_with_scheduling_gates_waits() -> None:
     assert "waiting for scheduling gates: example.com/quota" in unschedulable_pods(c)[1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("policy", "fits"), [("Honor", True), ("Ignore", False)])
 def test_a_cordon_is_a_taint_to_topology_spread(policy: str, fits: bool) -> None:
     """With nodeTaintsPolicy Honor, a cordoned worker does not count for topology spread."""
@@ -96,6 +97,7 @@ def test_a_cordon_is_a_taint_to_topology_spread(policy: str, fits: bool) -> None
     assert is_enabled(c, scheduler.bind, gone) is fits
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("selector", "verdict"),
     [

@@ -5,6 +5,7 @@ Source: pkg/scheduler/framework/preemption/preemption.go
 
 from __future__ import annotations
 
+import pytest
 from support.kubernetes.clusters import (
     WORKER,
     WORKER2,
@@ -39,6 +40,7 @@ def nominated(c: Cluster) -> set[str]:
     return {label.removeprefix("node=") for label in preemption.nominate.outcomes(c, VITAL)}
 
 
+@pytest.mark.slow
 def test_a_node_is_freed_and_taken() -> None:
     """A waiting pod gets a nominated node, the less important pod there is
     deleted, and then the waiting pod is bound.

@@ -57,6 +57,7 @@ def due(c: Cluster, timer: str) -> Cluster:
 # ---------------------------------------------------------------- readiness
 
 
+@pytest.mark.slow
 def test_a_container_becomes_unready_after_its_failure_threshold() -> None:
     """A container becomes unready after three failed periods and the last timeout."""
     c = silent("readiness", READINESS)
@@ -83,6 +84,7 @@ def test_an_application_that_answers_in_time_stays_ready() -> None:
     assert c == calm(READINESS)
 
 
+@pytest.mark.slow
 def test_a_failed_readiness_probe_takes_the_endpoint_away_and_restarts_nothing() -> None:
     """A failed readiness probe removes the endpoint of the pod, and restarts nothing."""
     found = {}
@@ -103,6 +105,7 @@ def test_a_failed_readiness_probe_takes_the_endpoint_away_and_restarts_nothing()
 # ---------------------------------------------------------------- liveness
 
 
+@pytest.mark.slow
 def test_a_container_is_killed_after_its_failure_threshold_and_started_at_once() -> None:
     """After the failure threshold of its liveness probe, a container is killed and restarted at once."""
     c = silent("liveness", LIVENESS)
@@ -116,6 +119,7 @@ def test_a_container_is_killed_after_its_failure_threshold_and_started_at_once()
     assert (restarted.state, restarted.crashes, restarted.silent) == (ContainerState.RUNNING, 1, ())
 
 
+@pytest.mark.slow
 def test_the_pre_stop_hook_runs_before_a_container_is_killed() -> None:
     """The preStop hook runs before a container is killed for its liveness, and the kill cannot be cancelled."""
     hook = "lifecycle: {preStop: {sleep: {seconds: 7}}}"
@@ -131,6 +135,7 @@ def test_the_pre_stop_hook_runs_before_a_container_is_killed() -> None:
     assert (deleted.containers[POD].killing, deleted.containers[POD].stopping) == (False, Timer(7))
 
 
+@pytest.mark.slow
 def test_a_liveness_probe_asks_after_its_initial_delay() -> None:
     """A liveness probe starts after its initial delay, so an earlier failure counts only from then on."""
     delayed = LIVENESS.replace("periodSeconds", "initialDelaySeconds: 60, periodSeconds")
@@ -142,6 +147,7 @@ def test_a_liveness_probe_asks_after_its_initial_delay() -> None:
     assert waits == [Timer(5 * 2 + 1), Timer(60 + 5 + 1)]
 
 
+@pytest.mark.slow
 def test_a_restarted_kubelet_counts_anew() -> None:
     """A restarted kubelet forgets failed probes, and a kill that it had started."""
     hook = "lifecycle: {preStop: {sleep: {seconds: 7}}}"
@@ -187,6 +193,7 @@ def restarted() -> Cluster:
     return after(crashed, kubelet.restart_container, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_the_startup_probe_holds_the_others_back() -> None:
     """Readiness and liveness probes start only after the startup probe has succeeded."""
     c = restarted()
@@ -230,6 +237,7 @@ def test_a_kubelet_that_knows_no_pods_asks_none() -> None:
 # ---------------------------------------------------------------- what it costs
 
 
+@pytest.mark.slow
 def test_probes_cost_nothing_where_none_may_fail() -> None:
     """Probes add no states if they cannot fail."""
     system = small_system(

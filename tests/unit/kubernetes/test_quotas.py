@@ -63,6 +63,7 @@ def test_what_is_let_in_is_charged() -> None:
     assert quotas.current_usage(full(), ALL) == {"pods": 2, "count/replicasets.apps": 1}
 
 
+@pytest.mark.slow
 def test_a_pod_beyond_the_quota_is_refused_until_another_one_has_gone() -> None:
     """A pod beyond the quota is refused until another one is deleted and the quota controller has counted again."""
     leaving = changed(full(), "pods", A, deleting=True)
@@ -101,6 +102,7 @@ def test_without_a_status_nothing_is_let_in() -> None:
     assert refused_pods(c) == ["ReplicaSet/web-1 is refused a pod: status unknown for quota: all, resources: pods"]
 
 
+@pytest.mark.slow
 def test_why_names_the_quota() -> None:
     """The explanation has the API server's message about the quota, for each kind of owner."""
     hard = quota("requests.cpu: 200m")
@@ -117,6 +119,7 @@ def test_why_names_the_quota() -> None:
         assert refused_pods(running_cluster(hard, document)) == [f"{name} is refused a pod: {silent}"]
 
 
+@pytest.mark.slow
 def test_a_stateful_set_waits_too() -> None:
     """The second pod of a StatefulSet waits if the quota has no room for it."""
     c = running_cluster(quota("pods: 1"), stateful_set(2))
@@ -138,6 +141,7 @@ def test_workloads_count_as_objects(kind: str, document: str) -> None:
     assert c.services[ServiceId("web")].exists
 
 
+@pytest.mark.slow
 def test_a_refused_document_is_sent_once() -> None:
     """A document that the quota refuses is not sent again, even if there is room later."""
     other = deployment().replace("name: web", "name: other")
@@ -150,6 +154,7 @@ def test_a_refused_document_is_sent_once() -> None:
     assert c.deployments[WEB].replicas == 2
 
 
+@pytest.mark.slow
 def test_a_quota_without_room_for_a_surge_stops_a_rollout() -> None:
     """A rollout with a surge stops if the quota has no room for the new pod."""
     options: dict[str, Any] = {"rollouts": 1, "actions": {"rollout": 1}, "properties": ["replicas-converge"]}
@@ -161,6 +166,7 @@ def test_a_quota_without_room_for_a_surge_stops_a_rollout() -> None:
     assert found.verdict is Verdict.PROVED
 
 
+@pytest.mark.slow
 def test_what_a_quota_does_not_count_is_said() -> None:
     """An assumption says that other resources always have room, and that a quota with scopes is ignored."""
     system = small_system(deployment(), quota("services: 0, pods: 5"))
@@ -174,6 +180,7 @@ def test_what_a_quota_does_not_count_is_said() -> None:
 # ---------------------------------------------------------------- LimitRanges
 
 
+@pytest.mark.slow
 def test_a_limit_range_lets_silent_pods_in() -> None:
     """A quota for cpu refuses containers without a request, unless a LimitRange gives them a default."""
     hard, usual = quota("requests.cpu: 200m"), limit_range("type: Container, defaultRequest: {cpu: 50m}")

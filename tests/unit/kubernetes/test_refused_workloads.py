@@ -33,6 +33,7 @@ def refuted(name: str, *documents: str, **options: Any) -> set[str]:
     return {one.object_name for one in found if one.verdict is Verdict.REFUTED}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("start", ["deployed", "apply"])
 @pytest.mark.parametrize(
     ("document", "counted", "name", "refused"),
@@ -80,6 +81,7 @@ def test_a_webhook_that_never_answers_is_created() -> None:
     assert refuted("webhooks-answer", service(), webhook()) == {"ValidatingWebhookConfiguration/policy"}
 
 
+@pytest.mark.slow
 def test_an_outage_of_the_control_plane_is_no_refusal() -> None:
     """kubectl tells its user that it got no answer, so what is missing for that reason refutes nothing."""
     options = {"start": "apply", "faults": {"stop-control-plane": 1}}

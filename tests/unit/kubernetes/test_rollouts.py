@@ -76,6 +76,7 @@ def crash(more: str) -> System[Cluster]:
 # ---------------------------------------------------------------- what it costs
 
 
+@pytest.mark.slow
 def test_a_deadline_costs_only_where_the_manifest_gives_it() -> None:
     """A progress deadline adds states only if the manifest sets it."""
     assert states(rolling_update("")) == 112
@@ -83,6 +84,7 @@ def test_a_deadline_costs_only_where_the_manifest_gives_it() -> None:
     assert not calm("").rollout_progress
 
 
+@pytest.mark.slow
 def test_a_deadline_costs_nothing_while_nothing_is_rolled_out() -> None:
     """A progress deadline adds no states while there is no rollout."""
     assert states(crash(DEADLINE)) == states(crash(""))
@@ -96,6 +98,7 @@ def test_a_complete_rollout_is_available() -> None:
     assert told(calm()) == (ProgressReason.NEW_REPLICA_SET_AVAILABLE, None)
 
 
+@pytest.mark.slow
 def test_a_new_replica_set_is_reported_first() -> None:
     """After a new ReplicaSet is created, the condition has the reason NewReplicaSetCreated, and the deadline starts."""
     c = begun()
@@ -110,6 +113,7 @@ def test_a_new_replica_set_is_reported_first() -> None:
     assert is_enabled(c, STATUS, WEB)
 
 
+@pytest.mark.slow
 def test_a_conflict_loses_the_report() -> None:
     """If the Deployment changes between the creation of its ReplicaSet and the report, the report is lost (409)."""
     c = changed(begun(), "deployments", WEB, resource_version=begun().deployments[WEB].resource_version + 1)
@@ -119,6 +123,7 @@ def test_a_conflict_loses_the_report() -> None:
     assert not is_enabled(c, REPORT, WEB)
 
 
+@pytest.mark.slow
 def test_a_controller_manager_that_stops_loses_the_report() -> None:
     """If the controller manager stops after creating a ReplicaSet, the report is
     lost, because it was only in memory.
@@ -130,6 +135,7 @@ def test_a_controller_manager_that_stops_loses_the_report() -> None:
     assert progress(stopped).created_at is None
 
 
+@pytest.mark.slow
 def test_progress_begins_the_deadline_anew() -> None:
     """Every progress restarts the deadline."""
     c = changed(after(begun(), REPORT, WEB), "rollout_progress", WEB, deadline=Timer(1))
@@ -139,6 +145,7 @@ def test_progress_begins_the_deadline_anew() -> None:
     assert told(c) == (ProgressReason.REPLICA_SET_UPDATED, 61)
 
 
+@pytest.mark.slow
 def test_a_status_without_progress_leaves_the_deadline_running() -> None:
     """A pod that is no longer ready does not restart the deadline."""
     c = after(begun(), REPORT, WEB)
@@ -149,6 +156,7 @@ def test_a_status_without_progress_leaves_the_deadline_running() -> None:
     assert told(c) == (ProgressReason.REPLICA_SET_UPDATED, 7)
 
 
+@pytest.mark.slow
 def test_a_rollout_without_progress_times_out() -> None:
     """After the deadline, the reason is ProgressDeadlineExceeded until there is progress again."""
     c = changed(after(begun(), REPORT, WEB), "rollout_progress", WEB, deadline=Timer(1))
@@ -162,6 +170,7 @@ def test_a_rollout_without_progress_times_out() -> None:
     assert told(c) == (ProgressReason.REPLICA_SET_UPDATED, 61)
 
 
+@pytest.mark.slow
 def test_a_rollout_that_goes_back_is_not_timed() -> None:
     """After a rollback to an existing ReplicaSet, the deadline starts only with the first progress."""
     c = after(after(begun(), REPORT, WEB), kubectl.rollout_undo, WEB)
@@ -202,6 +211,7 @@ def test_another_deadline_counts_from_the_last_progress() -> None:
     assert progress(c).deadline == Timer(51)
 
 
+@pytest.mark.slow
 def test_a_deadline_without_limit_takes_the_condition_away() -> None:
     """With progressDeadlineSeconds 2147483647, there is no condition Progressing."""
     c = calm("progressDeadlineSeconds: 2147483647")
@@ -215,6 +225,7 @@ def test_a_deadline_without_limit_takes_the_condition_away() -> None:
 # ---------------------------------------------------------------- verdicts
 
 
+@pytest.mark.slow
 def test_a_stuck_rollout_misses_its_deadline() -> None:
     """A rollout whose surge has no room exceeds its deadline, and `rollout status` says so."""
     names = ("rollouts-meet-their-deadline", "rollout-status-ends")
@@ -225,6 +236,7 @@ def test_a_stuck_rollout_misses_its_deadline() -> None:
     assert missed.traces[0].steps[-1].at_seconds == 61
 
 
+@pytest.mark.slow
 def test_what_breaks_after_a_rollout_is_not_timed() -> None:
     """A rollout that was complete is not judged again: if its only node is lost, `rollout status` waits forever."""
     system = small_system(deployment(more=DEADLINE), faults={"crash-node": 1}, properties=["rollout-status-ends"])
@@ -275,6 +287,7 @@ def test_nothing_is_deleted_before_the_rollout_is_complete() -> None:
     assert not is_enabled(changed(updated(), "deployments", WEB, deleting=True), CLEAN_UP, WEB)
 
 
+@pytest.mark.slow
 def test_a_history_that_is_long_enough_costs_nothing() -> None:
     """If the history limit is never reached, the controller has no action that deletes ReplicaSets."""
     assert updated(0).scope.deployments_with_short_history == (WEB,)

@@ -170,6 +170,7 @@ def test_the_default_takes_any_feasible_node() -> None:
     assert nodes(c, "b") == {WORKER, WORKER2}
 
 
+@pytest.mark.slow
 def test_who_was_put_together_stays_together() -> None:
     """Preferences apply only when a pod is scheduled: after a drain, both replicas stay on one worker."""
     system = small_system(
@@ -327,6 +328,7 @@ def test_later_manifests_replace_pods() -> None:
     assert why_in_any_placement(scope_of(deployment(2)), 2) == "pods are replaced before the check begins"
 
 
+@pytest.mark.slow
 def test_a_check_begins_where_scores_lead() -> None:
     """With scores, a check begins with two replicas on different workers, and by default with any placement."""
 

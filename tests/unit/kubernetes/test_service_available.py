@@ -25,6 +25,8 @@ from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.topology import default_topology
 from clusterproof.properties.catalogue import CATALOGUE
 
+pytestmark = pytest.mark.slow
+
 PROBE = "readinessProbe: {tcpSocket: {port: 80}}"
 PROPERTY = ("service-available",)
 

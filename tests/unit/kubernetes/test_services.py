@@ -201,6 +201,7 @@ def test_deleting_a_pod_takes_its_endpoint_away() -> None:
     assert list(c.services[WEB].endpoints) == [B]
 
 
+@pytest.mark.slow
 def test_services_without_a_host_port_in_traces_of_the_first_release() -> None:
     """Nobody asks whether such a Service is reachable, so it counts as reachable, but not where an old trace begins."""
     applied, nodes = [manifests(deployment(1), service())], topology(1, mapped=False)

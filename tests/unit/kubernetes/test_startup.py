@@ -33,6 +33,7 @@ def started(container: str = "", further: str = "") -> Cluster:
     return after(without(c, "containers", WEB_A), kubelet.start_container, WORKER, WEB_A)
 
 
+@pytest.mark.slow
 def test_a_pod_without_a_probe_is_ready_before_it_listens() -> None:
     """A pod without a readiness probe is ready before it listens, so its Service does not answer during the startup."""
     c = started()
@@ -55,6 +56,7 @@ def test_a_readiness_probe_waits_for_the_application() -> None:
     assert listens(changed(c, "containers", WEB_A, ready=True), WEB_A)
 
 
+@pytest.mark.slow
 def test_addresses_that_are_published_early_answer_early() -> None:
     """With publishNotReadyAddresses, a pod gets and answers connections before its readiness probe succeeds."""
     c = started(PROBE.replace("80}", "80}, initialDelaySeconds: 60"), "publishNotReadyAddresses: true")

@@ -107,6 +107,7 @@ def test_a_start_is_told_in_a_line() -> None:
 # ---------------------------------------------------------------- order
 
 
+@pytest.mark.slow
 def test_a_missing_pod_is_created_at_the_lowest_ordinal() -> None:
     """With OrderedReady only the lowest missing ordinal is created, and with Parallel all missing ones."""
     gone = without(without(calm(3), "pods", DB_0), "pods", DB_2)
@@ -124,6 +125,7 @@ def test_nothing_happens_above_a_pod_that_is_not_well(changes: dict[str, object]
     assert enabled(c, create) == []
 
 
+@pytest.mark.slow
 def test_a_name_that_is_on_its_way_out_is_not_given_again() -> None:
     """A terminating pod prevents its replacement until its object is gone."""
     c = changed(calm(), "pods", DB_1, deleting=True)
@@ -132,6 +134,7 @@ def test_a_name_that_is_on_its_way_out_is_not_given_again() -> None:
     assert enabled(without(c, "pods", DB_1), create) == [1]
 
 
+@pytest.mark.slow
 def test_scaling_goes_up_and_down_at_the_top() -> None:
     """Scaling up creates the next higher ordinal, and scaling down deletes the highest one."""
     up = after(calm(), kubectl_sets.scale_stateful_set, DB, Replicas(3))
@@ -145,6 +148,7 @@ def test_scaling_goes_up_and_down_at_the_top() -> None:
 # ---------------------------------------------------------------- updates
 
 
+@pytest.mark.slow
 def test_an_update_begins_at_the_top_once_its_revision_is_stored() -> None:
     """An update starts only after its ControllerRevision is stored, and replaces the highest ordinal first."""
     c = after(calm(), kubectl_sets.rollout_stateful_set, DB)
@@ -166,6 +170,7 @@ def test_below_the_partition_pods_stay_as_they_are() -> None:
     assert next(pod.owner for p, pod in c.pods.items() if pod_name(p) == "db-0") == FIRST
 
 
+@pytest.mark.slow
 def test_max_unavailable_counts_where_its_gate_is_on() -> None:
     """maxUnavailable has an effect only in releases whose feature gate is on; in
     others, one pod at a time is deleted.
@@ -176,6 +181,7 @@ def test_max_unavailable_counts_where_its_gate_is_on() -> None:
     assert found == {"1.34": [2], "1.35.0": [1, 2], "1.35.4": [2], "1.37": [1, 2]}
 
 
+@pytest.mark.slow
 def test_a_finished_update_becomes_the_current_revision() -> None:
     """During an update the status counts the pods of both revisions, and afterwards the new revision is the current
     one.
@@ -189,6 +195,7 @@ def test_a_finished_update_becomes_the_current_revision() -> None:
     assert (done.current_revision, done.current_replicas, done.updated_replicas) == (SECOND, 2, 2)
 
 
+@pytest.mark.slow
 def test_an_undo_gives_the_old_revision_the_highest_number() -> None:
     """An undo restores the old template, and its ControllerRevision gets the highest number."""
     c = after(rolled_out(calm()), kubectl_sets.rollout_undo_stateful_set, DB)
@@ -199,6 +206,7 @@ def test_an_undo_gives_the_old_revision_the_highest_number() -> None:
     assert not is_enabled(c, statefulset_controller.number_revision, DB)
 
 
+@pytest.mark.slow
 def test_idle_revisions_go_beyond_the_limit() -> None:
     """With a history limit of 0, an old revision is deleted when no pod and no status uses it."""
     c = rolled_out(calm(1, "revisionHistoryLimit: 0"))
@@ -211,6 +219,7 @@ def test_idle_revisions_go_beyond_the_limit() -> None:
 # ---------------------------------------------------------------- others
 
 
+@pytest.mark.slow
 def test_a_second_apply_takes_what_the_manifest_says() -> None:
     """Applying a manifest again resets replicas that somebody has changed, because the manifest sets them."""
     c = running_cluster(stateful_set(), second=(stateful_set(image="db:2"),), actions={"apply": 1}, scales=(3,))
@@ -221,6 +230,7 @@ def test_a_second_apply_takes_what_the_manifest_says() -> None:
     assert (applied.replicas, applied.template, applied.manifest) == (2, SECOND, 1)
 
 
+@pytest.mark.slow
 def test_min_ready_seconds_delay_availability() -> None:
     """A ready pod counts as available only after minReadySeconds."""
     c = changed(calm(1, "minReadySeconds: 7"), "pods", DB_0, ready=False)
@@ -228,6 +238,7 @@ def test_min_ready_seconds_delay_availability() -> None:
     assert after(c, kubelet.report_status, WORKER, DB_0).pods[DB_0].until_available == Timer(7)
 
 
+@pytest.mark.slow
 def test_a_budget_knows_how_many_pods_a_stateful_set_wants() -> None:
     """A budget with a percentage uses spec.replicas of the StatefulSet."""
     budget = disruption_budget("minAvailable: 50%").replace("app: web", "app: db")
@@ -240,6 +251,7 @@ def test_a_budget_knows_how_many_pods_a_stateful_set_wants() -> None:
     assert wanted.expected_pods == 1
 
 
+@pytest.mark.slow
 def test_what_a_deleted_stateful_set_owns_is_collected() -> None:
     """After a StatefulSet is deleted, its pods and revisions are deleted in any order."""
     c = after(calm(), kubectl_sets.delete_stateful_set, DB)
@@ -258,6 +270,7 @@ def test_ordinals_of_all_versions_and_sizes_are_in_scope() -> None:
     assert list(scope.stateful_sets[DB].pods) == [0, 1, 2, 4, 5, 6]
 
 
+@pytest.mark.slow
 def test_a_lost_machine_keeps_a_stateful_set_from_converging() -> None:
     """With a pod on a lost machine, a StatefulSet never has all its pods again, because the name stays in use."""
     system = small_system(stateful_set(1), workers=2, faults={"crash-node": 1}, properties=["replicas-converge"])
@@ -267,6 +280,7 @@ def test_a_lost_machine_keeps_a_stateful_set_from_converging() -> None:
     assert (found.verdict, found.object_name) == (Verdict.REFUTED, "StatefulSet/db")
 
 
+@pytest.mark.slow
 def test_without_grace_a_cut_off_pod_gets_a_twin() -> None:
     """With terminationGracePeriodSeconds 0, the pod of a disconnected node is
     replaced while its container still runs.

@@ -113,6 +113,7 @@ def test_a_pod_that_is_being_deleted_is_left_alone() -> None:
     assert not any(is_enabled(c, action, BARE) for action in taint_eviction.controller.actions)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("fault", "verdict"), [("crash-node", Verdict.REFUTED), ("reboot-node", Verdict.PROVED)])
 def test_pods_that_are_put_on_a_silent_node_again_and_again_are_followed(fault: str, verdict: Verdict) -> None:
     """A Deployment that tolerates NoSchedule converges if the node comes back, and perhaps never if it does not."""

@@ -52,18 +52,21 @@ def converges(*documents: str, **options: Any) -> Verdict:
     return Verdict.REFUTED if Verdict.REFUTED in verdicts else verdicts.pop()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("storage", "verdict"), [(LOCAL, Verdict.REFUTED), (NETWORK, Verdict.PROVED)])
 def test_a_local_disk_keeps_a_drained_pod_waiting(storage: Any, verdict: Verdict) -> None:
     """After a drain, the pod of a StatefulSet can use its network disk on another node, but not its local disk."""
     assert converges(stateful_set(1, spec=CLAIMED), storage=storage, **DRAIN) is verdict
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("storage", "verdict"), [(LOCAL, Verdict.PROVED), (NETWORK, Verdict.REFUTED)])
 def test_a_network_disk_keeps_the_new_pod_of_a_rollout_waiting(storage: Any, verdict: Verdict) -> None:
     """In a rollout with a network disk, a new pod on another node waits forever for the disk of the old one."""
     assert converges(deployment(spec=USED), claim(), storage=storage, **ROLLOUT) is verdict
 
 
+@pytest.mark.slow
 def test_recreate_hands_the_disk_over() -> None:
     """With the strategy Recreate, a Deployment with a network disk can be rolled out."""
     recreated = deployment(spec=USED, strategy="{type: Recreate}")
@@ -71,6 +74,7 @@ def test_recreate_hands_the_disk_over() -> None:
     assert converges(recreated, claim(), **ROLLOUT) is Verdict.PROVED
 
 
+@pytest.mark.slow
 def test_a_lost_node_keeps_its_disk() -> None:
     """The replacement of a pod on a lost node never starts, because the disk stays attached to the lost node."""
     documents = (deployment(spec=USED), claim())
@@ -79,6 +83,7 @@ def test_a_lost_node_keeps_its_disk() -> None:
     assert converges(deployment(), faults={"crash-node": 1}) is Verdict.PROVED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("action", ["delete_node", "taint_out_of_service"])
 def test_a_node_that_is_given_up_loses_its_disk(action: str) -> None:
     """After the user has given up a lost node, its disk is attached to the replacement after six minutes."""
@@ -95,6 +100,7 @@ def test_a_node_that_is_given_up_loses_its_disk(action: str) -> None:
     assert {each.verdict for each in check_system(system).properties} == {Verdict.PROVED}
 
 
+@pytest.mark.slow
 def test_many_nodes_can_use_a_shared_file_system() -> None:
     """With ReadWriteMany, a rollout works on any node."""
     assert converges(deployment(spec=USED), claim(modes="ReadWriteMany"), **ROLLOUT) is Verdict.PROVED
@@ -107,6 +113,7 @@ def test_kind_makes_no_volume_for_many_nodes() -> None:
     assert any("didn't find available persistent volumes to bind" in line for line in unschedulable_pods(c))
 
 
+@pytest.mark.slow
 def test_one_pod_at_a_time_has_a_claim_with_read_write_once_pod() -> None:
     """With ReadWriteOncePod, a second pod cannot start while the first one runs, not even on the same node."""
     documents = (deployment(2, spec=USED), claim(modes="ReadWriteOncePod"))
@@ -115,6 +122,7 @@ def test_one_pod_at_a_time_has_a_claim_with_read_write_once_pod() -> None:
     assert converges(deployment(1, spec=USED), documents[1], storage=LOCAL) is Verdict.PROVED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("provisioner", "verdict"),
     [
@@ -141,6 +149,7 @@ def test_a_volume_of_the_manifests_belongs_to_one_claim() -> None:
     assert converges(wanted, static, volume("one", WORKER), volume("two", WORKER, storage="1Mi")) is Verdict.REFUTED
 
 
+@pytest.mark.slow
 def test_local_disks_that_no_manifest_describes_exist() -> None:
     """A class without a provisioner has a disk on every node, unless the manifests contain volumes of that class."""
     wanted = stateful_set(2, spec=CLAIMED.replace("1Gi}}}", "1Gi}}, storageClassName: fast}"))
@@ -148,6 +157,7 @@ def test_local_disks_that_no_manifest_describes_exist() -> None:
     assert converges(wanted, storage_class("kubernetes.io/no-provisioner")) is Verdict.PROVED
 
 
+@pytest.mark.slow
 def test_a_volume_that_waits_for_no_pod_may_be_in_the_wrong_place() -> None:
     """With volumeBindingMode Immediate, a local volume may be created on a node on which its pod cannot run."""
     documents = (
@@ -159,6 +169,7 @@ def test_a_volume_that_waits_for_no_pod_may_be_in_the_wrong_place() -> None:
     assert converges(*documents, storage_class("rancher.io/local-path", "reclaimPolicy: Retain")) is Verdict.REFUTED
 
 
+@pytest.mark.slow
 def test_what_nobody_said_about_volumes_is_assumed_once() -> None:
     """Assumptions name the default StorageClass, and the claims and classes that are assumed to exist."""
     system = small_system(
@@ -177,6 +188,7 @@ def test_what_nobody_said_about_volumes_is_assumed_once() -> None:
     ]
 
 
+@pytest.mark.slow
 def test_a_diagnosis_says_who_has_the_disk() -> None:
     """The explanation names the claim, the node that has its disk, and a solution."""
     system = small_system(deployment(2, spec=USED), claim(), workers=2, properties=())

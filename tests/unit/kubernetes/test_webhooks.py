@@ -55,6 +55,7 @@ def silent(c: Cluster) -> Cluster:
 # ---------------------------------------------------------------- who is let in
 
 
+@pytest.mark.slow
 def test_while_it_answers_everybody_is_let_in() -> None:
     """While the webhook answers, every object is admitted."""
     (each,) = calm().scope.webhooks
@@ -75,6 +76,7 @@ def test_its_own_pods_wait_for_it_for_ever() -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "further",
     [
@@ -127,6 +129,7 @@ def test_who_cannot_be_reached_does_not_answer(cut: str) -> None:
 # ---------------------------------------------------------------- what it is asked about
 
 
+@pytest.mark.slow
 def test_deletions_may_be_refused_too() -> None:
     """A webhook for deletions blocks those of the user, and the final one of the kubelet."""
     c = changed(calm(operations="DELETE"), "containers", A, ready=False)
@@ -173,6 +176,7 @@ def verdicts(*documents: str, **options: Any) -> dict[str, Verdict | None]:
     return {each.name: each.verdict for each in found}
 
 
+@pytest.mark.slow
 def test_the_trap_is_found() -> None:
     """A webhook that checks its own pods never returns after they are gone, and one that excludes them does."""
     lost: dict[str, Any] = {"workers": 2, "faults": {"crash-node": 1}}
@@ -183,6 +187,7 @@ def test_the_trap_is_found() -> None:
     assert spared == dict.fromkeys(PROPERTIES, Verdict.PROVED)
 
 
+@pytest.mark.slow
 def test_the_trap_is_found_when_everything_is_applied_at_once() -> None:
     """If everything is applied at once, the webhook may be created before its own pod, which is then refused."""
     found = verdicts(deployment(), service(), webhook(), start="apply")

@@ -39,6 +39,7 @@ def rolled_out(c: Cluster) -> Cluster:
 # ---------------------------------------------------------------- Deployment
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("replicas", "surge", "unavailable"), [(1, 1, 0), (3, 1, 0), (4, 1, 1), (5, 2, 1)])
 def test_a_quarter_above_and_below(replicas: int, surge: int, unavailable: int) -> None:
     """By default, maxSurge is 25 % rounded up, and maxUnavailable is 25 % rounded down."""
@@ -48,6 +49,7 @@ def test_a_quarter_above_and_below(replicas: int, surge: int, unavailable: int) 
     assert deployment_controller.unavailable(c, WEB) == unavailable
 
 
+@pytest.mark.slow
 def test_a_rolling_update_begins_with_the_surge() -> None:
     """A rolling update starts a new ReplicaSet with as many replicas as the surge allows."""
     c = after(rolled_out(calm(3)), deployment_controller.create_new_replica_set, WEB)
@@ -56,6 +58,7 @@ def test_a_rolling_update_begins_with_the_surge() -> None:
     assert c.replica_sets[NEW].revision == 2
 
 
+@pytest.mark.slow
 def test_the_old_pods_wait_for_the_new_ones() -> None:
     """With maxUnavailable 0, the old ReplicaSet is scaled down only when a new pod is available."""
     c = after(rolled_out(calm(3)), deployment_controller.create_new_replica_set, WEB)
@@ -65,6 +68,7 @@ def test_the_old_pods_wait_for_the_new_ones() -> None:
     assert after(c, deployment_controller.scale_replica_set, WEB).replica_sets[OLD].replicas == 2
 
 
+@pytest.mark.slow
 def test_recreate_takes_all_old_pods_away_first() -> None:
     """With Recreate, the new ReplicaSet is created when no old pod is left."""
     c = rolled_out(calm(2, "{type: Recreate}"))
@@ -108,6 +112,7 @@ def test_a_deployment_that_is_being_deleted_creates_nothing() -> None:
 # ---------------------------------------------------------------- ReplicaSet
 
 
+@pytest.mark.slow
 def test_a_terminating_pod_is_replaced_at_once() -> None:
     """A terminating pod is replaced at once."""
     c = after(calm(2), kubectl.delete_pod, A)
@@ -137,6 +142,7 @@ def test_an_unready_pod_is_deleted_before_a_ready_one() -> None:
     assert after(unready, replicaset_controller.delete_pod, OLD).pods[B].deleting
 
 
+@pytest.mark.slow
 def test_pods_that_are_deleted_together_are_ranked_once() -> None:
     """Of three pods on one node and two on another all three may go, so that both that stay are on the same node.
 

@@ -112,6 +112,7 @@ def test_one_after_the_other():
     assert texts(part.steps(take(part, row, "c.also_report"))) == ["user.ask()", "c.report()"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "compiled",
     [

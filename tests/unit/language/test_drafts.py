@@ -330,6 +330,7 @@ COMPARISONS = (operator.le, operator.lt, operator.ge, operator.gt, operator.eq, 
 COMBINATIONS = (operator.and_, operator.or_, operator.sub, operator.xor)
 
 
+@pytest.mark.slow
 @given(st.sets(st.sampled_from("abcdef")), st.sets(st.sampled_from("cdefgh")))
 def test_sets_are_compared_and_combined_like_sets(members: set[str], others: set[str]):
     """Every set operator gives the same result as for Python's sets, with any type on the other side."""

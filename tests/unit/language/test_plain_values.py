@@ -56,6 +56,7 @@ values = st.recursive(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=60, deadline=None, derandomize=True)
 @given(st.lists(values, max_size=4))
 def test_cached_answers_are_the_general_ones(some):
@@ -74,6 +75,7 @@ def test_what_needs_a_check_is_not_plain(part):
     assert not any(map(plain_identity, [part, (1, part), Letter(content=Pair(1, (part,)))]))
 
 
+@pytest.mark.slow
 @settings(max_examples=60, deadline=None, derandomize=True)
 @given(
     st.sampled_from([tuple[int, ...], frozenset[bool], tuple[int, str], tuple[Pair | None, ...], int]),

@@ -186,6 +186,7 @@ def in_property(body: Any) -> Property[Any]:
     return always(careless)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "text"),
     [

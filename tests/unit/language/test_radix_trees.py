@@ -11,6 +11,8 @@ from hypothesis import strategies as st
 from clusterproof.errors import ImpureError
 from clusterproof.runtime import decision_trees, radix_trees
 
+pytestmark = pytest.mark.slow
+
 ROWS = ["".join(row) for row in product("ab", repeat=5)]
 READS = st.builds(
     lambda same, rest: tuple(dict.fromkeys([*range(same), *rest])), st.integers(0, 5), st.lists(st.integers(0, 4))

@@ -32,6 +32,7 @@ houses = st.builds(
 )
 
 
+@pytest.mark.slow
 @given(houses, houses)
 def test_rows_stand_for_states(one: House, another: House):
     """A row gives back the same state with the same types, and two rows are equal exactly if the states are."""

@@ -6,6 +6,7 @@ import copy
 from collections.abc import Callable
 from typing import Any
 
+import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 from support.systems.language import HOUSE, A, B, C, Color, House, Lamp
@@ -101,6 +102,7 @@ def evaluated(evaluator: Evaluator, look: Named, row: str) -> Evaluation:
     return evaluator.run_action(Component("tester").action(act), (), row, look[0])
 
 
+@pytest.mark.slow
 @given(look=looks, house=houses, others=st.lists(houses, min_size=1, max_size=4), data=st.data())
 def test_an_unread_slot_makes_no_difference(look: Named, house: House, others: list[House], data: st.DataObject):
     """Rows that differ only in a slot that was not read have the same result, so results can be remembered by reads."""

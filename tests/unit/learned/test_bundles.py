@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 
 import numpy as np
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from numpy.typing import NDArray
@@ -67,6 +68,7 @@ def together(array: NDArray[np.int32], forest: Forest, row: tuple[int, ...]) -> 
     return {root: end for root, end in ends.items() if end != DISABLED_LEAF}
 
 
+@pytest.mark.slow
 @given(READS, st.lists(st.tuples(st.integers(0, ROOTS - 1), ROWS)), st.integers(0, 40), st.lists(ROWS, min_size=1))
 def test_together_as_alone(reads, learned, before, rows):
     """Bundles give the same leaves and gaps as single trees, also for functions that were learned later."""

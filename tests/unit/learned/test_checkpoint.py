@@ -53,6 +53,8 @@ from clusterproof.checker.search.shared.checkpoints import CHECK_FILE, Checkpoin
 from clusterproof.fairness import Fairness
 from clusterproof.models import mini_cluster
 
+pytestmark = pytest.mark.slow
+
 FILE, ENDED_FILE = "exploration-1.npz", "exploration-1-ended.npz"
 
 SYSTEMS: dict[str, Callable[[], System[Any]]] = {
@@ -86,7 +88,6 @@ def in_pieces() -> Iterator[None]:
 
 @pytest.mark.parametrize("name", SYSTEMS)
 @pytest.mark.parametrize("direct", [False, True], ids=["whole", "in-pieces"])
-@pytest.mark.slow
 def test_a_resumed_search_is_the_same(name: str, direct: bool, tmp_path: Path, request: pytest.FixtureRequest) -> None:
     """A search that resumes from the checkpoint of any level has the same counts, verdicts and traces."""
     if direct:
@@ -203,7 +204,6 @@ def test_truncated_and_damaged_files_are_refused(directory: Path) -> None:
 
 
 @pytest.mark.parametrize("file", [CHECK_FILE, FILE, ENDED_FILE])
-@pytest.mark.slow
 def test_no_flipped_bit_changes_an_answer(file: str, directory: Path) -> None:
     """A changed bit in a checkpoint leads to the same result or to an error, and never to another result."""
     options = {"checkpoints": Checkpoints(directory=directory, resume=True, every_seconds=1e9)}
@@ -297,7 +297,6 @@ def test_what_has_ended_is_not_explored_again(tmp_path: Path, monkeypatch: pytes
     assert levels != []
 
 
-@pytest.mark.slow
 def test_what_was_found_before_takes_no_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The time for reading a finished search does not count for the time after the first refutation."""
     now = [0.0]
@@ -354,7 +353,6 @@ print(canonical((Pair(Labels(words), (words, 1)), True)))
     assert "quick" in texts.pop()
 
 
-@pytest.mark.slow
 def test_whenever_a_check_dies(tmp_path: Path) -> None:
     """A check with merged states that is killed at any moment and resumed has the result of an undisturbed one."""
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import numpy as np
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -11,6 +12,7 @@ from clusterproof.checker.search.engines.learned.trees.columns import Columns
 CHARACTERS = st.integers(0, 40).map(chr)
 
 
+@pytest.mark.slow
 @given(st.lists(st.lists(CHARACTERS, min_size=5, max_size=5).map("".join), min_size=1, max_size=6))
 def test_rows_come_back(rows):
     """Every row can be read back from the arrays, which keep only the slots that vary."""

@@ -5,6 +5,7 @@ steps.
 from __future__ import annotations
 
 import numpy as np
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from support.strategies.compressed_graphs import chunk, compress, compressed_graphs, flags, plain_graph
@@ -36,6 +37,7 @@ def renumbered(components, numbers):
     return {frozenset(numbers[list(states)].tolist()) for states in components}
 
 
+@pytest.mark.slow
 @given(compressed_graphs(), state_sets(12))
 @settings(deadline=None)  # the first example includes compiling
 def test_components_are_those_of_plain_python(graph, allowed):
@@ -51,6 +53,7 @@ def test_components_are_those_of_plain_python(graph, allowed):
     assert nontrivial_components(graph) is found
 
 
+@pytest.mark.slow
 @given(
     compressed_graphs(labels=LABELS),
     st.dictionaries(st.sampled_from(LABELS), st.sampled_from(Fairness)),
@@ -72,6 +75,7 @@ def test_fair_components_are_those_of_plain_python(graph, fairness, wanted):
     assert as_sets(found) == renumbered(expected, numbers)
 
 
+@pytest.mark.slow
 def test_long_paths_and_long_cycles():
     """A path or cycle of a hundred thousand states causes no overflow."""
     size = 100_000

@@ -23,6 +23,7 @@ def test_the_example_is_true():
     assert failed == 0
 
 
+@pytest.mark.slow
 @given(
     st.lists(st.tuples(st.integers(0, 5), st.integers(0, 200), st.integers(6, 9)), max_size=30),
     st.lists(st.integers(0, 30), max_size=3),
@@ -81,6 +82,7 @@ def test_a_state_that_is_not_expanded_has_unknown_edges():
             graph.enabled(state)
 
 
+@pytest.mark.slow
 @given(compressed_graphs())
 @settings(deadline=None)  # the first example includes compiling
 def test_the_same_graph_in_lists(graph):
@@ -98,6 +100,7 @@ def test_the_same_graph_in_lists(graph):
     assert plain.initial_states == graph.expanded[: graph.initial_states].sum()
 
 
+@pytest.mark.slow
 @given(compressed_graphs(labels=(0, 1, 70)))
 @settings(deadline=None)  # the first example includes compiling
 def test_some_labels_only(graph):

@@ -15,6 +15,8 @@ from clusterproof.checker.search.engines.learned import splitting
 from clusterproof.checker.search.engines.learned.learning import cuts
 from clusterproof.models import paxos, philosophers
 
+pytestmark = pytest.mark.slow
+
 Jar = NewType("Jar", int)
 
 
@@ -85,7 +87,6 @@ def test_a_field_with_many_values_leaves_the_arrays(monkeypatch: pytest.MonkeyPa
     assert facts(result) == facts(check_system(shelf(11, remembers=True), engine="reference"))
 
 
-@pytest.mark.slow
 def test_splitting_is_given_up_after_many_calls(monkeypatch: pytest.MonkeyPatch) -> None:
     """The search then begins again with whole sets, and has the same result."""
     split = check_system(paxos.system(ballots=2), engine="learned", symmetry=False)

@@ -49,11 +49,13 @@ def searched(*components: Component, bound: int) -> tuple[int, bool]:
     return run.states, run.exhaustive
 
 
+@pytest.mark.slow
 def test_a_search_whose_levels_hardly_grow_is_completed():
     """More states than those of the bound are found if each level has about as many as the one before."""
     assert searched(counting("a", 200), bound=60) == (201, True)
 
 
+@pytest.mark.slow
 def test_a_search_whose_end_does_not_come_is_given_up():
     """A search ends at its larger bound, however little the levels grow."""
     states, exhaustive = searched(counting("a", 200), bound=10)

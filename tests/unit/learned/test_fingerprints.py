@@ -27,6 +27,7 @@ def test_the_chance_of_a_missed_state_is_told():
     assert check_system(shop(done_is_done), engine="reference").chance_missed == 0
 
 
+@pytest.mark.slow
 def test_the_second_fingerprint_tells_states_apart(monkeypatch):
     """States with equal first fingerprints are told apart by 96 bits, and mistaken for each other by 64."""
     scrambled = columns.scrambled
@@ -46,6 +47,7 @@ def test_the_second_fingerprint_tells_states_apart(monkeypatch):
     assert all_states == check_system(two_phase_commit.system(n=3), engine="reference").states > 200
 
 
+@pytest.mark.slow
 def test_more_states_than_can_be_told_apart_are_explored_with_two_fingerprints(monkeypatch):
     """If one fingerprint is not reliable enough, the search starts again with two, and is still exhaustive."""
     monkeypatch.setattr(fingerprints, "MAX_CHANCE", 1e-13)  # allows 1,900 states with one fingerprint

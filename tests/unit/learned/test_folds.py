@@ -207,6 +207,7 @@ def store(sacks: int, there_is: Any, *, symmetry: bool = False) -> System[Store]
     return System(start, components=[people], properties=[never_five], symmetric=symmetric, name="store")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("symmetry", [False, True], ids=["as it is", "merged"])
 def test_totals_are_as_sums(symmetry: bool) -> None:
     """States, transitions, stuttering, depth and verdicts do not depend on how a function adds."""

@@ -38,6 +38,7 @@ def found(forest: Forest, row: list[int]) -> int:
     return child if child == HOLE else -2 - child
 
 
+@pytest.mark.slow
 @given(st.lists(ROWS, min_size=1, max_size=20))
 def test_answers_survive_new_columns(rows):
     """Whatever was learned while slots were constant, or had fewer values, holds after they vary."""

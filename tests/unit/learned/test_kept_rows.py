@@ -6,6 +6,7 @@ from unittest import mock
 
 import attrs
 import numpy as np
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -13,6 +14,8 @@ from clusterproof.checker.search.engines.learned.search import kept_rows
 from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
 from clusterproof.checker.search.engines.learned.trees.columns import Columns
 from clusterproof.checker.search.shared.rows import ListedRows, distinct_by_reads
+
+pytestmark = pytest.mark.slow
 
 SLOTS = 5
 ROWS = st.lists(st.text(alphabet="\0\1\2\3\4\5", min_size=SLOTS, max_size=SLOTS), min_size=1, max_size=40)

@@ -78,6 +78,7 @@ def test_the_steps_before_a_late_start_count():
     assert (found.stem_state, found.path) == (3, ((A, 5),))
 
 
+@pytest.mark.slow
 def test_a_loop_takes_every_fair_label():
     """A loop in a component takes every fair label, even if there are as many as states."""
     states = 150

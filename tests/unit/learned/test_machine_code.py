@@ -82,6 +82,7 @@ def test_arguments_and_results(folders, made):
     assert made == ["add_up", "add_up", "clear"]
 
 
+@pytest.mark.slow
 def test_code_is_kept(folders, made):
     """Compiled code is loaded from disk the next time, and compiled again if the file is damaged."""
     numbers = np.ones(3, np.int64)
@@ -96,6 +97,7 @@ def test_code_is_kept(folders, made):
     assert made == ["clear", "clear"]
 
 
+@pytest.mark.slow
 def test_a_folder_that_cannot_be_written(folders, made):
     """If the first folder cannot be written, the second one is used."""
     folders[0].write_text("no folder")
@@ -106,6 +108,7 @@ def test_a_folder_that_cannot_be_written(folders, made):
     assert [file.suffix for file in folders[1].iterdir()] == [".o"]
 
 
+@pytest.mark.slow
 def test_code_by_what_a_function_is_made_of(folders, made, monkeypatch):
     """If a function that a compiled one uses changes, the code is compiled again."""
     given = Sums(np.ones((1, 1), np.uint8), np.zeros(1, np.int64))

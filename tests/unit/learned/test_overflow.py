@@ -38,6 +38,7 @@ def expected() -> CheckResult:
     return checked()
 
 
+@pytest.mark.slow
 def test_the_result_says_how_much_was_in_files(expected: CheckResult) -> None:
     """A search whose states do not fit into memory proves the same, and its result says how much was in files."""
     with little_memory():
@@ -50,6 +51,7 @@ def test_the_result_says_how_much_was_in_files(expected: CheckResult) -> None:
     assert "disk_bytes" not in expected.to_json()["explorations"][0]
 
 
+@pytest.mark.slow
 def test_the_report_says_how_much_was_in_files(capsys: pytest.CaptureFixture[str]) -> None:
     """The first screen says in one line that memory ran out, and how large the temporary files were."""
     words = ["check", "philosophers", "--set", "n=5", "--engine", "learned", "--bound", f"memory={BOUND}"]
@@ -68,6 +70,7 @@ class Job:
     excused: bool = False
 
 
+@pytest.mark.slow
 def test_states_in_files_get_a_late_column() -> None:
     """Properties see the right value in a slot that got its column after the last new state had moved to a file."""
     worker = Component("worker")
@@ -99,6 +102,7 @@ def test_states_in_files_get_a_late_column() -> None:
     assert found.verdict is Verdict.REFUTED
 
 
+@pytest.mark.slow
 def test_room_is_only_needed_for_what_is_written() -> None:
     """What is already in a file needs no more room on the disk."""
     written, write = 0, ArrayFile.write
@@ -132,6 +136,7 @@ def test_a_full_disk_proves_nothing(failing: int) -> None:
     assert "no room for temporary files: No space left on device" in found.properties[0].reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("depth", [1, 4, 9])
 def test_a_search_resumes_without_enough_memory(depth: int, tmp_path: Path, expected: CheckResult) -> None:
     """A checkpoint that does not fit into memory is read into files, and the result is the same."""

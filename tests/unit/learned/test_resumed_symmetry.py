@@ -16,6 +16,8 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.search.engines.learned.learning import journal
 from clusterproof.checker.search.shared.checkpoints import CheckpointError, Checkpoints
 
+pytestmark = pytest.mark.slow
+
 Guest = NewType("Guest", str)
 GUESTS = [Guest(name) for name in ("ada", "bob", "cyd")]
 LONG = 20

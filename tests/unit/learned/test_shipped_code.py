@@ -96,6 +96,7 @@ class Asked:
         return entry
 
 
+@pytest.mark.slow
 def test_a_search_needs_no_compiler() -> None:
     """A search loads neither numba nor llvmlite."""
     done = subprocess.run([sys.executable, "-c", LOADED_BY_A_SEARCH], capture_output=True, text=True, check=True)
@@ -152,6 +153,7 @@ def test_changed_code_is_not_served(monkeypatch: pytest.MonkeyPatch) -> None:
     assert f"{MachineCode(kernel_table.look_up.function).symbol}_".encode() not in shipped_code.LIBRARY.read_bytes()
 
 
+@pytest.mark.slow
 def test_no_index_counts_from_the_end() -> None:
     """No compiled function has an index such as `rows[-1]`, which would read what stands in memory before the array."""
     for function in {each for one in compiled_functions() for each in sources.functions_of(one.function)}:

@@ -37,6 +37,8 @@ from clusterproof.checker.search.shared.answers import EngineAnswer
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.runtime.compiled import Compiled
 
+pytestmark = pytest.mark.slow
+
 Worker = NewType("Worker", str)
 Parcel = NewType("Parcel", str)
 

@@ -36,6 +36,7 @@ def table_of(size: int, *, wide: bool) -> Table:
     return Table(first, np.zeros(size if wide else 1, np.uint32), np.zeros(size, np.uint32), plain)
 
 
+@pytest.mark.slow
 @given(pairs, pairs, st.booleans(), st.integers(1, 9), st.integers(24, 400))
 def test_what_is_put_in_is_found(drawn, asked, wide, workers, room):
     """Each inserted state is found by its fingerprints, and no other, also in the table that this one becomes."""
@@ -76,6 +77,7 @@ def test_a_place_has_as_many_bytes_as_a_state_needs(wide, place_bytes):
     assert bytes_to_grow(table, FIRST_TABLE) == place_bytes * (3 * FIRST_TABLE + FIRST_TABLE // PARTS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("workers", [1, 2])
 def test_the_old_table_is_given_back_meanwhile(workers, monkeypatch):
     """While a large table grows, there is memory for the new one and a few parts of the old one."""

@@ -34,6 +34,7 @@ def number_the_last_part_first(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Expansion, "_starts", staticmethod(firsts))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("workers", [2, 7, 150])
 @pytest.mark.parametrize(
     "system", [two_phase_commit.system(3), shop(done_is_done, crashes=2)], ids=["two-phase commit", "shop"]
@@ -44,6 +45,7 @@ def test_the_same_is_found(system: System[Any], workers: int) -> None:
         assert found(system, Options(workers=workers)) == found(system, Options())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("plant", [forget_what_was_put_off, number_the_last_part_first])
 def test_the_comparison_notices_mistakes(
     monkeypatch: pytest.MonkeyPatch, plant: Callable[[pytest.MonkeyPatch], None]

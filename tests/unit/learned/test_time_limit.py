@@ -18,6 +18,8 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluator
 from clusterproof.runtime.recorder import Recorder
 
+pytestmark = pytest.mark.slow
+
 Node = NewType("Node", str)
 NODES = [Node(f"n{number}") for number in range(4)]
 

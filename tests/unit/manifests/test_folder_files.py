@@ -179,6 +179,7 @@ def test_charts_and_overlays_are_left_out(tmp_path):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("content", [b"\xff\xfe\xfa", b"a: \xe4\n", b"x" * (6 << 20), b"Resources:\n  kind: !Sub x\n"])
 def test_files_that_are_no_manifests_need_no_care(tmp_path, content):
     """A file without an API object may have any size, encoding and syntax."""

@@ -308,6 +308,7 @@ def replaced(value, place, odd):
     return changed
 
 
+@pytest.mark.slow
 @given(st.sampled_from(list(places(WHOLE))), st.sampled_from(ODD_VALUES))
 def test_odd_values_load_or_are_refused_in_one_line(place, odd):
     """An example with any part replaced by another value is loaded, or refused in one short line."""
@@ -324,6 +325,7 @@ EXAMPLE = (builtin.path("config-map-trap") / "manifests.yaml").read_text().split
 ODD_LINES = ["", "  - x", "kind: Service", "spec: []", "    ports: {}", "  name: 1", "\t", "- 5", "a: &a [*a]", "<<: 3"]
 
 
+@pytest.mark.slow
 @given(
     st.lists(
         st.tuples(st.integers(0, len(EXAMPLE) - 1), st.sampled_from(["drop", "indent", "dedent", *ODD_LINES])),

@@ -223,6 +223,7 @@ def test_the_last_of_repeated_keys_counts(text, value, message):
         parse_documents(text, "f.yaml", unique_keys=True)
 
 
+@pytest.mark.slow
 def test_only_the_needed_parts_are_kept():
     """Parts that are not needed are left out of documents and items, but their anchors can still be used."""
     text = "items:\n- a: [{x: 1, z: 2}]\n  b: {x: [&one {x: 1}], z: 2}\n  c: *one\nb: {x: 1}\n"
@@ -282,6 +283,7 @@ json_values = st.recursive(
 )
 
 
+@pytest.mark.slow
 @given(json_values, st.sampled_from([None, 2, "\t"]))
 def test_any_json_is_read_back(value, indent):
     """The output of Python's json module is read as the same value."""

@@ -43,6 +43,7 @@ def read(text: str) -> Any:
     return plain(parse_documents(text, "thing.yaml")[0])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES)
 def test_it_reads_back_the_same(style: Style) -> None:
     """Every text stays the same text, by the rules of kubectl and by those of PyYAML."""
@@ -51,6 +52,7 @@ def test_it_reads_back_the_same(style: Style) -> None:
     assert read(written) == yaml.load(written, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) == thing()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("style", ["block", "compact"])
 @pytest.mark.parametrize(
     "command", ["kustomize build .", "kubectl label --local -f thing.yaml a=b -o json", "helm template ."]

@@ -91,6 +91,7 @@ def test_stand_in_changes_no_file(data):
     assert "the stand-in for cloud deletes" in answers(system)["comes-to-rest"].reason
 
 
+@pytest.mark.slow
 def test_scratch_folder_may_be_changed(data):
     """`tempfile` leads there, and so does a path that the scenario names."""
     code = """

@@ -59,6 +59,7 @@ def test_file_with_a_relative_import_is_loaded(system, tmp_path, module):
     assert answers(system(f"from .{module} import reconcile")) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("work", "says"),
     [
@@ -113,6 +114,7 @@ def test_claim_waits_for_its_provisioner(system):
     assert answers(system(source, [apply(claim)], existing=disks | {"metadata": {"name": "a"}})) == {}
 
 
+@pytest.mark.slow
 def test_calm_runs_show_a_bug_of_a_large_system(system, monkeypatch):
     """Their trace is one of the whole system."""
     monkeypatch.setattr(single_faults, "_MANY_STATES", 0)
@@ -127,6 +129,7 @@ def test_calm_runs_show_a_bug_of_a_large_system(system, monkeypatch):
     assert found["same-end"].verdict.name == "REFUTED"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ['"generateName": "a-"', '"name": name'])
 def test_calm_runs_change_no_verdict(system, monkeypatch, name):
     """A complete check has the same verdicts with and without them, for a faulty operator and a sound one."""
@@ -151,6 +154,7 @@ def test_calm_runs_change_no_verdict(system, monkeypatch, name):
     assert ("same-end" in verdicts[0]) == ("generateName" in name)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "key",
     [
@@ -188,6 +192,7 @@ def test_keys_of_a_missing_secret_are_guessed(system):
     assert '"stringData": {"user": "1", "password": "1"}' in answers(system(source))["same-end"].reason
 
 
+@pytest.mark.slow
 def test_made_up_kind_gets_the_scope_that_the_operator_uses(kopf_system):
     """Otherwise its requests without a namespace would get 404."""
     source = """
@@ -202,6 +207,7 @@ def test_made_up_kind_gets_the_scope_that_the_operator_uses(kopf_system):
     assert answers(kopf_system(source, [new()], faults={})) == {}
 
 
+@pytest.mark.slow
 def test_kopf_may_run_in_a_thread(kopf_system):
     """The thread is the operator itself, and no background task."""
     source = """
@@ -221,6 +227,7 @@ def test_kopf_may_run_in_a_thread(kopf_system):
     assert answers(kopf_system(source, [new()])) == {}
 
 
+@pytest.mark.slow
 def test_class_that_a_client_makes_may_be_kept(kopf_system):
     """No module holds the class that pykube makes for a custom kind."""
     source = """
@@ -235,6 +242,7 @@ def test_class_that_a_client_makes_may_be_kept(kopf_system):
     assert answers(kopf_system(source, [new()])) == {}
 
 
+@pytest.mark.slow
 def test_user_may_act_before_the_first_listing_is_handled(kopf_system):
     """That is a fault-free run, too."""
     source = """
@@ -275,6 +283,7 @@ def test_boto3_gets_one_line_of_advice(system):
     assert '"boto3.client": "anything"' in answers(system(source))["same-end"].reason
 
 
+@pytest.mark.slow
 def test_proposal_that_does_not_help_is_dropped(system):
     """The function that gets the answer is replaced first, and then the one that stumbles over it."""
     source = f"""
@@ -296,6 +305,7 @@ def test_proposal_that_does_not_help_is_dropped(system):
     assert "next obstacle" not in reason
 
 
+@pytest.mark.slow
 def test_operator_that_finds_nothing_to_do_is_not_proved(system):
     """The proposed object is valid, and has the labels that the operator selects."""
     source = f"""
@@ -309,6 +319,7 @@ def test_operator_that_finds_nothing_to_do_is_not_proved(system):
     assert answers(system(source, existing=existing)) == {}
 
 
+@pytest.mark.slow
 def test_failed_discovery_in_a_warning_is_not_proved(kopf_system):
     """The operator would do its work with the kind of another operator."""
     source = """
@@ -325,6 +336,7 @@ def test_failed_discovery_in_a_warning_is_not_proved(kopf_system):
     assert '"kind": "Route"' in answers(kopf_system(source, [new()]))["same-end"].reason
 
 
+@pytest.mark.slow
 def test_several_files_and_a_late_import(tmp_path):
     """kopf runs a list of files, and a stand-in may name a module that a handler imports."""
     start = "import kopf, pykube\napi = pykube.HTTPClient(pykube.KubeConfig.from_env())\n"
@@ -339,6 +351,7 @@ def test_several_files_and_a_late_import(tmp_path):
     } == {"same-end"}
 
 
+@pytest.mark.slow
 def test_crashing_pod_stays_so_and_has_a_log(kopf_system):
     """Operators that heal pods would otherwise never see one."""
     source = """
@@ -355,6 +368,7 @@ def test_crashing_pod_stays_so_and_has_a_log(kopf_system):
     assert "the fault-free run is right, which makes ConfigMap/report" in assumptions
 
 
+@pytest.mark.slow
 def test_object_may_expire_before_the_next_step(kopf_system):
     """A faster user still finds it."""
     source = """
@@ -380,6 +394,7 @@ def test_system_namespace_may_be_given(system):
     assert answers(system(source, existing=default)) == {}
 
 
+@pytest.mark.slow
 def test_time_of_a_restart_is_no_history(system):
     """`kubectl rollout restart` leaves the same annotation."""
     source = """
@@ -400,6 +415,7 @@ def test_time_of_a_restart_is_no_history(system):
     assert history in answers(system(source.replace("VALUE", "'2031-04-05T00:00:00Z'"), user))
 
 
+@pytest.mark.slow
 def test_secrets_of_the_scenario_are_in_no_result(system):
     """The operator copies one into a long text, an argument of a program and an error."""
     source = """

@@ -34,6 +34,7 @@ class Payments:
         return 201, {}
 
 
+@pytest.mark.slow
 def test_number_in_a_service_is_compared():
     """A counter that makes no ids is a fact, so a second charge shows, and a header can prevent it."""
 
@@ -49,6 +50,7 @@ def test_number_in_a_service_is_compared():
     assert answers(system("Idempotency-Key")) == {}
 
 
+@pytest.mark.slow
 def test_generated_name_must_agree_with_its_mention():
     """A status that names another object than the one that exists is a difference."""
 
@@ -66,6 +68,7 @@ def test_generated_name_must_agree_with_its_mention():
     assert "ConfigMap/index .data.child" in happened(system_of(reconcile, [new()], faults=CRASH), "same-end")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("exists", [False, True])
 def test_entry_in_a_shared_object_is_left_behind(exists):
     """What stays in another object counts, also if the deleted object was there from the start."""
@@ -84,6 +87,7 @@ def test_entry_in_a_shared_object_is_left_behind(exists):
     assert answers(system(cleans_up=True)) == {}
 
 
+@pytest.mark.slow
 def test_history_of_an_existing_object():
     """An edit of an object that was there from the start is compared with a new object, too."""
 
@@ -97,6 +101,7 @@ def test_history_of_an_existing_object():
     assert '.data.size is "1"' in happened(system, "history-does-not-matter")
 
 
+@pytest.mark.slow
 def test_what_follows_from_a_filled_child_is_no_drift():
     """The user fills a child in place of another controller, and the operator then goes on."""
 
@@ -109,6 +114,7 @@ def test_what_follows_from_a_filled_child_is_no_drift():
     assert answers(system_of(reconcile, user, watches=["ConfigMap"], faults={})) == {}
 
 
+@pytest.mark.slow
 def test_an_object_of_another_controller_is_an_input():
     """A value that was copied from its status may stay after it is deleted."""
 
@@ -123,6 +129,7 @@ def test_an_object_of_another_controller_is_an_input():
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("step", "refuted"),
     [
@@ -142,6 +149,7 @@ def test_what_the_user_does_to_a_child(step, refuted):
     assert [*answers(system_of(reconcile, [new(), step], faults={}))] == refuted
 
 
+@pytest.mark.slow
 def test_port_that_a_deleted_object_pushed_aside_is_no_leftover():
     """The second object keeps the second port after the first one has gone."""
 
@@ -171,6 +179,7 @@ class Tokens:
         return secrets.token_hex()
 
 
+@pytest.mark.slow
 def test_cached_function_remembers_until_a_crash():
     """`functools.cache` keeps an old answer across reconciles, and loses a random one in a crash."""
 
@@ -196,6 +205,7 @@ def test_random_value_from_the_import_prevents_a_proof_with_crashes(tmp_path):
     assert answers(system_of(file, [new()], faults=CRASH, ignore=["ME"])) == {}
 
 
+@pytest.mark.slow
 def test_flag_that_another_worker_could_see_prevents_a_proof():
     """A global that is set only during a reconcile matters as soon as reconciles overlap."""
 
@@ -210,6 +220,7 @@ def test_flag_that_another_worker_could_see_prevents_a_proof():
     assert "write workers=1" in found["same-end"].reason
 
 
+@pytest.mark.slow
 def test_long_work_is_no_loop():
     """An operator that counts to 200 is slow, but it is not said never to rest."""
 
@@ -228,6 +239,7 @@ def test_operator_without_calls_is_refused():
         system_of(lambda name: name == "another", [new()])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("keeps", [True, False])
 def test_scale_down_excuses_only_the_secrets_that_it_removes(keeps):
     """An edit that asks for fewer Secrets does not allow the operator to recreate the remaining ones."""
@@ -247,6 +259,7 @@ def test_scale_down_excuses_only_the_secrets_that_it_removes(keeps):
     assert [*answers(system_of(reconcile, user, faults={}))] == ["no-data-is-lost"] * (not keeps)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("value", "refuted"), [(str, []), (secrets.token_hex, ["no-data-is-lost"])])
 def test_secret_that_can_be_rebuilt_may_be_deleted(value, refuted):
     """A Secret that holds only what the spec says is no data, but one with a password is."""
@@ -265,6 +278,7 @@ def test_secret_that_can_be_rebuilt_may_be_deleted(value, refuted):
     assert [*answers(system_of(reconcile, [new(), edit("Thing/x", spec={"size": 2})], faults={}))] == refuted
 
 
+@pytest.mark.slow
 def test_secret_may_follow_its_input():
     """A key store with a new password is no loss if the user has changed the certificate in it."""
 
@@ -290,6 +304,7 @@ def test_existing_object_keeps_its_status():
     assert answers(system_of(reconcile, [new()], existing=kafka, faults={})) == {}
 
 
+@pytest.mark.slow
 def test_deadline_behind_endless_ones_is_reached():
     """An operator that always waits for its next refresh gets a verdict, which covers a much later expiry."""
 
@@ -351,6 +366,7 @@ def test_copy_in_the_default_namespace_is_compared():
     assert "ConfigMap/default/x is missing" in happened(system, "same-end")
 
 
+@pytest.mark.slow
 def test_same_name_in_another_namespace_is_no_leftover():
     """Deleting one of two objects with the same name says nothing about the other."""
 

@@ -3,6 +3,8 @@
 import pytest
 from support.operators.checking import answers, new
 
+pytestmark = pytest.mark.slow
+
 SOURCE = """
     import dataclasses, pydantic, requests
 

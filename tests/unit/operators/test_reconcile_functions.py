@@ -104,6 +104,7 @@ def spoils_it_later(api, thing):
     return 60
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("function", "user", "faults", "refuted", "says"),
     [
@@ -199,6 +200,7 @@ def drops_a_secret_on_request(api, thing):
         api.delete("Secret", "x")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "function",
     [
@@ -220,11 +222,13 @@ def test_correct_operators_are_proved(function):
     assert not CREATED
 
 
+@pytest.mark.slow
 def test_polling_ends_when_the_workload_is_ready():
     """An operator that sleeps until the pods of its Deployment run comes to rest."""
     assert answers(system_of(for_things(polls_its_deployment), [new()], faults=CRASH)) == {}
 
 
+@pytest.mark.slow
 def test_waiting_for_the_user_is_no_endless_retry():
     """An operator may fail until the user creates what it needs."""
     needs = for_things(lambda api, thing: api.apply(config_map("x", **api.get("ConfigMap", "a")["data"]), owner=thing))
@@ -241,6 +245,7 @@ def waits_for_an_address(api, thing):
             raise TimeoutError
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("function", "says"),
     [
@@ -281,6 +286,7 @@ def test_property_that_runs_out_of_time_is_not_proved(monkeypatch):
     assert result.properties[0].verdict.name == "UNDETERMINED"
 
 
+@pytest.mark.slow
 def test_time_passes_when_the_user_waits():
     """With `wait`, a branch that depends on the age of an object is reached."""
     reconcile = for_things(lambda api, thing: spoils_it_later(api, thing) and None)
@@ -289,6 +295,7 @@ def test_time_passes_when_the_user_waits():
     assert "expired" in happened(system_of(reconcile, [GROWS[0], wait(7200), GROWS[1]]), "comes-to-rest")
 
 
+@pytest.mark.slow
 def test_ignored_things_are_not_judged():
     """What is left on purpose can be excluded, and the verdict says so."""
     system = system_of(for_things(forgets_the_owner), [new(), delete("Thing/x")], ignore=["ConfigMap"])
@@ -297,6 +304,7 @@ def test_ignored_things_are_not_judged():
     assert "ignored: ConfigMap" in system.assumptions
 
 
+@pytest.mark.slow
 def test_counter_for_metrics_can_be_ignored():
     """A global that grows with each periodic reconcile is no endless write, and can be left out of the state."""
 
@@ -349,6 +357,7 @@ def settings(api):
 BY_NAME = {"settings": settings}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("function", "verdict", "says"),
     [
@@ -401,6 +410,7 @@ def starts_a_machine(api, name):
     api.patch_status("Thing", name, {"machine": number})
 
 
+@pytest.mark.slow
 def test_service_replaces_a_global_and_its_numbers_are_arbitrary():
     """Calls of a global go to the service, its exceptions arrive, and the order of its ids is no difference."""
 
@@ -413,6 +423,7 @@ def test_service_replaces_a_global_and_its_numbers_are_arbitrary():
     assert cloud is None
 
 
+@pytest.mark.slow
 def test_operator_in_a_package_with_a_late_import(tmp_path):
     """Relative and late imports work, a late module's variables are memory, and a dotted name can be a service."""
     files = {
@@ -432,6 +443,7 @@ def test_operator_in_a_package_with_a_late_import(tmp_path):
     assert "json.loads .machines.2 exists" in happened(system(CRASH), "same-end")
 
 
+@pytest.mark.slow
 def test_workers_overlap():
     """Two workers find a race between objects that one worker does not have."""
 

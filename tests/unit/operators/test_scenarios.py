@@ -39,6 +39,7 @@ def test_child_in_an_older_version_is_collected():
     assert answers(system_of(reconcile, [new(), delete("Thing/x")], faults={})) == {}
 
 
+@pytest.mark.slow
 def test_work_under_a_deleted_policy_is_no_history(kopf_system):
     """An edit that has no effect after that deletion is still found."""
     source = """
@@ -58,6 +59,7 @@ def test_work_under_a_deleted_policy_is_no_history(kopf_system):
     assert ".data.size" in happened(kopf_system(source, [*steps, grow], faults={}), "history-does-not-matter")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ['pykube.object_factory(api, "example.com/v1", "Thing")', "pykube.ConfigMap"])
 def test_work_that_expires_before_every_rest_is_not_proved(kopf_system, kind):
     """Every end is empty, so it would hide that a crash leaves the handler failing for an hour."""
@@ -104,6 +106,7 @@ def test_bug_before_the_step_that_cannot_be_followed_is_found(kopf_system):
     assert "program:helm" in answers(system)["comes-to-rest"].reason
 
 
+@pytest.mark.slow
 def test_operator_for_an_old_kopf_is_told_so(kopf_system):
     """The advice to install a version that is then refused would lead nowhere."""
     handler = '@kopf.on.create("things")\ndef create(event, **_):\n    ensure("a")'
@@ -135,6 +138,7 @@ MARKS = """
 MARKED = SOURCE | {"data": {"other": "1"}}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("step", "name"),
     [(delete("Thing/x"), "deletion-completes"), (edit("Thing/x", spec={"size": 2}), "history-does-not-matter")],
@@ -151,6 +155,7 @@ def test_field_that_may_stay_is_still_compared(kopf_system, step, name):
     ]
 
 
+@pytest.mark.slow
 def test_operator_whose_whole_work_is_ignored_is_not_proved(kopf_system):
     """Nothing would be compared."""
     system = kopf_system(MARKS, [new(), delete("Thing/x")], existing=MARKED, ignore=["ConfigMap/a.data"])
@@ -158,6 +163,7 @@ def test_operator_whose_whole_work_is_ignored_is_not_proved(kopf_system):
     assert "is in ignore=" in answers(system)["same-end"].reason
 
 
+@pytest.mark.slow
 def test_pods_of_a_restarted_deployment_are_no_history(kopf_system):
     """Their names come from the template, which has the time of the restart, while other pods still count."""
     source = """
@@ -183,6 +189,7 @@ def test_pods_of_a_restarted_deployment_are_no_history(kopf_system):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("selector", ['"things"', '"example.com", "v1", "settings"'])
 def test_made_up_kind_gets_the_plural_that_the_operator_uses(kopf_system, selector):
     """By the usual rule it would be settingses."""
@@ -204,6 +211,7 @@ def test_short_name_of_several_existing_objects_is_refused():
         system_of(lambda name: None, [delete("ConfigMap/a")], existing=twins)
 
 
+@pytest.mark.slow
 def test_ignored_leaf_leaves_no_work_behind(kopf_system):
     """An empty status is no change."""
     source = '@kopf.on.create("things")\ndef create(patch, **_):\n    patch.status["phase"] = "Ready"'
@@ -211,6 +219,7 @@ def test_ignored_leaf_leaves_no_work_behind(kopf_system):
     assert "is in ignore=" in answers(kopf_system(source, [new()], ignore=["Thing/*.status.phase"]))["same-end"].reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("owner", [SOURCE, {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "a"}}])
 def test_existing_child_keeps_its_existing_owner(owner):
     """The uid in its reference comes from another cluster."""
@@ -230,6 +239,7 @@ def test_existing_child_keeps_its_existing_owner(owner):
     assert answers(system) == {}
 
 
+@pytest.mark.slow
 def test_emptied_list_is_no_leftover(kopf_system):
     """It was absent before."""
     source = """
@@ -247,6 +257,7 @@ def test_emptied_list_is_no_leftover(kopf_system):
     )
 
 
+@pytest.mark.slow
 def test_empty_bucket_is_a_leftover():
     """It is an entry of its own."""
 
@@ -266,6 +277,7 @@ def test_empty_bucket_is_a_leftover():
     assert "buckets.b is left behind" in happened(system, "deletion-completes")
 
 
+@pytest.mark.slow
 def test_user_may_delete_what_the_operator_has_deleted_already():
     """Either of them may come first."""
 
@@ -277,6 +289,7 @@ def test_user_may_delete_what_the_operator_has_deleted_already():
     assert "comes-to-rest" not in answers(system_of(reconcile, [new(), delete("Thing/x")], faults={}))
 
 
+@pytest.mark.slow
 def test_object_of_a_startup_handler_is_no_work(kopf_system):
     """The handler for the user's object always fails, so the other properties would be empty."""
     source = """

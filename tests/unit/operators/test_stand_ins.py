@@ -23,6 +23,7 @@ def pasted(message):
     return eval(f"dict({re.search(r'write (outside=.*})', message)[1]})")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "statement",
     [
@@ -81,6 +82,7 @@ def test_library_function_is_replaced_during_the_import(system):
     assert visible_answers(system(source, **pasted(str(refusal.value)))) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "statements",
     [
@@ -123,6 +125,7 @@ def test_servers_and_thread_pools_need_no_stand_in(system):
     assert answers(system(source)) == {}
 
 
+@pytest.mark.slow
 def test_operator_may_test_its_connection_and_its_permissions(system):
     """The first page of a list and an access review are answered."""
     source = """
@@ -138,6 +141,7 @@ def test_operator_may_test_its_connection_and_its_permissions(system):
     assert answers(system(source)) == {}
 
 
+@pytest.mark.slow
 def test_files_and_variables_of_the_container_are_named(system, tmp_path, monkeypatch):
     """What the container would have is no fault of the operator."""
     source = """
@@ -156,6 +160,7 @@ def test_files_and_variables_of_the_container_are_named(system, tmp_path, monkey
     assert answers(system(source, files=files)) == {}
 
 
+@pytest.mark.slow
 def test_error_after_an_empty_answer_is_no_finding(system):
     """The proposed stand-in knows nothing about the real output, so it must not refute anything."""
     source = """
@@ -266,6 +271,7 @@ class Helm:
         return 0, ""
 
 
+@pytest.mark.slow
 def test_program_with_a_state_can_fail(system):
     """Each run of a class for a program is a step, whose reply may be lost."""
     source = """

@@ -42,6 +42,7 @@ def ids_of(classes):
     return [each.ids for each in classes.of]
 
 
+@pytest.mark.slow
 def test_declared_types_are_one_class_each():
     """A type that is declared symmetric is one class, which is marked if actions take its ids from a pool."""
     pods, nodes = find_classes(Compiled(mini_cluster.system())).of
@@ -167,6 +168,7 @@ def test_ids_under_another_type_are_left_out():
     assert classes.left_out == ("6 Ids: leader holds ids under another type, which keeps none from being recycled",)
 
 
+@pytest.mark.slow
 def test_types_can_be_left_out():
     """Types that turned out not to be interchangeable can be excluded."""
     assert not find_classes(Compiled(mini_cluster.system()), without=[mini_cluster.PodId]).of[1:]

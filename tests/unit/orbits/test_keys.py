@@ -32,6 +32,7 @@ def recipe(*updates, tangled=False, guests=3, rooms=2):
     return Recipe(tangled=tangled, guests=guests, rooms=rooms, present=guests, rules=rules)
 
 
+@pytest.mark.slow
 def test_who_mixes_who_is_sorted_and_who_is_permuted():
     """Ids without relations to others mix, of two related types the smaller one is sorted, and ids with relations to
     each other are permuted.

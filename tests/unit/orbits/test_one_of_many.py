@@ -10,6 +10,8 @@ from clusterproof import Claims, Component, System, Table, always, claim, requir
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 
+pytestmark = pytest.mark.slow
+
 Lamp = NewType("Lamp", str)
 LAMPS = tuple(Lamp(f"lamp-{number}") for number in range(14))
 

@@ -111,6 +111,7 @@ def cover_one(c: Crew, w: Worker) -> None:
         cover("bob leads")
 
 
+@pytest.mark.slow
 def test_what_is_symmetric_passes():
     """Actions that treat all ids alike are accepted in every state."""
     _, evaluations = watch_everything(crew(elect))
@@ -173,6 +174,7 @@ def test_pools_that_are_told_apart_lose_their_symmetry():
     assert lost.value.hints == {Id}
 
 
+@pytest.mark.slow
 def test_a_deadline_for_a_free_id_is_noticed():
     """If a free id has a running deadline, free ids are not interchangeable, which is noticed."""
 

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import pytest
 from support.strategies.symmetric_systems import reach
 
 from clusterproof.checker.search.engines.learned.orbits import find_classes, renamed_trace
 from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.models import mini_cluster
 from clusterproof.runtime.compiled import Compiled
+
+pytestmark = pytest.mark.slow
 
 PODS = [mini_cluster.PodId(f"pod-{i}") for i in range(3)]
 NODES = [mini_cluster.NodeId(f"node-{i}") for i in range(2)]

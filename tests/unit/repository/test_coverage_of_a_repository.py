@@ -71,6 +71,7 @@ def test_a_folder_that_cannot_be_listed_costs_only_itself(monkeypatch):
     assert "data/db: not searched" in found.warnings[0]
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_chart_beside_its_manifests_is_a_variant():
     """The workloads count once, and the chart is the one that is read if the user asks for it or gives values."""
@@ -116,6 +117,7 @@ def test_no_path_climbs_out_of_the_copy():
     assert "is outside of the repository" in found.omitted[0].detail
 
 
+@pytest.mark.slow
 @needs_helm
 def test_links_that_loop_are_not_copied():
     """A chart with links to itself and to the folder above it is rendered."""
@@ -144,6 +146,7 @@ def test_the_files_of_a_chart_need_no_other_tool(folder, file):
     assert [kind for kind, _, _ in omitted(found)] == ["chart"]
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_loose_service_yields_to_a_chart():
     """Another form of one of its Services does not cost a chart all its workloads."""

@@ -28,6 +28,7 @@ def pods(drill, tmp_path):
     return run
 
 
+@pytest.mark.slow
 def test_the_file_replaces_every_guess(drill, pods, monkeypatch):
     """Only the sources are read, even from a folder of tests, however the command names the folder or the file."""
     write({"tests/web.yaml": workload("web", 2), "k8s/old.yaml": workload("old", -1), OWN: "sources: [tests]"})
@@ -40,6 +41,7 @@ def test_the_file_replaces_every_guess(drill, pods, monkeypatch):
     assert pods() == {"web": 2}
 
 
+@pytest.mark.slow
 def test_environments_add_to_the_shared_keys(drill, pods):
     """The first environment is the default, and each has its own sources and answers."""
     text = """
@@ -57,6 +59,7 @@ environments:
     assert "there is no environment 'qa'" in drill("--environment", "qa")[1]
 
 
+@pytest.mark.slow
 @needs_helm
 @needs_kustomize
 def test_charts_and_kustomizations(pods):
@@ -75,6 +78,7 @@ sources:
     assert pods("--values", "two.yaml")["n1/b-shop"] == 2
 
 
+@pytest.mark.slow
 def test_what_argo_deploys_can_be_excluded(drill, pods):
     """Applications are followed, and nothing below a declared folder is passed over in silence."""
     applications = (custom(ARGO, "Application", each, source={"repoURL": "", "path": each}) for each in ("a", "b"))
@@ -105,6 +109,7 @@ def test_the_file_is_never_a_manifest(drill, key):
     assert (code, f"{OWN}:2: {key}: a check file has no such key" in text) == (2, True)
 
 
+@pytest.mark.slow
 def test_a_command_needs_consent(drill, pods):
     """Without the option, the command is printed and the run fails, whatever a key says."""
     text = "sources:\n- web.yaml\n- command: touch ran; sed s/NAME/cart/ cart.in\n"
@@ -207,6 +212,7 @@ def test_a_file_with_only_answers(drill):
     assert (code, "lets you declare it): k8s" in text) == (0, True)
 
 
+@pytest.mark.slow
 def test_the_example_is_named_if_the_file_is_missing(drill):
     """A repository that has lost its file must not seem to pass."""
     write({".git/config": ""})

@@ -19,6 +19,7 @@ REMOTE = custom(SOURCE, "HelmRepository", "charts", url="https://charts.invalid"
 BASE = {"base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": workload("web")}
 
 
+@pytest.mark.slow
 def test_what_is_not_drilled_is_counted(drill):
     """The first lines and the JSON count what is missing, no outage is unqualified, and only --strict fails."""
     operated = custom("k8s.keycloak.org/v2alpha1", "Keycloak", "login") + custom("example.org/v1", "Widget", "a")
@@ -40,6 +41,7 @@ def test_what_is_not_drilled_is_counted(drill):
     assert (code, drill(".", "--strict")[0], coverage["complete"]) == (0, 3, False)
 
 
+@pytest.mark.slow
 def test_a_complete_drill(drill):
     """If everything is drilled, the answer comes first and --strict passes."""
     write({"web.yaml": workload("web", 2)})
@@ -48,6 +50,7 @@ def test_a_complete_drill(drill):
     assert (code, text[:62]) == (0, "No outage: 1 Service keeps answering. Drilled 1 of 1 workload.")
 
 
+@pytest.mark.slow
 def test_a_refused_object(drill):
     """The rest is drilled, and the exit code is 2 only if the object is deployed."""
     write({"k8s/web.yaml": workload("web", 2), "tests/bad.yaml": workload("bad", -1)})
@@ -58,6 +61,7 @@ def test_a_refused_object(drill):
     assert (code, "Refused: k8s/bad.yaml:6: spec.replicas: " in text, "Drilled 1 of 2" in text) == (2, True, True)
 
 
+@pytest.mark.slow
 def test_an_event_that_cannot_happen(drill):
     """A drill in which no event can happen does not pass."""
     write({"web.yaml": workload("web", 2)})
@@ -83,6 +87,7 @@ def test_a_missing_key_stops_a_workload(drill):
     assert drill("-f", ".")[0] == 1
 
 
+@pytest.mark.slow
 def test_environments_are_named(drill):
     """The report says which environment it is about, the units can be listed, and a wrong name is refused."""
     write({f"k8s/{name}/web.yaml": workload("web", 2) for name in ("dev", "prod")})
@@ -97,6 +102,7 @@ def test_environments_are_named(drill):
     )
 
 
+@pytest.mark.slow
 def test_a_missing_program(drill, monkeypatch):
     """Without helm the report says where to get it and drills the rest, and a check file never asks for it."""
     write({**chart("chart"), "web.yaml": workload("web", 2), "all.clusterproof.yaml": "manifests: .\n"})
@@ -107,6 +113,7 @@ def test_a_missing_program(drill, monkeypatch):
     assert "there is nothing to drill: chart/Chart.yaml:1: chart chart: helm is not installed" in drill("chart")[1]
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_change_of_a_chart_names_key_and_template(drill):
     """The report names the key of the values and the line of the template."""
@@ -128,6 +135,7 @@ def test_a_trace_of_a_chart_needs_no_helm(monkeypatch):
     assert [main(["replay", str(each)]) for each in Path("../out").glob("*.json")] == [0]
 
 
+@pytest.mark.slow
 @needs_kustomize
 @pytest.mark.parametrize(
     ("overlay", "says"),
@@ -149,6 +157,7 @@ def test_written_fixes_are_built_and_drilled(drill, overlay, says):
     assert "components" not in Path("prod/kustomization.yaml").read_text()
 
 
+@pytest.mark.slow
 @needs_kustomize
 def test_each_kustomization_gets_its_own_fixes(drill):
     """Changes for several kustomizations and plain files are separate components, which are tried together."""
@@ -161,6 +170,7 @@ def test_each_kustomization_gets_its_own_fixes(drill):
     assert text.endswith("all changes work.")
 
 
+@pytest.mark.slow
 @needs_helm
 def test_the_fixes_of_a_chart_are_values(drill):
     """The report shows them, and each release gets a file, which is tried with helm."""
@@ -175,6 +185,7 @@ def test_the_fixes_of_a_chart_are_values(drill):
     assert "fixed-values.yaml exists" in drill("--write-fixes", "fixes")[1]
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize("replicas", ["1", "{{ sub .Values.web.replicas 2 }}"])
 def test_a_fix_that_no_value_makes(drill, replicas):

@@ -109,6 +109,7 @@ def test_a_template_as_data():
     assert replicas(read({"web.yaml": workload("web") + data})) == {"web": 1}
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_chart_with_values_for_each_installation():
     """Beside many files for stages every file is an environment, and `prod` may end a word."""

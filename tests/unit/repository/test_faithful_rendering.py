@@ -54,6 +54,7 @@ def annotated(name, annotations):
     return workload(name).replace("metadata:\n", f"metadata:\n  annotations: {json.dumps(annotations)}\n", 1)
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_chart_keeps_its_relative_links():
     """Linked templates, folders and values count, and a link in the templates that leads nowhere is named."""
@@ -74,6 +75,7 @@ def test_a_chart_keeps_its_relative_links():
     assert "shop/templates/cart.yaml:1: file: is a link to nothing" in read({}).omitted[0].detail
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize("words", [["--set", "kubernetes_version=1.31"], ["--cluster", "../kind.yaml"]])
 def test_a_chart_gets_the_version_of_the_cluster(words, capsys):
@@ -86,6 +88,7 @@ def test_a_chart_gets_the_version_of_the_cluster(words, capsys):
     assert capsys.readouterr().out.split()[-1] == "read"
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_values_file_with_two_documents():
     """The documents count as they do for the installed helm."""
@@ -96,6 +99,7 @@ def test_a_values_file_with_two_documents():
     assert [*replicas(found).values()] == [[*yaml.safe_load_all(printed)][-1]["spec"]["replicas"]]
 
 
+@pytest.mark.slow
 @needs_helm
 def test_hooks_that_no_release_runs():
     """Helm creates no hook for a deletion or a rollback."""
@@ -141,6 +145,7 @@ def test_the_last_source_wins():
     assert (replicas(found), found.warnings) == ({"web": 1}, ())
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize(
     ("helm", "expected"),
@@ -161,6 +166,7 @@ def test_patterns_and_variables_of_an_application(helm, expected):
     assert seen(read(files))["last"] == expected
 
 
+@pytest.mark.slow
 @needs_helm
 @needs_kustomize
 def test_the_capabilities_that_a_chart_is_given():
@@ -174,6 +180,7 @@ def test_the_capabilities_that_a_chart_is_given():
     assert replicas(read({"a.yaml": argo("a", "app/charts/shop", helm=given)})) == {"a/web": 30}
 
 
+@pytest.mark.slow
 @needs_helm
 @needs_kustomize
 @pytest.mark.parametrize(("merge", "expected"), [("merge", 2), ("override", 3), ("replace", 3)])
@@ -188,6 +195,7 @@ def test_values_merge_of_a_kustomization(merge, expected):
     assert seen(found) == {"web": {"replicas": expected}} | ({} if merge == "replace" else {"b": 1})
 
 
+@pytest.mark.slow
 @needs_helm
 @needs_kustomize
 def test_the_generator_of_charts():
@@ -234,6 +242,7 @@ def test_flux_edits_the_kustomization():
     assert (replicas(found), found.deployments[0].metadata.labels) == ({"web": 1}, {"team": "a"})
 
 
+@pytest.mark.slow
 @needs_kustomize
 def test_plugins_that_a_kustomization_makes():
     """A built-in plugin works with the patches of its own kustomization, and with files from other folders."""
@@ -260,6 +269,7 @@ def test_files_that_the_source_of_flux_leaves_out():
     assert sorted(replicas(read({".sourceignore": "c.yaml", "flux/a.yaml": flux("a", "apps")}))) == ["a", "b"]
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize(
     ("spec", "expected"),
@@ -317,6 +327,7 @@ def test_target_paths_are_read_like_set():
     assert values == json.loads(yaml.safe_load(printed)["data"]["a"])
 
 
+@pytest.mark.slow
 @needs_helm
 @needs_kustomize
 def test_a_post_renderer_is_applied():

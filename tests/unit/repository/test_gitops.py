@@ -78,6 +78,7 @@ def test_flux_changes_what_it_builds():
     assert (replicas(found), place(found, "web", replicas=2)) == ({"shop/web": 3}, "flux.yaml:5")
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize(
     ("spec", "expected"),
@@ -102,6 +103,7 @@ def test_a_release_of_a_local_chart(spec, expected):
     assert replicas(read({**chart("charts/shop"), "flux/a.yaml": release + values})) == expected
 
 
+@pytest.mark.slow
 @needs_helm
 def test_what_a_release_lacks_is_said():
     """An unknown post-renderer makes the drill incomplete, and missing values get a warning."""
@@ -113,6 +115,7 @@ def test_what_a_release_lacks_is_said():
     assert "a is drilled without Secret/gone" in found.warnings[0]
 
 
+@pytest.mark.slow
 def test_another_repository_is_fetched_only_on_request(server):
     """A path in another git repository is not taken for the user's folder of the same name."""
     write({"../other/web/app.yaml": workload("theirs"), ".git/config": f'[remote "origin"]\n\turl = {URL}\n'})
@@ -129,6 +132,7 @@ def test_another_repository_is_fetched_only_on_request(server):
     assert sorted(replicas(read({}, fetch=True))) == ["ours", "theirs"]
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.parametrize(
     ("helm", "expected"),
@@ -151,6 +155,7 @@ def test_an_application_of_a_chart(helm, expected):
     assert replicas(read(files)) == {"a/a-shop": expected}
 
 
+@pytest.mark.slow
 @needs_helm
 def test_applications_that_a_chart_makes():
     """An application of applications is followed, with values from a second source."""
@@ -247,6 +252,7 @@ def test_a_patch_for_a_kustomization_deploys_nothing():
     assert replicas(read({**files, "apps/a/a.yaml": workload("a"), "apps/b/b.yaml": workload("b")})) == {"a": 1}
 
 
+@pytest.mark.slow
 @needs_helm
 def test_applications_of_one_stage_are_read():
     """Values for production that no Application uses do not rule out the only Applications."""
@@ -295,6 +301,7 @@ def go_template(namespace, **more):
     return {"all.yaml": generating, **{f"apps/{each}/app.yaml": workload(each) for each in "abc"}}
 
 
+@pytest.mark.slow
 @needs_helm
 def test_functions_of_go_templates():
     """Functions, conditions and a templatePatch are evaluated."""
@@ -314,6 +321,7 @@ def test_a_set_that_is_not_evaluated_may_deploy_any_folder(namespace):
     assert (sorted(replicas(found)), omitted(found)) == (["a", "b", "c/c"], [("ApplicationSet", "all", "generator")])
 
 
+@pytest.mark.slow
 @needs_helm
 def test_overrides_in_the_folder_of_an_application():
     """The file for all Applications and then that for one change the source, and the report names their lines."""
@@ -329,6 +337,7 @@ def test_overrides_in_the_folder_of_an_application():
     assert place(found, "x-shop", replicas=2) == "web.replicas charts/shop/.argocd-source.yaml:5"
 
 
+@pytest.mark.slow
 @needs_helm
 def test_file_parameters(repository):
     """A parameter gets the text of its file, which has to be there, and in the repository."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import pytest
 from unit.repository.repositories import (
     HELM,
     SOURCE,
@@ -23,6 +24,7 @@ pytestmark = needs_helm
 THREE = "web:\n  replicas: 3\n"
 
 
+@pytest.mark.slow
 def test_values_come_from_the_user_the_environment_or_the_chart():
     """The strongest values count, and a change belongs to their key."""
     assert place(read(chart(".")), "shop-shop", replicas=2) == "web.replicas values.yaml:3"
@@ -33,6 +35,7 @@ def test_values_come_from_the_user_the_environment_or_the_chart():
     assert (replicas(found), place(found, "shop-shop", replicas=2)) == ({"shop-shop": 4}, "web.replicas mine.yaml:2")
 
 
+@pytest.mark.slow
 def test_fields_without_a_key_belong_to_the_template():
     """A field that is not rendered has its key if the template has one, and other fields have the template's line."""
     files = chart(".")
@@ -47,6 +50,7 @@ def test_fields_without_a_key_belong_to_the_template():
     assert place(found, "shop-shop", template={"spec": probe}) == "templates/web.yaml:20"
 
 
+@pytest.mark.slow
 def test_local_dependencies_need_no_build():
     """An umbrella chart is the only unit, its values have the alias, and the repository stays as it is."""
     parts = "dependencies: [{name: part, alias: cart, version: 1.0.0, repository: 'file://../part'}]\n"
@@ -62,6 +66,7 @@ def test_local_dependencies_need_no_build():
     assert not Path("all/charts").exists()
 
 
+@pytest.mark.slow
 def test_a_chart_that_needs_values():
     """A chart that fails with its defaults says what it needs."""
     needs = {**chart("."), "templates/check.yaml": '# {{ required "set a password" .Values.password }}'}
@@ -80,6 +85,7 @@ def test_charts_that_ask_for_kinds():
     assert len(read({**chart("."), "templates/budget.yaml": budget}).pod_disruption_budgets) == 1
 
 
+@pytest.mark.slow
 def test_remote_charts_are_fetched_only_on_request(server):
     """Dependencies, releases and schemas in a repository are named without a request, and rendered on request."""
     write(chart("../db", "db"))

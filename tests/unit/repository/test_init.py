@@ -26,6 +26,7 @@ def written(files, *words):
     return found
 
 
+@pytest.mark.slow
 def test_doubtful_units_are_commented_out(drill):
     """The file drills the main part without any argument, and names the rest."""
     assert written(SIDE) == {"sources": [{"path": "k8s/"}]}
@@ -34,6 +35,7 @@ def test_doubtful_units_are_commented_out(drill):
     assert "Drilled 4 of 4" in drill()[1]
 
 
+@pytest.mark.slow
 def test_every_example_in_the_comments_is_valid(drill):
     """The keys for the answers work as soon as their comment signs are removed."""
     written({"k8s/a.yaml": "---\n".join(map(workload, ("web", "scheduler", "db", "cache")))})

@@ -55,6 +55,7 @@ def test_one_base_under_two_prefixes():
     assert [place(found, name, replicas=3) for name in replicas(found)] == ["base/web.yaml:6", "b/kustomization.yaml:3"]
 
 
+@pytest.mark.slow
 def test_a_refused_value_has_the_line_of_its_patch():
     """A mistake that an overlay makes is named in the overlay."""
     overlay = {"prod/kustomization.yaml": "resources: [../base]\npatches: [{path: p.yaml}]\n"}
@@ -63,6 +64,7 @@ def test_a_refused_value_has_the_line_of_its_patch():
     assert [each.detail.partition(": is")[0] for each in found.omitted] == ["prod/p.yaml:6: spec.replicas"]
 
 
+@pytest.mark.slow
 def test_a_remote_base_is_fetched_only_on_request(server):
     """Without fetching, a remote base is named, its patches are passed over, and no request is made."""
     (server.folder / "db.yaml").write_text(workload("db"))
@@ -123,6 +125,7 @@ def test_a_failed_build_costs_only_its_unit():
     assert "clusterproof-" not in found.omitted[0].detail
 
 
+@pytest.mark.slow
 @needs_helm
 def test_charts_in_a_kustomization():
     """A local chart of helmCharts is rendered and patched, a remote one is named, and nothing is written."""

@@ -21,6 +21,8 @@ from unit.repository.repositories import (
 
 from clusterproof.checker.cli import main
 
+pytestmark = pytest.mark.slow
+
 MARKER = "918273645"
 FILES = [word for name in ("json", "sarif", "junit", "html") for word in (f"--{name}", f"../out/report.{name}")]
 SUBSTITUTES = flux("a", "web", postBuild={"substituteFrom": [{"kind": "Secret", "name": "keys"}]})

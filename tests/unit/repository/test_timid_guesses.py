@@ -21,6 +21,7 @@ from unit.repository.repositories import (
 HELMFILE = "releases:\n- name: a\n  chart: ./charts/shop\n  values: [settings/a.yaml]\n"
 
 
+@pytest.mark.slow
 def test_a_mistake_in_a_side_file(drill):
     """It is named, and fails the run only in a subfolder that the user has named."""
     write({"k8s/app/web.yaml": workload("web", 2), "k8s/old/bad.yaml": workload("bad", -1), ".git/config": ""})
@@ -55,6 +56,7 @@ def test_defaults_are_drilled_only_if_nothing_supplies_values(files, is_drilled)
     assert is_drilled or any(next(iter(files)) in each.detail for each in found.omitted if each.kind == "chart")
 
 
+@pytest.mark.slow
 @needs_helm
 def test_values_add_to_those_of_the_environment():
     """--values comes on top of the chart's file for production."""
@@ -63,6 +65,7 @@ def test_values_add_to_those_of_the_environment():
     assert replicas(read(files, values=("../image.yaml",))) == {"shop-shop": 3}
 
 
+@pytest.mark.slow
 def test_the_main_part_is_missing(drill, monkeypatch):
     """That comes first, and an outage of the rest is no answer."""
     write({**chart("shop"), "tools/debug.yaml": workload("debug")})

@@ -140,6 +140,7 @@ def test_a_typed_path_is_no_link_to_the_outside(outside, words, capsys):
     assert (outside / "token").read_text() == MARKER
 
 
+@pytest.mark.slow
 def test_a_link_that_git_ignores_is_the_users_own(outside):
     """The result of a build tool can be named through its link."""
     write({".git/config": "", ".gitignore": "result"})
@@ -171,6 +172,7 @@ def test_no_request_without_fetch(server, files):
     assert server.requests == []
 
 
+@pytest.mark.slow
 @needs_helm
 @pytest.mark.usefixtures("no_sandbox")
 def test_a_schema_is_used_only_if_it_stands_alone(server, outside):
@@ -188,6 +190,7 @@ def test_a_schema_is_used_only_if_it_stands_alone(server, outside):
     assert (sorted(replicas(read({}))), server.requests) == (["shop-db", "shop-shop"], [])
 
 
+@pytest.mark.slow
 @needs_kustomize
 @needs_sandbox
 def test_the_sandbox_alone_stops_a_renderer(server, outside, repository):
@@ -203,6 +206,7 @@ def test_the_sandbox_alone_stops_a_renderer(server, outside, repository):
         assert MARKER in run_program(words, repository, environment={})
 
 
+@pytest.mark.slow
 @needs_helm
 @needs_sandbox
 def test_a_wrapper_runs_with_a_warning(tmp_path, monkeypatch):
