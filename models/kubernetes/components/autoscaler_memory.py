@@ -80,8 +80,7 @@ def due(c: Cluster, a: AutoscalerId) -> list[str]:
     """The names of the entries that have expired: the pause after a sync, recommendations, and changes of the size."""
     memory = c.autoscaler_memories[a]
     found = ["pause"] if memory.pause.due() else []
-    found += [_down_to(size) for size, timer in memory.keeps_up.items() if timer.due()]
-    found += [_up_to(size) for size, timer in memory.keeps_down.items() if timer.due()]
+    found += [name for name, timers, size in _recommendations(c, a) if timers[size].due()]
     return found + [_within(period) for period, change in memory.changes.items() if change.counts.due()]
 
 
@@ -90,24 +89,20 @@ def forget(c: Cluster, a: AutoscalerId, which: str) -> None:
     memory = c.autoscaler_memories[a]
     if which == "pause":
         memory.pause = Timer()
-    for size in memory.keeps_up:
-        if which == _down_to(size):
-            memory.keeps_up[size] = Timer()
-    for size in memory.keeps_down:
-        if which == _up_to(size):
-            memory.keeps_down[size] = Timer()
+    for name, timers, size in _recommendations(c, a):
+        if which == name:
+            timers[size] = Timer()
     for period, change in memory.changes.items():
         if which == _within(period):
             change.up = change.down = 0
             change.counts = Timer()
 
 
-def _down_to(size: Size) -> str:
-    return f"no less than {size}"
-
-
-def _up_to(size: Size) -> str:
-    return f"no more than {size}"
+def _recommendations(c: Cluster, a: AutoscalerId) -> list[tuple[str, Map[Size, Timer], Size]]:
+    """Each recommendation that may still count: its name, the map that has its timer, and its size."""
+    memory = c.autoscaler_memories[a]
+    directions = (("no less than", memory.keeps_up), ("no more than", memory.keeps_down))
+    return [(f"{words} {size}", timers, size) for words, timers in directions for size in timers]
 
 
 def _within(period: Period) -> str:
@@ -116,13 +111,11 @@ def _within(period: Period) -> str:
 
 def forget_everything(c: Cluster) -> None:
     """The controller manager stops: everything about every autoscaler is forgotten."""
-    for memory in c.autoscaler_memories.values():
+    for a, memory in c.autoscaler_memories.items():
         memory.recommended = None
         memory.pause = Timer()
-        for size in memory.keeps_up:
-            memory.keeps_up[size] = Timer()
-        for size in memory.keeps_down:
-            memory.keeps_down[size] = Timer()
+        for _, timers, size in _recommendations(c, a):
+            timers[size] = Timer()
         for change in memory.changes.values():
             change.up = change.down = 0
             change.counts = Timer()
