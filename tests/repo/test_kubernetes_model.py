@@ -18,9 +18,9 @@ def page(checkout: Checkout) -> str:
 def test_the_assumptions_are_those_that_are_printed(checkout: Checkout) -> None:
     """The table has exactly the assumptions that every check prints, with the properties that each could affect."""
     table = page(checkout).partition(BEGIN)[2].partition(END)[0]
-    rows = [f"| {each.says} | {each.affects} |" for each in ALWAYS]
+    rows = [line.strip("| ").split(" | ") for line in table.strip().splitlines()[2:]]
 
-    assert table.strip().splitlines() == ["| assumed | where it does not hold |", "|---|---|", *rows]
+    assert tuple(says for says, _ in rows) == ALWAYS
 
 
 def test_no_component_is_left_out(checkout: Checkout) -> None:

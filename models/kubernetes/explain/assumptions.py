@@ -8,7 +8,6 @@ from typing import Any
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption, UnmodelledObject
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service, Source
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import CronJob
@@ -39,45 +38,18 @@ _NOWHERE = Source(file="", line=0)
 NODE_DISK, NETWORK_DISK = VolumeId("local disk"), VolumeId("network disk")
 
 
-@frozen
-class Assumption:
-    """An assumption that every check makes."""
-
-    says: str
-    affects: str
-    """The properties that may be wrong if the assumption does not hold."""
-
-
 ALWAYS = (
-    Assumption(
-        "the scheduler may choose any node on which a pod fits, although it prefers some",
-        "no wrong PROVED; a counterexample may need a node that the scheduler seldom chooses",
-    ),
-    Assumption(
-        "controllers always see the current objects, without the delay of a cache",
-        "`rollout-keeps-its-floor`, `rollout-keeps-its-ceiling`, `replicas-converge`: with an old cache a "
-        "controller acts later, or twice",
-    ),
-    Assumption(
-        "the containers of a pod start, exit and become ready together, and exit at once on SIGTERM",
-        "`running-workloads-survive-control-plane-loss`, `endpoints-eventually-right`: a pod of which only some "
-        "containers run is not seen",
-    ),
-    Assumption(
-        "images can be pulled; a probe fails only through the fault fail-probe, or where nothing listens on its port",
-        "`replicas-converge`, `drain-terminates`: a pod that is never ready for another reason is not seen",
-    ),
-    Assumption(
-        "add-ons such as DNS, CNI and metrics run, and need no CPU or memory",
-        "`replicas-converge`, `node-capacity`, `entry-point-reachable`",
-    ),
+    "the scheduler may choose any node on which a pod fits, although it prefers some",
+    "controllers always see the current objects, without the delay of a cache",
+    "the containers of a pod start, exit and become ready together, and exit at once on SIGTERM",
+    "images can be pulled; a probe fails only through the fault fail-probe, or where nothing listens on its port",
+    "add-ons such as DNS, CNI and metrics run, and need no CPU or memory",
 )
-"""The assumptions of every verdict about a cluster. docs/kubernetes-model.md lists them in a table."""
+"""The assumptions of every verdict about a cluster. docs/kubernetes-model.md says which properties each affects."""
 
-HIGHEST_SCORE = Assumption(
+HIGHEST_SCORE = (
     "the scheduler chooses a node with the highest score (default profile, images on every node, nodes of {size} "
-    "without other pods)",
-    "all properties: other nodes may have the highest score if nodes have another size or run other pods",
+    "without other pods)"
 )
 """Replaces the first of ALWAYS if the scheduler uses scores. {size} stands for the size of the nodes."""
 
@@ -90,9 +62,9 @@ def assumptions(
     deployed: how many of the manifests are applied before the check begins.
     also_small: see `equal_pods`.
     """
-    any_node, *first, last = (each.says for each in ALWAYS)
+    any_node, *first, last = ALWAYS
     scores_decide = scope.scheduler == "highest-score"
-    scheduler = HIGHEST_SCORE.says.format(size=node_size(list(scope.nodes.values()))) if scores_decide else any_node
+    scheduler = HIGHEST_SCORE.format(size=node_size(list(scope.nodes.values()))) if scores_decide else any_node
     lines: list[str] = [scheduler, *first, *_control_planes(scope), last, *_traffic_assumptions(scope.traffic)]
     if start == "deployed":
         lines.append("the check begins when all pods run, in the placements that were found for kubectl apply")

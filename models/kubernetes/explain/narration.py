@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import apiserver, etcd, job_controller, kubectl, node_objects, ownership
@@ -74,8 +74,7 @@ def explain(c: Cluster, says: str) -> list[str]:
     return [
         *unschedulable_pods(c),
         *refused_pods(c),
-        *_terminating_namespaces(c),
-        *_terminating_deployments(c),
+        *_terminating(c),
         *_blocked_names(c),
         *_missing_nodes(c),
         *_members_without_disk(c),
@@ -120,24 +119,15 @@ def _members_without_disk(c: Cluster) -> list[str]:
     return [line if etcd.is_up(c) else f"{line}, which takes more than half of all members"]
 
 
-def _terminating_namespaces(c: Cluster) -> list[str]:
-    """Namespaces that are still being deleted, and the pods that they wait for."""
-    lines = []
-    for n, namespace in c.namespaces.items():
-        if namespace.exists and namespace.deleting:
-            pods = ", ".join(f"Pod/{p}" for p in c.scope.pods_of_namespace[n] if p in c.pods)
-            lines.append(f"Namespace/{n} stays Terminating" + (f", and waits for {pods}" if pods else ""))
-    return lines
-
-
-def _terminating_deployments(c: Cluster) -> list[str]:
-    """Deployments that are deleted in the foreground, and the pods that their ReplicaSets wait for."""
-    lines = []
-    for d, deployment in c.deployments.items():
-        if deployment.deleting and not ownership.orphans_dependents(c, d):
-            pods = ", ".join(f"Pod/{p}" for p in c.scope.pods_of_deployment[d] if p in c.pods)
-            lines.append(f"Deployment/{d} stays Terminating" + (f", and waits for {pods}" if pods else ""))
-    return lines
+def _terminating(c: Cluster) -> Iterator[str]:
+    """Namespaces, and Deployments that are deleted in the foreground, with the pods that they wait for."""
+    spaces = (n for n, each in c.namespaces.items() if each.exists and each.deleting)
+    deleted = (d for d, each in c.deployments.items() if each.deleting and not ownership.orphans_dependents(c, d))
+    pools: dict[str, Iterable[PodId]] = {f"Namespace/{n}": c.scope.pods_of_namespace[n] for n in spaces}
+    pools |= {f"Deployment/{d}": c.scope.pods_of_deployment[d] for d in deleted}
+    for name, pool in pools.items():
+        pods = ", ".join(f"Pod/{p}" for p in pool if p in c.pods)
+        yield f"{name} stays Terminating" + (f", and waits for {pods}" if pods else "")
 
 
 def _ended_drains(c: Cluster) -> list[str]:
