@@ -13,7 +13,6 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.setters import setter_of
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode, node_at
-from clusterproof.models.kubernetes.manifests.resources import node_at
 
 MAX_TEXT_LENGTH = 100_000
 """A longer value is ignored. It is a dashboard or a bundle of certificates, and names no dependency."""
