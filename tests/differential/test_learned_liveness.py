@@ -28,18 +28,15 @@ Promises = Mapping[int, Fairness]
 Flags = NDArray[np.uint8]
 
 LABELS = (0, 1, 2, 3, 64, 129)
-SEARCHES = {
-    compiled_liveness.find_eventually_always_violation: 1,
-    compiled_liveness.find_always_eventually_violation: 1,
-    compiled_liveness.find_leads_to_violation: 2,
-    compiled_liveness.find_again_and_again_violation: 2,
-}
+SEARCHES = {"eventually_always": 1, "always_eventually": 1, "leads_to": 2, "again_and_again": 2}
 
 
-def expected_loop(search: Any, graph: CompressedGraph, fairness: Promises, *sets: Flags) -> FairLoop | None:
+def expected_loop(search: str, graph: CompressedGraph, fairness: Promises, *sets: Flags) -> FairLoop | None:
     """Return the answer of the same search in plain Python."""
     plain, numbers = plain_graph(graph)
-    found = getattr(in_python, search.__name__)(plain, fairness, *(holds[numbers].tolist() for holds in sets))
+    found = getattr(in_python, f"find_{search}_violation")(
+        plain, fairness, *(holds[numbers].tolist() for holds in sets)
+    )
 
     def renumbered(steps: Any) -> Any:
         return tuple((label, int(numbers[state])) for label, state in steps)
@@ -58,16 +55,16 @@ def steps_shown(graph: CompressedGraph, found: FairLoop) -> int:
     return int(depths(graph)[found.stem_state]) + len(found.path) + len(found.loop)
 
 
-def check_breaks(graph: CompressedGraph, search: object, sets: Sequence[Flags], found: FairLoop) -> None:
+def check_breaks(graph: CompressedGraph, search: str, sets: Sequence[Flags], found: FairLoop) -> None:
     """Assert that the states of the run violate the property."""
     good = sets[-1]
     visited = {found.stem_state, *(state for _, state in found.path), *found.states}
     assert graph.expanded[list(visited)].all()
-    if search is compiled_liveness.find_eventually_always_violation:
+    if search == "eventually_always":
         assert not good[list(found.states)].all()
-    elif search is compiled_liveness.find_always_eventually_violation:
+    elif search == "always_eventually":
         assert not good[list(found.states)].any()
-    elif search is compiled_liveness.find_again_and_again_violation:
+    elif search == "again_and_again":
         assert sets[0][list(found.states)].any()
         assert not good[list(found.states)].any()
     else:
@@ -80,7 +77,7 @@ def compare(graph: CompressedGraph, fairness: Promises, one: Flags, other: Flags
     answers = []
     for search, sets_needed in SEARCHES.items():
         sets = (one, other)[:sets_needed]
-        found = search(graph, fairness, *sets)
+        found = compiled_liveness.find_violation(search, graph, fairness, *sets[::-1])
         expected = expected_loop(search, graph, fairness, *sets)
         assert (found is None) == (expected is None)
         for run in (found, expected):

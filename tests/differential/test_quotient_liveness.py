@@ -34,7 +34,7 @@ def answer_on_quotient(quotient: Quotient, graph: CompressedGraph, kind: str) ->
     sets = [flags(map(quotient.given, quotient.stored))] * (kind == "leads_to")
     sets.append(flags(map(quotient.good, quotient.stored)))
     try:
-        return getattr(quotient_liveness, f"find_{kind}_violation")(graph, quotient, quotient.system.fairness, *sets)
+        return quotient_liveness.find_violation(kind, graph, quotient, quotient.system.fairness, *sets[::-1])
     except UnreachedLoopError:
         return UNDETERMINED
 

@@ -14,9 +14,7 @@ from clusterproof.checker.search.engines.learned.graphs import compiled_liveness
 from clusterproof.checker.search.engines.learned.graphs.compiled_components import nontrivial_components
 from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import (
     UnreachedLoopError,
-    find_always_eventually_violation,
-    find_eventually_always_violation,
-    find_leads_to_violation,
+    find_violation,
     renamed_inside,
 )
 from clusterproof.errors import SpecError
@@ -68,8 +66,8 @@ def test_labels_of_a_quotient_mislead(impatience):
     good = flags(map(nobody_waits, quotient.stored))
     as_it_is = evolve(graph, renamed=np.empty(0, np.uint8))
 
-    assert compiled_liveness.find_eventually_always_violation(as_it_is, impatience.fairness, good) is not None
-    assert find_eventually_always_violation(graph, quotient, impatience.fairness, good) is None
+    assert compiled_liveness.find_violation("eventually_always", as_it_is, impatience.fairness, good) is not None
+    assert find_violation("eventually_always", graph, quotient, impatience.fairness, good) is None
     assert len(quotient.unfolded) == 2
 
 
@@ -80,7 +78,7 @@ def test_a_component_without_renamed_edges_is_not_unfolded(impatience):
 
     assert renamed_inside(graph, nontrivial_components(graph)).tolist() == [False]
     good = flags(map(nobody_waits, quotient.stored))
-    assert find_always_eventually_violation(graph, quotient, impatience.fairness, good) is None
+    assert find_violation("always_eventually", graph, quotient, impatience.fairness, good) is None
     assert not quotient.unfolded
 
 
@@ -91,12 +89,12 @@ def test_a_run_is_shown_in_states_that_are_reached(impatience, sorted_states):
     graph = quotient.explored()
     then = flags(map(nobody_waits, quotient.stored))
 
-    found = find_leads_to_violation(graph, quotient, {}, 1 - then, then)
+    found = find_violation("leads_to", graph, quotient, {}, then, 1 - then)
 
     assert found is not None
     assert (found.stem_state, found.path, found.loop) == (0, (), ())
     only_leaving_is_unfair = dict.fromkeys(range(2 * LEAVES), Fairness.STRONG)
-    found = find_leads_to_violation(graph, quotient, only_leaving_is_unfair, 1 - then, then)
+    found = find_violation("leads_to", graph, quotient, only_leaving_is_unfair, then, 1 - then)
     assert found is not None
     assert quotient.reached(found.stem_state) == ((0, 1), FREE)
     assert found.loop == ((COMES, ((2, 1), FREE)), (GOES * 2, ((0, 1), FREE)))
@@ -110,7 +108,7 @@ def test_a_property_of_one_process_is_refused(impatience):
     good = flags(map(quotient.good, quotient.stored))
 
     with pytest.raises(SpecError, match="differ by a renaming only"):
-        find_eventually_always_violation(graph, quotient, impatience.fairness, good)
+        find_violation("eventually_always", graph, quotient, impatience.fairness, good)
 
 
 def test_a_loop_that_may_be_out_of_reach_decides_nothing(impatience):
@@ -122,4 +120,4 @@ def test_a_loop_that_may_be_out_of_reach_decides_nothing(impatience):
     good = flags(map(nobody_waits, quotient.stored))
 
     with pytest.raises(UnreachedLoopError, match="cannot be reached"):
-        find_eventually_always_violation(graph, quotient, only_first, good)
+        find_violation("eventually_always", graph, quotient, only_first, good)

@@ -55,24 +55,16 @@ class ExploredGraph:
         property.
         """
         graph, fairness = self.graph, fairness_of(self.search.compiled)
-        good = self._good(finding)
+        good, given = self._good(finding), self._given(finding) if finding.kind in RESPONSES else None
         if self.search.orbits is not None and self.search.classes is not None:
             full = FullRows(self.search, self.search.classes, self.search.orbits, finding)
-            given = self._given(finding) if finding.kind == "leads_to" else None
             found = quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given)
             return None if found is None else FairRun(found.stem_state, found.path, found.loop, found.starved)
         if (kept_by := finding.instance.prop.kept_by) is not None:
             assert kept_by.through is not None  # `implements` has made it
             promised, strong = self._edges_where(kept_by.through), finding.instance.prop.strong
             return compiled_liveness.find_broken_promise(graph, fairness, good, promised, strong=strong)
-        if finding.kind in RESPONSES:
-            given = self._given(finding)
-            if finding.kind == "leads_to":
-                return compiled_liveness.find_leads_to_violation(graph, fairness, given, good)
-            return compiled_liveness.find_again_and_again_violation(graph, fairness, given, good)
-        if finding.kind == "eventually_always":
-            return compiled_liveness.find_eventually_always_violation(graph, fairness, good)
-        return compiled_liveness.find_always_eventually_violation(graph, fairness, good)
+        return compiled_liveness.find_violation(finding.kind, graph, fairness, good, given)
 
     def _edges_where(self, through: Through) -> NDArray[np.bool_]:
         """The mask of the edges on which a step property of a refinement holds."""

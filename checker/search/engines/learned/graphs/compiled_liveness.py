@@ -50,55 +50,58 @@ class LoopQuery:
     """A mask of expanded states."""
     costs: NDArray[np.int32]
     """The length of the stem to each state."""
+    pending: Pending | None = None
+    """For leads_to, the paths from `given` states to the wanted ones."""
     codes: NDArray[np.uint8] = field(init=False)
     """`fairness` as an array: see `fairness_codes`."""
 
     def __attrs_post_init__(self) -> None:
         object.__setattr__(self, "codes", fairness_codes(self.graph, self.fairness))
 
+    def stem_to(self, entry: int) -> list[int]:
+        """The last states on the way to a wanted one: for leads_to all from a `given` state on, else only itself."""
+        return [entry] if self.pending is None else self.pending.path_to(entry)
 
-def find_eventually_always_violation(
-    graph: CompressedGraph, fairness: Mapping[int, Fairness], good: NDArray[np.uint8]
+
+def query_for(
+    kind: str,
+    graph: CompressedGraph,
+    fairness: Mapping[int, Fairness],
+    good: NDArray[np.uint8],
+    given: NDArray[np.uint8] | None = None,
+) -> LoopQuery:
+    """The query for the runs that violate a property. For a response, `good` is `then`. Such a run visits:
+
+    - eventually_always: a bad state infinitely often.
+    - always_eventually: no good state from some point on.
+    - again_and_again: the same, and `given` states infinitely often.
+    - leads_to: a `given` state, and from then on (including this state) no good state.
+    """
+    wanted = inside = states_where(graph, good, False)
+    pending = None
+    if given is not None and kind == "leads_to":
+        pending = Pending.of(graph, states_where(graph, given, True), wanted)
+        wanted = inside = (pending.costs >= 0).view(np.uint8)
+    elif given is not None:
+        wanted = inside & states_where(graph, given, True)
+    cycles = nontrivial_components(graph) if kind == "eventually_always" else cycles_among(graph, inside)
+    costs = depths(graph) if pending is None else pending.costs
+    return LoopQuery(graph=graph, fairness=fairness, cycles=cycles, wanted=wanted, costs=costs, pending=pending)
+
+
+def find_violation(
+    kind: str,
+    graph: CompressedGraph,
+    fairness: Mapping[int, Fairness],
+    good: NDArray[np.uint8],
+    given: NDArray[np.uint8] | None = None,
 ) -> FairLoop | None:
-    """Find a fair run that visits a bad state infinitely often."""
-    bad = states_where(graph, good, False)
-    cycles = nontrivial_components(unreduced(graph))
-    return find_fair_run(LoopQuery(graph=graph, fairness=fairness, cycles=cycles, wanted=bad, costs=depths(graph)))
-
-
-def find_always_eventually_violation(
-    graph: CompressedGraph, fairness: Mapping[int, Fairness], good: NDArray[np.uint8]
-) -> FairLoop | None:
-    """Find a fair run that visits no good state from some point on."""
-    bad = states_where(graph, good, False)
-    cycles = cycles_among(unreduced(graph), bad)
-    return find_fair_run(LoopQuery(graph=graph, fairness=fairness, cycles=cycles, wanted=bad, costs=depths(graph)))
-
-
-def find_again_and_again_violation(
-    graph: CompressedGraph, fairness: Mapping[int, Fairness], given: NDArray[np.uint8], then: NDArray[np.uint8]
-) -> FairLoop | None:
-    """Find a fair run that visits `given` states infinitely often, and no `then` state from some point on."""
-    without = states_where(graph, then, False)
-    cycles = cycles_among(unreduced(graph), without)
-    wanted = without & states_where(graph, given, True)
-    return find_fair_run(LoopQuery(graph=graph, fairness=fairness, cycles=cycles, wanted=wanted, costs=depths(graph)))
-
-
-def find_leads_to_violation(
-    graph: CompressedGraph, fairness: Mapping[int, Fairness], given: NDArray[np.uint8], then: NDArray[np.uint8]
-) -> FairLoop | None:
-    """Find a fair run that visits a `given` state, and from then on (including this state) no `then` state."""
-    pending = Pending.of(unreduced(graph), states_where(graph, given, True), states_where(graph, then, False))
-    is_pending = (pending.costs >= 0).view(np.uint8)
-    cycles = cycles_among(graph, is_pending)
-    found = find_fair_run(
-        LoopQuery(graph=graph, fairness=fairness, cycles=cycles, wanted=is_pending, costs=pending.costs)
-    )
-    if found is None:
+    """Find a fair run that violates a property; see `query_for`."""
+    query = query_for(kind, unreduced(graph), fairness, good, given)
+    if (found := find_fair_run(query)) is None:
         return None
-    states = pending.path_to(found.entry)
-    return evolve(found, stem_state=states[0], path=steps_along(graph, states))
+    stem = query.stem_to(found.entry)
+    return evolve(found, stem_state=stem[0], path=steps_along(graph, stem))
 
 
 def find_broken_promise(

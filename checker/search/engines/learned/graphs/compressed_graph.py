@@ -3,8 +3,8 @@
 >>> sources, labels, targets = np.array([1, 0], np.uint32), np.array([5, 7], np.int32), np.array([0, 1], np.uint32)
 >>> edges = EdgeChunk(sources, labels, targets)
 >>> graph = CompressedGraph.of([edges], expanded=np.ones(2, np.uint8), initial_states=1)
->>> list(graph.edges(0)), graph.states, graph.complete
-([(7, 1)], 2, True)
+>>> list(graph.edges(0)), graph.states
+([(7, 1)], 2)
 """
 
 from __future__ import annotations
@@ -106,11 +106,6 @@ class CompressedGraph:
     def states(self) -> int:
         """The number of states, expanded or not."""
         return self.expanded.size
-
-    @property
-    def complete(self) -> bool:
-        """Whether every state is expanded. Only then does the absence of a violation prove anything."""
-        return bool(self.expanded.all())
 
     @property
     def adjacency(self) -> Adjacency:

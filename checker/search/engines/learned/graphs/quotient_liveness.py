@@ -21,17 +21,17 @@ from collections.abc import Iterator, Mapping
 from typing import Generic
 
 import numpy as np
+from attrs import evolve
 from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.graphs.compiled_components import (
     Components,
-    cycles_among,
     nontrivial_components,
 )
-from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import LoopQuery, find_fair_run, states_where
+from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import LoopQuery, find_fair_run, query_for
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
-from clusterproof.checker.search.engines.learned.graphs.distances import Pending, depths
-from clusterproof.checker.search.engines.learned.graphs.fair_components import fairness_codes, nearest_terminal
+from clusterproof.checker.search.engines.learned.graphs.distances import Pending
+from clusterproof.checker.search.engines.learned.graphs.fair_components import nearest_terminal
 from clusterproof.checker.search.engines.learned.graphs.unfolding import FullStates, Key, Unfolded, check_symmetric
 from clusterproof.checker.search.graphs.lasso import Steps
 from clusterproof.checker.search.graphs.liveness import Starved, steps_along
@@ -65,12 +65,8 @@ class FullRun(Generic[Key]):
 class _Search(Generic[Key]):
     """A `LoopQuery` on the quotient, with the full states behind it."""
 
-    graph: CompressedGraph
+    query: LoopQuery
     full: FullStates[Key]
-    fairness: Mapping[int, Fairness]
-    cycles: Components
-    wanted: NDArray[np.uint8]
-    costs: NDArray[np.int32]
     good: NDArray[np.uint8]
     """The mask of the quotient states that satisfy the property's goal."""
     given: NDArray[np.uint8] | None = None
@@ -97,12 +93,13 @@ def find_violation(
     good: NDArray[np.uint8],
     given: NDArray[np.uint8] | None = None,
 ) -> FullRun[Key] | None:
-    """Find a fair run that violates a property of this kind."""
-    if kind == "leads_to" and given is not None:
-        return find_leads_to_violation(graph, full, fairness, given, good)
-    if kind == "eventually_always":
-        return find_eventually_always_violation(graph, full, fairness, good)
-    return find_always_eventually_violation(graph, full, fairness, good)
+    """Find a fair run that violates a property; see `query_for`.
+
+    Raises SpecError if the property is not symmetric, and UnreachedLoopError if a violation may be unreachable.
+    """
+    search = _Search(query=query_for(kind, graph, fairness, good, given), full=full, good=good, given=given)
+    found = _find(search)
+    return None if found is None else _counterexample(search, search.query.stem_to(found.entry), found)
 
 
 def may_be_violated(
@@ -120,88 +117,19 @@ def may_be_violated(
     good: the mask of the states that satisfy the goals of all properties.
     given: for leads_to, the mask of the states in which a response of one of them becomes pending.
     """
-    bad = states_where(graph, good, False)
-    costs, wanted = depths(graph), bad
-    if given is not None:
-        costs = Pending.of(graph, states_where(graph, given, True), bad).costs
-        wanted = (costs >= 0).view(np.uint8)
-    cycles = nontrivial_components(graph) if kind == "eventually_always" else cycles_among(graph, wanted)
-    if len(cycles.with_any(wanted)):
-        return True
-    return nearest_terminal(graph, fairness_codes(graph, fairness), wanted, costs) >= 0
-
-
-def find_eventually_always_violation(
-    graph: CompressedGraph, full: FullStates[Key], fairness: Mapping[int, Fairness], good: NDArray[np.uint8]
-) -> FullRun[Key] | None:
-    """Find a fair run that visits a bad state infinitely often.
-
-    Raises SpecError if the property is not symmetric, and UnreachedLoopError if a violation may be unreachable.
-    """
-    bad = states_where(graph, good, False)
-    cycles = nontrivial_components(graph)
-    search = _Search(
-        graph=graph, full=full, fairness=fairness, cycles=cycles, wanted=bad, costs=depths(graph), good=good
-    )
-    return _find_run(search)
-
-
-def find_always_eventually_violation(
-    graph: CompressedGraph, full: FullStates[Key], fairness: Mapping[int, Fairness], good: NDArray[np.uint8]
-) -> FullRun[Key] | None:
-    """Find a fair run that visits no good state from some point on. Raises the errors above."""
-    bad = states_where(graph, good, False)
-    cycles = cycles_among(graph, bad)
-    search = _Search(
-        graph=graph, full=full, fairness=fairness, cycles=cycles, wanted=bad, costs=depths(graph), good=good
-    )
-    return _find_run(search)
-
-
-def find_leads_to_violation(
-    graph: CompressedGraph,
-    full: FullStates[Key],
-    fairness: Mapping[int, Fairness],
-    given: NDArray[np.uint8],
-    then: NDArray[np.uint8],
-) -> FullRun[Key] | None:
-    """Find a fair run that visits a `given` state, and from then on (including this state) no `then` state.
-
-    Raises the errors above.
-    """
-    pending = Pending.of(graph, states_where(graph, given, True), states_where(graph, then, False))
-    is_pending = (pending.costs >= 0).view(np.uint8)
-    cycles = cycles_among(graph, is_pending)
-    search = _Search(
-        graph=graph,
-        full=full,
-        fairness=fairness,
-        cycles=cycles,
-        wanted=is_pending,
-        costs=pending.costs,
-        good=then,
-        given=given,
-    )
-    found = _find(search)
-    return None if found is None else _counterexample(search, pending.path_to(found.entry), found)
-
-
-def _find_run(search: _Search[Key]) -> FullRun[Key] | None:
-    found = _find(search)
-    return None if found is None else _counterexample(search, [found.entry], found)
+    query = query_for(kind, graph, fairness, good, given)
+    has_cycle = len(query.cycles.with_any(query.wanted)) > 0
+    return has_cycle or nearest_terminal(graph, query.codes, query.wanted, query.costs) >= 0
 
 
 def _find(search: _Search[Key]) -> _Candidate | None:
     """The shortest fair run among some candidates: first terminal states and exact components, then unfolded ones."""
-    graph, costs = search.graph, search.costs
-    unfolded = renamed_inside(graph, search.cycles) if search.full.commutes else np.ones(len(search.cycles), np.bool_)
-    query = LoopQuery(
-        graph=graph, fairness=search.fairness, cycles=search.cycles.chosen(~unfolded), wanted=search.wanted, costs=costs
-    )
-    found, best = find_fair_run(query), None
+    query, cycles, costs = search.query, search.query.cycles, search.query.costs
+    unfolded = renamed_inside(query.graph, cycles) if search.full.commutes else np.ones(len(cycles), np.bool_)
+    found, best = find_fair_run(evolve(query, cycles=cycles.chosen(~unfolded))), None
     if found is not None:
         best = _Candidate(found.entry, list(found.states), int(costs[found.entry]) + len(found.loop))
-    for part in _nearest_first(search.cycles.chosen(unfolded).with_any(search.wanted), costs):
+    for part in _nearest_first(cycles.chosen(unfolded).with_any(query.wanted), costs):
         if best is not None and int(costs[part.members].min()) + 2 >= best.steps:
             break
         candidate = _find_unfolded(search, part)
@@ -214,7 +142,7 @@ def _find(search: _Search[Key]) -> _Candidate | None:
 
 def _find_unfolded(search: _Search[Key], components: Components) -> _Candidate | None:
     """Unfold some components, and find a short fair run in them."""
-    group = components.numbers(search.graph.states)
+    group = components.numbers(search.query.graph.states)
     if search.full.commutes:
         firsts = components.members[components.offsets[:-1]]
         starts = [next(iter(search.full.orbit(number))) for number in firsts.tolist()]
@@ -222,19 +150,19 @@ def _find_unfolded(search: _Search[Key], components: Components) -> _Candidate |
         starts = [state for number in components.members.tolist() for state in search.full.orbit(number)]
     unfolded = Unfolded.of(search.full, starts, group)
     check_symmetric(search.full, unfolded, search.given, search.good)
-    found = find_fair_run(_query(search, unfolded, np.append(search.costs[unfolded.numbers], np.int32(0))))
+    found = find_fair_run(_query(search, unfolded, np.append(search.query.costs[unfolded.numbers], np.int32(0))))
     if found is None:
         return None
     numbers = unfolded.numbers[list(found.states)].tolist()
-    return _Candidate(numbers[0], numbers, int(search.costs[numbers[0]]) + len(found.loop))
+    return _Candidate(numbers[0], numbers, int(search.query.costs[numbers[0]]) + len(found.loop))
 
 
 def _query(search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int32]) -> LoopQuery:
     return LoopQuery(
         graph=unfolded.graph,
-        fairness=search.fairness,
+        fairness=search.query.fairness,
         cycles=nontrivial_components(unfolded.graph),
-        wanted=unfolded.lifted(search.wanted),
+        wanted=unfolded.lifted(search.query.wanted),
         costs=costs,
     )
 
@@ -244,7 +172,7 @@ def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) ->
 
     stem: the quotient states from the beginning of the path to the entry of the loop.
     """
-    numbers = search.cycles.numbers(search.graph.states)
+    numbers = search.query.cycles.numbers(search.query.graph.states)
     around = np.flatnonzero((numbers == numbers[found.entry]) & (numbers >= 0))
     for orbits in (found.visited, around.tolist()):
         run = _counterexample_within(search, stem, orbits)
@@ -255,7 +183,7 @@ def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) ->
 
 def _counterexample_within(search: _Search[Key], stem: list[int], orbits: list[int]) -> FullRun[Key] | None:
     """A violation that stays within the orbits of the stem and these orbits; None if there is none."""
-    group = np.full(search.graph.states, -1, np.int32)
+    group = np.full(search.query.graph.states, -1, np.int32)
     group[stem + orbits] = 0
     unfolded = Unfolded.of(search.full, [search.full.reached(stem[0])], group)
     check_symmetric(search.full, unfolded, search.given, search.good)
