@@ -50,16 +50,13 @@ def test_who_mixes_who_is_sorted_and_who_is_permuted():
 
 
 def test_too_many_renamings_are_cut():
-    """With too many permutations, fewer ids count as interchangeable, and the reason is reported."""
+    """With too many permutations, fewer ids count as interchangeable."""
     system = symmetric_system(recipe("hold", tangled=True, guests=5))
 
     merging = merging_for(system, max_renamings=12)
 
     assert merging.permutations == 12
-    assert merging.left_out == (
-        "5 Guests: they refer to each other or to other ids, and only 3 of them count as interchangeable",
-    )
-    assert merging_for(system, max_renamings=1).left_out[0].endswith("their symmetry is not used")
+    assert not merging_for(system, max_renamings=1).permuted
 
 
 @pytest.mark.parametrize("system", [two_phase_commit.system(3), mini_cluster.system(p=2)], ids=["2pc", "cluster"])

@@ -15,7 +15,7 @@ from clusterproof.checker.search.engines.learned.loops.kernel import Table
 from clusterproof.checker.search.engines.learned.loops.kernel_table import home, upper_half
 from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitArrays, all_renamings
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
-from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.data_classes import define
@@ -60,8 +60,7 @@ class FullRows:
         if any(instance.queued for instance in compiled.instances):  # which one is the first depends on names
             self._max_rows = 0
         self._memoized = compiled.with_instances(compiled.instances)
-        self._memo = Memo(self._memoized)
-        self._memoized.evaluate_with, self._memoized.enabled_with = self._memo.evaluate, self._memo.enabled
+        self._memo = remember(self._memoized)
 
     def orbit(self, number: int) -> Iterator[str]:
         """The renamings of a state, itself first."""

@@ -10,7 +10,6 @@ import enum
 import hashlib
 import sys
 from collections.abc import Iterable, Iterator, Sequence
-from functools import lru_cache
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
@@ -18,6 +17,7 @@ import attrs
 
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.rewriting import names_in
 
 LIBRARIES = frozenset(sys.stdlib_module_names) | {"attr", "attrs", "clusterproof.checker", "numpy"}
 """Packages whose versions are not part of a model."""
@@ -141,16 +141,10 @@ def named_by(function: FunctionType) -> Iterator[Any]:
             yield cell.cell_contents
         except ValueError:  # not filled yet
             continue
-    names = _names(function.__code__)
+    names = sorted(set(names_in(function.__code__)))
     for name in names:
         item = function.__globals__.get(name)
         if isinstance(item, ModuleType):
             yield from (vars(item)[inner] for inner in names if inner in vars(item))
         else:
             yield item
-
-
-@lru_cache(maxsize=4096)
-def _names(code: CodeType) -> tuple[str, ...]:
-    inner = (_names(constant) for constant in code.co_consts if isinstance(constant, CodeType))
-    return tuple(sorted(set(code.co_names).union(*inner)))

@@ -17,9 +17,9 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.checker.search.engines.learned.orbits.commuting import commutes
+from clusterproof.checker.search.engines.learned.orbits.commuting import compare_action
 from clusterproof.checker.search.engines.learned.orbits.constants import texts_in
-from clusterproof.checker.search.shared.memo import Memo
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.symmetry.declared import sampled_rows
 from clusterproof.checker.search.symmetry.id_types import id_types_in
 from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming, id_types_of_values
@@ -84,8 +84,6 @@ class Classes:
     of: tuple[IdClass, ...]
     pools: frozenset[Pool] = frozenset()
     """The pools that were known when the classes were found."""
-    left_out: tuple[str, ...] = ()
-    """A line with the reason for each candidate that was excluded."""
 
     @property
     def hints(self) -> frozenset[Any]:
@@ -119,14 +117,14 @@ def find_classes(
     until: the end of the time limit, after which no ids count as interchangeable.
     Raises the UserCodeError or SpecError of a function in one of these states.
     """
-    memoized = _memoized(compiled)
+    memoized = compiled.with_instances(compiled.instances)
+    remember(memoized)
     affordable = 0 if _knows_all_pools(compiled) else MAX_EVALUATIONS // max(len(compiled.instances), 1)
     walked = walked or (max(MIN_WALKED, min(WALKED_STATES, affordable)) if _has_candidates(compiled) else 0)
     rows = list(sampled_rows(memoized, walked, random.Random(0), until))  # noqa: S311  (a sample, not a secret)
     checked = rows[:: max(1, len(rows) // CHECKED_STATES)]
     pools = frozenset(compiled.evaluator.recorder.pools)
     kept: list[IdClass] = []
-    left_out: list[str] = []
     for candidate in (
         *_drawn_or_declared(compiled, pools, without),
         *_never_drawn(memoized, pools, without, checked[::2]),
@@ -136,12 +134,9 @@ def find_classes(
             return Classes(of=(), pools=pools)
         if any(each.hint is candidate.hint and not set(each.ids).isdisjoint(candidate.ids) for each in kept):
             continue  # found in another way
-        why = _obstacle(compiled, candidate) or ("" if candidate.declared else _asymmetry(memoized, candidate, checked))
-        if why:
-            left_out.append(f"{candidate}: {why}")
-        else:
+        if _is_usable(compiled, candidate) and (candidate.declared or _seems_symmetric(memoized, candidate, checked)):
             kept.append(candidate)
-    return Classes(of=tuple(kept), pools=pools, left_out=tuple(left_out))
+    return Classes(of=tuple(kept), pools=pools)
 
 
 def used_new_pools(compiled: Compiled, classes: Classes) -> bool:
@@ -160,14 +155,6 @@ def _knows_all_pools(compiled: Compiled) -> bool:
     for _, hint, ids in compiled.evaluator.recorder.pools:
         drawn.setdefault(hint, set()).update(ids)
     return bool(drawn) and all(ids.issuperset(compiled.schema.universes.get(hint, ())) for hint, ids in drawn.items())
-
-
-def _memoized(compiled: Compiled) -> Compiled:
-    """The same system with a cache of evaluations."""
-    memoized = compiled.with_instances(compiled.instances)
-    memo = Memo(memoized)
-    memoized.evaluate_with, memoized.enabled_with = memo.evaluate, memo.enabled
-    return memoized
 
 
 def _drawn_or_declared(compiled: Compiled, pools: frozenset[Pool], without: Collection[Any]) -> tuple[IdClass, ...]:
@@ -200,7 +187,7 @@ def _never_drawn(
         runs = dict.fromkeys(rest, 0)
         for one, other in pairwise(rest):
             pair = IdClass(hint=hint, ids=(one, other), declared=False, pooled=False)
-            runs[other] = runs[one] + bool(_obstacle(memoized, pair) or _asymmetry(memoized, pair, rows))
+            runs[other] = runs[one] + (not (_is_usable(memoized, pair) and _seems_symmetric(memoized, pair, rows)))
         whole = IdClass(hint=hint, ids=rest, declared=False, pooled=False)
         found += _parts(whole, runs.get)
     return found
@@ -252,36 +239,36 @@ def runs_in(pool: tuple[Any, ...], ids: tuple[Any, ...]) -> dict[Any, int]:
     return runs
 
 
-def _obstacle(compiled: Compiled, candidate: IdClass) -> str:
-    """Why a class cannot be used, whatever its functions do; "" if it can."""
+def _is_usable(compiled: Compiled, candidate: IdClass) -> bool:
+    """Whether the state allows a class, whatever its functions do."""
     schema = compiled.schema
     try:
         for exchange in candidate.exchanges():
             if sorted(Renamer(compiled, exchange).moved) != list(range(len(schema.slots))):
-                return "exchanging two of them would lose a slot"
-    except SpecError as error:
-        return str(error).partition("\n")[0]
+                return False  # exchanging two of them would lose a slot
+    except SpecError:
+        return False
     if not candidate.pooled:
-        return ""
+        return True
     for shape in schema.root.walk():
         map_of_ids = shape.kind == "map" or shape.key_type is not candidate.hint
         kept = (each.slot >= 0 for each in shape.walk())
         if candidate.hint in id_types_in(shape.key_type) and map_of_ids and any(kept):
-            return f"{shape.path} remembers what is about an id after it went back to its pool"
+            return False  # it remembers what is about an id after that went back to its pool
     for slot, hints in schema.ids_in.items():
         named = candidate.hint in id_types_of_values(compiled, slot)
         if named and candidate.hint not in hints:
-            return f"{schema.slots[slot].path} holds ids under another type, which keeps none from being recycled"
-    return ""
+            return False  # it holds ids under another type, which keeps none from being recycled
+    return True
 
 
-def _asymmetry(memoized: Compiled, candidate: IdClass, rows: Sequence[str]) -> str:
-    """Name a function that distinguishes the ids in a sample of states; "" if none does."""
+def _seems_symmetric(memoized: Compiled, candidate: IdClass, rows: Sequence[str]) -> bool:
+    """Whether no action distinguishes the ids in a sample of states."""
     rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
     shuffled = {tuple(rng.sample(candidate.ids, len(candidate.ids))) for _ in range(SHUFFLED)} - {candidate.ids}
     renamers = [Renamer(memoized, candidate.to(ids)) for ids in sorted(shuffled, key=str) or [candidate.ids[::-1]]]
     for row, renamer in zip(rows, cycle(renamers), strict=False):
         for instance in memoized.instances:
-            if not commutes(renamer, row, instance, memoized.evaluate_with(row, instance)):
-                return f"{instance} tells them apart"
-    return ""
+            if compare_action(renamer, row, instance, memoized.evaluate_with(row, instance)) is None:
+                return False
+    return True

@@ -17,17 +17,10 @@ from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.outcomes import ActionOutcome
 
 
-def commutes(renamer: Renamer, row: str, instance: Instance, known: Evaluation) -> bool:
-    """Whether the renamed instance on the renamed row gives the renamed evaluation.
+def compare_action(renamer: Renamer, row: str, instance: Instance, known: Evaluation) -> Comparison | None:
+    """The reads of the renamed instance on the renamed row; None unless it gives the renamed evaluation there.
 
     A function that raises an exception only after the renaming does not commute.
-    """
-    return compare_action(renamer, row, instance, known) is not None
-
-
-def compare_action(renamer: Renamer, row: str, instance: Instance, known: Evaluation) -> Comparison | None:
-    """Like `commutes`, but return the reads under the renaming, or None if it does not commute.
-
     A function that iterates over ids in their order may stop early under one renaming, and late under another.
     """
     compiled = renamer.compiled

@@ -46,8 +46,6 @@ class Merging:
     permuted: tuple[IdClass, ...]
     renamings: tuple[Renaming, ...]
     """All permutations of the permuted classes, the identity first."""
-    left_out: tuple[str, ...] = ()
-    """A line for each class of which not all permutations are used."""
 
     @property
     def permutations(self) -> int:
@@ -66,15 +64,9 @@ def merging_of(compiled: Compiled, classes: Classes, *, max_renamings: int = MAX
     for i in sorted(range(len(sizes)), key=lambda i: (sum(i in pair for pair in conflicts), -sizes[i])):
         sides = _bipartition([i, *sides[0], *sides[1]], conflicts, sizes) or sides
     rest = Classes(of=tuple(each for i, each in enumerate(classes.of) if i not in chain(*sides)), pools=classes.pools)
-    permuted, left_out = _within_limit(rest, max_renamings)
+    permuted = _within_limit(rest, max_renamings)
     unordered, ordered = (tuple(classes.of[i] for i in sorted(side)) for side in sides)
-    return Merging(
-        unordered=unordered,
-        ordered=ordered,
-        permuted=permuted,
-        renamings=tuple(all_renamings(permuted)),
-        left_out=left_out,
-    )
+    return Merging(unordered=unordered, ordered=ordered, permuted=permuted, renamings=tuple(all_renamings(permuted)))
 
 
 def merging_saves_little(compiled: Compiled) -> bool:
@@ -121,19 +113,15 @@ def together(renamings: Iterable[Renaming]) -> Renaming:
     return found
 
 
-def _within_limit(classes: Classes, max_renamings: int) -> tuple[tuple[IdClass, ...], tuple[str, ...]]:
-    """Shrink classes to the limit on renamings, keeping small ones first. Also return a line for each shrunk class."""
-    renamings, left_out = 1, []
+def _within_limit(classes: Classes, max_renamings: int) -> tuple[IdClass, ...]:
+    """Shrink classes to the limit on renamings, keeping small ones first."""
+    renamings = 1
     sizes: dict[IdClass, int] = {}
     for each in sorted(classes.of, key=lambda each: len(each.ids)):
         size = max(n for n in range(1, len(each.ids) + 1) if n == 1 or renamings * factorial(n) <= max_renamings)
         renamings *= factorial(size)
         sizes[each] = size
-        if size < len(each.ids):
-            counted = f"only {size} of them count as interchangeable" if size > 1 else "their symmetry is not used"
-            left_out.append(f"{each}: they refer to each other or to other ids, and {counted}")
-    cut = classes.split(lambda each, identity: () if identity in each.ids[: sizes[each]] else (identity,))
-    return cut.of, tuple(left_out)
+    return classes.split(lambda each, identity: () if identity in each.ids[: sizes[each]] else (identity,)).of
 
 
 # ---------------------------------------------------------------- the ids in slots

@@ -77,11 +77,6 @@ class SymmetryCheck:
         if len(self.classes.of) == 1:  # the joint rotations of several classes form no group
             self._representatives = RepresentativeCache(self.compiled, self.classes.of[0])
 
-    @property
-    def thorough_checks(self) -> int:
-        """The number of evaluations that were tested with the permutations of each class."""
-        return self._thorough_counts.total()
-
     # ---------------------------------------------------------------- actions
     def checked(self, evaluate: Callable[[str, Instance], Evaluation]) -> Callable[[str, Instance], Evaluation]:
         """Wrap `evaluate` so that each evaluation is checked, and includes its extra reads."""

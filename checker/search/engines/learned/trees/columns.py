@@ -97,9 +97,7 @@ class Columns:
 
     def row(self, values: Sequence[int]) -> str:
         """Convert the values of columns to a row."""
-        characters = self._first.copy()
-        characters[self._slot_array[: len(values)]] = values  # columns may have been added since
-        return characters.tobytes().decode("utf-32-le", "surrogatepass")
+        return next(self.rows(np.array([values], np.int32)))
 
     def rows(self, values: NDArray[Any]) -> Iterator[str]:
         """Convert an array [rows, columns] to rows."""
