@@ -21,15 +21,11 @@ from support.systems.from_actions import Id, Plant, Thing, planted
 from support.systems.small import box, shop
 
 from clusterproof import Claims, SetOf, Table, always, claim
-from clusterproof.checker.search.engines.learned.orbits import (
-    OrbitKeys,
-    SymmetryCheck,
-    families,
-    find_classes,
-    fingerprints,
-    merging_of,
-    without_ids_of,
-)
+from clusterproof.checker.search.engines.learned.orbits.classes import find_classes
+from clusterproof.checker.search.engines.learned.orbits.keys import OrbitKeys, fingerprints
+from clusterproof.checker.search.engines.learned.orbits.merging import merging_of
+from clusterproof.checker.search.engines.learned.orbits.property_families import families, without_ids_of
+from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit
 from clusterproof.runtime.compiled import Compiled
 

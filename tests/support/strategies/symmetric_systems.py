@@ -13,7 +13,8 @@ from hypothesis import strategies as st
 from support.harness.effort import is_thorough
 
 from clusterproof import Component, Map, Property, SetOf, System, Table, choose, require, state
-from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitKeys, fingerprints, values_of
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes
+from clusterproof.checker.search.engines.learned.orbits.keys import OrbitKeys, fingerprints, values_of
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.checker.search.symmetry.renaming import Renamer

@@ -31,7 +31,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.choice import run_learned
 from clusterproof.checker.search.engines.learned import engine
 from clusterproof.checker.search.engines.learned.exploration import explore
-from clusterproof.checker.search.engines.learned.orbits import find_classes
+from clusterproof.checker.search.engines.learned.orbits.classes import find_classes
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
 from clusterproof.checker.search.shared.answers import EngineAnswer
 from clusterproof.checker.search.shared.options import Options

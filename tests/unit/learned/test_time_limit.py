@@ -12,7 +12,9 @@ import pytest
 from clusterproof import Bounds, Claims, Component, Map, System, always, claim, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.engines.learned.orbits import OrbitKeys, find_classes, fingerprints, merging_of
+from clusterproof.checker.search.engines.learned.orbits.classes import find_classes
+from clusterproof.checker.search.engines.learned.orbits.keys import OrbitKeys, fingerprints
+from clusterproof.checker.search.engines.learned.orbits.merging import merging_of
 from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluator

@@ -6,7 +6,7 @@ from typing import NewType
 
 from clusterproof import Claims, Component, Map, System, always, claim, evolve, state
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
-from clusterproof.checker.search.engines.learned.orbits import find_classes
+from clusterproof.checker.search.engines.learned.orbits.classes import find_classes
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.runtime.compiled import Compiled

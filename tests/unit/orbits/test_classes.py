@@ -9,7 +9,8 @@ from attrs import evolve
 from support.systems.from_actions import Id, Plant, Thing, planted
 
 from clusterproof import Component, Map, SetOf, System, Table, require, state
-from clusterproof.checker.search.engines.learned.orbits import SymmetryCheck, SymmetryLost, find_classes, used_new_pools
+from clusterproof.checker.search.engines.learned.orbits.classes import SymmetryLost, find_classes, used_new_pools
+from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
 from clusterproof.models import mini_cluster, philosophers
 from clusterproof.runtime.compiled import Compiled
 

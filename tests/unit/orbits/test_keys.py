@@ -6,14 +6,9 @@ import numpy as np
 import pytest
 from support.strategies.symmetric_systems import Recipe, reach, symmetric_system
 
-from clusterproof.checker.search.engines.learned.orbits import (
-    Classes,
-    OrbitKeys,
-    find_classes,
-    fingerprints,
-    merging_of,
-    values_of,
-)
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes, find_classes
+from clusterproof.checker.search.engines.learned.orbits.keys import OrbitKeys, fingerprints, values_of
+from clusterproof.checker.search.engines.learned.orbits.merging import merging_of
 from clusterproof.checker.search.engines.learned.trees.columns import scrambled
 from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.models import mini_cluster, philosophers, two_phase_commit

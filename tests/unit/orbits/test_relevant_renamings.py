@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from support.strategies.symmetric_systems import Recipe, reach, symmetric_system
 
-from clusterproof.checker.search.engines.learned.orbits import find_classes
+from clusterproof.checker.search.engines.learned.orbits.classes import find_classes
 from clusterproof.checker.search.engines.learned.orbits.merging import ids_in_paths, ids_in_slot
 from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import RelevantRenamings
 from clusterproof.runtime.compiled import Compiled

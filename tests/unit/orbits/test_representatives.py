@@ -7,7 +7,8 @@ from typing import NewType
 import pytest
 
 from clusterproof import Component, Map, SpecError, System, require, state
-from clusterproof.checker.search.engines.learned.orbits import SymmetryCheck, find_classes
+from clusterproof.checker.search.engines.learned.orbits.classes import find_classes
+from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
 from clusterproof.runtime.compiled import Compiled
 
 Lamp = NewType("Lamp", str)

@@ -26,13 +26,8 @@ from clusterproof import (
     state,
     step,
 )
-from clusterproof.checker.search.engines.learned.orbits import (
-    Classes,
-    IdClass,
-    SymmetryCheck,
-    SymmetryLost,
-    find_classes,
-)
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes, IdClass, SymmetryLost, find_classes
+from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
 from clusterproof.models import mini_cluster
 from clusterproof.runtime.compiled import Compiled
 

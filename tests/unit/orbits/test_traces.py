@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 from support.strategies.symmetric_systems import reach
 
-from clusterproof.checker.search.engines.learned.orbits import find_classes, renamed_trace
+from clusterproof.checker.search.engines.learned.orbits.classes import find_classes
+from clusterproof.checker.search.engines.learned.orbits.traces import renamed_trace
 from clusterproof.checker.search.replay.replay import replay_steps
 from clusterproof.models import mini_cluster
 from clusterproof.runtime.compiled import Compiled

@@ -23,17 +23,19 @@ from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPT
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.exploration import Explored, explore
 from clusterproof.checker.search.engines.learned.family_findings import answer_renamed
-from clusterproof.checker.search.engines.learned.orbits import (
+from clusterproof.checker.search.engines.learned.orbits.classes import (
     Classes,
     SymmetryLost,
-    families,
     find_classes,
-    missing_members,
-    split_by_initial_states,
     used_new_pools,
-    without_ids_of,
 )
 from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
+from clusterproof.checker.search.engines.learned.orbits.property_families import (
+    families,
+    missing_members,
+    split_by_initial_states,
+    without_ids_of,
+)
 from clusterproof.checker.search.engines.learned.splitting import run_split
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.monitor import LIVENESS, needs_every_state

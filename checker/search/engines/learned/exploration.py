@@ -14,7 +14,7 @@ from clusterproof.checker.search.engines.learned.explored_graph import ExploredG
 from clusterproof.checker.search.engines.learned.family_findings import FamilyResults, share_findings
 from clusterproof.checker.search.engines.learned.full_states import TooManyStatesError
 from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import UnreachedLoopError
-from clusterproof.checker.search.engines.learned.orbits import Classes
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.engines.learned.search.constraint import constraint_findings
 from clusterproof.checker.search.engines.learned.search.fingerprints import chance_missed

@@ -9,14 +9,14 @@ from attrs import evolve
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.explored_graph import ExploredGraph
-from clusterproof.checker.search.engines.learned.orbits import (
-    Classes,
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes
+from clusterproof.checker.search.engines.learned.orbits.property_families import (
     Family,
     families,
     names_ids,
-    renamed_trace,
     renaming_between,
 )
+from clusterproof.checker.search.engines.learned.orbits.traces import renamed_trace
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.shared.breadth_first import Path

@@ -13,7 +13,9 @@ from numpy.typing import NDArray
 
 from clusterproof.checker.search.engines.learned.loops.kernel import Table
 from clusterproof.checker.search.engines.learned.loops.kernel_table import home, upper_half
-from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitArrays, all_renamings
+from clusterproof.checker.search.engines.learned.orbits.arrays import OrbitArrays
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes
+from clusterproof.checker.search.engines.learned.orbits.merging import all_renamings
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.checker.search.shared.monitor import Finding

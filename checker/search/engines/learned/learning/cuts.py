@@ -19,7 +19,7 @@ from clusterproof.checker.search.engines.learned.learning import journal
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.learning.whole_functions import WholeAction, WholeProperty
 from clusterproof.checker.search.engines.learned.loops import kernel_pieces as pieces
-from clusterproof.checker.search.engines.learned.orbits import SymmetryLost
+from clusterproof.checker.search.engines.learned.orbits.classes import SymmetryLost
 from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
 from clusterproof.checker.search.engines.learned.pieces.cache import NEW_LINE, OutdatedError, PieceCache
 from clusterproof.checker.search.engines.learned.pieces.consequences import Consequences

@@ -13,8 +13,9 @@ from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.search.engines.learned.learning import journal
 from clusterproof.checker.search.engines.learned.learning.division import Division
 from clusterproof.checker.search.engines.learned.learning.journal import Journal
-from clusterproof.checker.search.engines.learned.orbits import Classes, SymmetryCheck
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes
 from clusterproof.checker.search.engines.learned.orbits.merging import equivalent_slots
+from clusterproof.checker.search.engines.learned.orbits.symmetry_check import SymmetryCheck
 from clusterproof.checker.search.engines.learned.trees.bundles import Bundles
 from clusterproof.checker.search.engines.learned.trees.columns import Columns
 from clusterproof.checker.search.engines.learned.trees.effects import Effects

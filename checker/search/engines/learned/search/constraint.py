@@ -9,7 +9,7 @@ import attrs
 import numpy as np
 from numpy.typing import NDArray
 
-from clusterproof.checker.search.engines.learned.orbits import SymmetryLost
+from clusterproof.checker.search.engines.learned.orbits.classes import SymmetryLost
 from clusterproof.checker.search.engines.learned.search.monitor import TreeMonitor
 from clusterproof.checker.search.engines.learned.trees.judgements import GOOD
 from clusterproof.checker.search.shared.monitor import Finding

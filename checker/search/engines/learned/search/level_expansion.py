@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 from clusterproof.checker.results.stop_reason import calls_bound
 from clusterproof.checker.search.engines.learned.learning.cuts import MAX_ROWS
 from clusterproof.checker.search.engines.learned.loops import kernel
-from clusterproof.checker.search.engines.learned.orbits import SymmetryLost, used_new_pools
+from clusterproof.checker.search.engines.learned.orbits.classes import SymmetryLost, used_new_pools
 from clusterproof.checker.search.engines.learned.search.expansion import Expansion
 from clusterproof.checker.search.engines.learned.search.output_arrays import MAX_STEPS
 from clusterproof.checker.search.engines.learned.search.overflow import Overflow

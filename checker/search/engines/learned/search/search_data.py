@@ -17,7 +17,8 @@ from clusterproof.checker.search.engines.learned.learning import journal
 from clusterproof.checker.search.engines.learned.learning.cuts import Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.loops.kernel_orbits import Orbits
-from clusterproof.checker.search.engines.learned.orbits import Classes, OrbitArrays
+from clusterproof.checker.search.engines.learned.orbits.arrays import OrbitArrays
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes
 from clusterproof.checker.search.engines.learned.search.expected import expected_states
 from clusterproof.checker.search.engines.learned.search.fingerprints import max_distinguished
 from clusterproof.checker.search.engines.learned.search.monitor import TreeMonitor
