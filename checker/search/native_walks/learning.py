@@ -74,9 +74,9 @@ class Learner:
         for each in self._functions:
             if isinstance(each, Instance):
                 first = statements.of_action(each)
-                whole = cache.add(WholeAction(context, statements, transitions, each))
+                whole = cache.add(WholeAction(context, statements, transitions, each), str(each))
             else:
-                first, whole = statements.of_property(each), cache.add(WholeProperty(statements, each))
+                first, whole = statements.of_property(each), cache.add(WholeProperty(statements, each), each.prop.name)
             self.pieces.append((first, whole))
             owner = each.action if isinstance(each, Instance) else each.prop
             self._tests.append(None if first == WHOLE else tests.setdefault(owner, _Tests()))
@@ -128,7 +128,7 @@ class Learner:
         self._leaf_words[first:end], cache.leaves.size = array("i", leaf), end
         self._path_words[: len(paths)] = array("i", paths)
         if self._add_paths(len(paths)) >= 0:
-            raise impure(cache.pieces[piece].name, "read something else in an equal state")
+            raise impure(cache.names[piece], "read something else in an equal state")
 
     def _clear(self) -> None:
         """Empty the cache. The loop then begins the function again."""

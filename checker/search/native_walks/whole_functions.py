@@ -26,11 +26,6 @@ class WholeAction:
     transitions: Transitions
     instance: Instance
 
-    @property
-    def name(self) -> str:
-        """See `Piece`."""
-        return str(self.instance)
-
     def learn(self, row: str, _after: str, _registers: Sequence[int]) -> Learned:
         """See `Piece`. An exhausted pool is recorded only now: a report needs only the first walk that meets it."""
         transition, statements = self.transitions.of(row, self.instance), self.statements
@@ -59,18 +54,13 @@ class WholeProperty:
     """The step, if the property takes one. Without it, this piece only leads to that of the acting instance."""
     _of_steps: dict[StepInfo, int] = field(init=False, factory=dict)
 
-    @property
-    def name(self) -> str:
-        """See `Piece`."""
-        return self.instance.prop.name
-
     def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
         """See `Piece`."""
         statements, prop, cache = self.statements, self.instance.prop, self.statements.cache
         if prop.wants_step and self.step is None:
             step = statements.actors[registers[cache.actor]].info
             if step not in self._of_steps:
-                self._of_steps[step] = cache.add(WholeProperty(statements, self.instance, step))
+                self._of_steps[step] = cache.add(WholeProperty(statements, self.instance, step), prop.name)
             return (cache.actor,), None, (1, self._of_steps[step], 0)
         judgement = statements.compiled.judge(self.instance, row, after if prop.kind == "step" else None, self.step)
         claims = [(made.holds, made.says) for made, _ in judgement.claims]

@@ -156,7 +156,7 @@ class Cuts:
                 first = self._consequences.clock
             elif self._can_cut(instance.action):
                 first = self.statements.of_action(instance)
-        self._actions[root] = first, self.cache.add(WholeAction(self.learner, root, self.cache.notes))
+        self._actions[root] = first, self.cache.add(WholeAction(self.learner, root, self.cache.notes), str(instance))
         self.learner.actions.abandon(root)
 
     def cut_property(self, number: int) -> None:
@@ -168,7 +168,7 @@ class Cuts:
             first = self._mappings.of_property(prop, prop.through)
         elif self._can_cut(prop):
             first = self.statements.of_property(finding.instance)
-        self.findings[finding] = first, self.cache.add(WholeProperty(self.learner, finding, self.statements))
+        self.findings[finding] = first, self.cache.add(WholeProperty(self.learner, finding, self.statements), prop.name)
 
     # ---------------------------------------------------------------- actions
     def steps(

@@ -23,11 +23,6 @@ class WholeAction:
     notes: int
     """The register for the answer."""
 
-    @property
-    def name(self) -> str:
-        """The name of the instance."""
-        return str(self.learner.instances[self.root])
-
     def learn(self, row: str, _after: str, _registers: Sequence[int]) -> Learned:
         """Evaluate the instance. Raises the exceptions of its function."""
         learner = self.learner
@@ -44,11 +39,6 @@ class WholeProperty:
     learner: Learner
     finding: Finding
     statements: Statements
-
-    @property
-    def name(self) -> str:
-        """The name of the property."""
-        return self.finding.instance.prop.name
 
     def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
         """Evaluate the property."""

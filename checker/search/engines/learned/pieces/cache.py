@@ -44,10 +44,6 @@ class OutdatedError(Exception):
 class Piece(Protocol):
     """Something that has a tree."""
 
-    @property
-    def name(self) -> str:
-        """The name of its function, for messages."""
-
     def learn(self, row: str, after: str, registers: Sequence[int]) -> Learned:
         """Run on some registers. `row` and `after` are their slots, as rows."""
 
@@ -59,6 +55,8 @@ class PieceCache:
     slots: int
     """The length of a row."""
     pieces: list[Piece] = field(init=False, factory=list)
+    names: list[str] = field(init=False, factory=list)
+    """The name of each one's function, for messages."""
     variables: Variables = field(init=False, factory=Variables)
     notes: int = field(init=False)
     """The register for notes."""
@@ -91,9 +89,10 @@ class PieceCache:
         self._roots = Growing(np.int64)
         self.clear()
 
-    def add(self, piece: Piece) -> int:
+    def add(self, piece: Piece, name: str) -> int:
         """Add a piece with an empty tree, and return its number."""
         self.pieces.append(piece)
+        self.names.append(name)
         return self._roots.append(0)
 
     def trees(self, room: int = 0) -> PieceTrees:
@@ -155,7 +154,7 @@ class PieceCache:
         self.leaves.extend(np.array(leaves, np.int32))
         failed = add_paths(self.trees(len(paths)), np.array(paths, np.int32), registers, len(paths))
         if failed >= 0:
-            raise impure(all_pieces[failed].name, "read something else in an equal state")
+            raise impure(self.names[failed], "read something else in an equal state")
         return times
 
     def add_folds(
@@ -168,8 +167,9 @@ class PieceCache:
             if join is not None:
                 key = (piece, None, *[registers[each] for each in reads]) if join == BEGIN else (begin, join)
                 if key not in self._joins:
-                    new = self._joins[key] = self._spare.pop() if self._spare else self.add(self.pieces[origin])
+                    new = self._joins[key] = self._spare.pop() if self._spare else self.add(self.pieces[origin], "")
                     self.pieces[new], self._origins[new] = self.pieces[origin], origin
+                    self.names[new] = self.names[origin]
                 piece = self._joins[key]
                 begin = piece if join == BEGIN else begin
                 leaves += (1, piece, 0)

@@ -50,25 +50,26 @@ class Consequences:
         cache.width = max(cache.width, cache.first_variable + 1)
         timed = [instance for instance in compiled.instances if instance.deadline_slot >= 0]
         for instance in reversed(timed):
-            self._after_action = cache.add(_Deadline(memo, instance, self._after_action))
+            self._after_action = cache.add(_Deadline(memo, instance, self._after_action), str(instance))
         slots, passing = [*compiled.timer_slots, *(each.deadline_slot for each in timed)], self._after_action
         if compiled.schema.serial_slots:
-            self._after_action = cache.add(_Renumber(compiled, self._after_action))
+            self._after_action = cache.add(_Renumber(compiled, self._after_action), "renumbering")
         for slot in slots:
-            passing = cache.add(_Pass(compiled, cache, slot, passing))
+            passing = cache.add(_Pass(compiled, cache, slot, passing), "clock")
         self.clock, self._after_clock = self._earliest(slots, STEP), self._earliest(slots, passing)
 
     def _earliest(self, slots: Sequence[int], following: int) -> int:
         for number, slot in enumerate(slots):
             is_first = number == len(slots) - 1
-            following = self.cache.add(_Earliest(self.compiled, self.cache, slot, following, is_first, not number))
+            piece = _Earliest(self.compiled, self.cache, slot, following, is_first, not number)
+            following = self.cache.add(piece, "clock")
         return following
 
     def add(self, instance: Instance) -> None:
         """Prepare for the steps of an instance."""
         slot, encode = instance.deadline_slot, self.compiled.schema.encode
         none, due = (ord(encode(slot, left)) if slot >= 0 else -1 for left in (None, 0))
-        self._own[instance.number] = slot, none, due, self.cache.add(_Blocked(self.compiled, instance))
+        self._own[instance.number] = slot, none, due, self.cache.add(_Blocked(self.compiled, instance), str(instance))
 
     def completed(
         self, found: Followed, before: NDArray[np.int32], instances: Sequence[Instance], follow: Follow
@@ -123,7 +124,6 @@ class _Earliest:
     following: int
     is_first: bool
     is_last: bool
-    name: str = "clock"
 
     def learn(self, row: str, _after: str, registers: Sequence[int]) -> Learned:
         compiled, variables, register = self.compiled, self.cache.variables, self.cache.first_variable
@@ -144,7 +144,6 @@ class _Pass:
     cache: PieceCache
     slot: int
     following: int
-    name: str = "clock"
 
     def learn(self, row: str, _after: str, registers: Sequence[int]) -> Learned:
         compiled, slot, register = self.compiled, self.slot, self.cache.first_variable
@@ -161,7 +160,6 @@ class _Renumber:
 
     compiled: Compiled
     following: int
-    name: str = "renumbering"
 
     def learn(self, row: str, _after: str, _registers: Sequence[int]) -> Learned:
         slots, after = sorted(self.compiled.schema.serial_slots), self.compiled.renumber(row)
@@ -176,10 +174,6 @@ class _Deadline:
     memo: Memo
     instance: Instance
     following: int
-
-    @property
-    def name(self) -> str:
-        return str(self.instance)
 
     def learn(self, row: str, _after: str, _registers: Sequence[int]) -> Learned:
         compiled, slot, reads = self.memo.compiled, self.instance.deadline_slot, dict[int, None]()
@@ -205,11 +199,7 @@ class _Blocked:
     compiled: Compiled
     instance: Instance
 
-    @property
-    def name(self) -> str:
-        return str(self.instance)
-
     def learn(self, row: str, _after: str, _registers: Sequence[int]) -> Learned:
         if any(step.instance.number == self.instance.number for step in self.compiled.steps(row).steps):
-            raise impure(self.name)
+            raise impure(str(self.instance))
         return range(len(row)), None, (0,)

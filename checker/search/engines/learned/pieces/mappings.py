@@ -30,19 +30,18 @@ class Mappings:
 
     def of_property(self, prop: Property[Any], through: Through) -> int:
         """Add the pieces of a property, and return the number of the first."""
-        cache, mapping = self.statements.cache, through.mapping
+        cache, mapping, name = self.statements.cache, through.mapping, through.mapping.name
         if mapping not in self._first:
             cache.width = max(cache.width, cache.first_variable + VARIABLES)
-            before = cache.add(_Map(cache, self.images, mapping, BEFORE, cache.add(_Return(prop.name, cache))))
-            self._first[mapping] = before, cache.add(_Map(cache, self.images, mapping, AFTER, before))
-        claims = cache.add(_Claims(prop.name, self.statements, through, prop.states))
+            before = cache.add(_Map(cache, self.images, mapping, BEFORE, cache.add(_Return(cache), name)), name)
+            self._first[mapping] = before, cache.add(_Map(cache, self.images, mapping, AFTER, before), name)
+        claims = cache.add(_Claims(self.statements, through, prop.states), prop.name)
         leaf = 1, self._first[mapping][prop.states - 1], 1, cache.first_variable + CALLER, claims
-        return cache.add(_Begin(prop.name, leaf))
+        return cache.add(_Begin(leaf), prop.name)
 
 
 @frozen(eq=False)
 class _Begin:
-    name: str
     leaf: tuple[int, ...]
 
     def learn(self, _row: str, _after: str, _registers: Sequence[int]) -> Learned:
@@ -57,10 +56,6 @@ class _Map:
     variable: int
     following: int
 
-    @property
-    def name(self) -> str:
-        return self.mapping.name
-
     def learn(self, row: str, after: str, _registers: Sequence[int]) -> Learned:
         cache, offset = self.cache, len(row) * (self.variable == AFTER)
         try:
@@ -73,7 +68,6 @@ class _Map:
 
 @frozen(eq=False)
 class _Return:
-    name: str
     cache: PieceCache
 
     def learn(self, _row: str, _after: str, registers: Sequence[int]) -> Learned:
@@ -83,7 +77,6 @@ class _Return:
 
 @frozen(eq=False)
 class _Claims:
-    name: str
     statements: Statements
     through: Through
     states: int

@@ -90,7 +90,8 @@ class Statements:
         if instance.action is None or instance.only is not None or not self._can_be_cut:
             return WHOLE
         function = self._function(instance.action, (self.compiled.evaluator.view,), len(instance.arguments))
-        return self.cache.add(_ActionStart(function, instance)) if function.accepts(instance.arguments) else WHOLE
+        start = _ActionStart(function, instance)
+        return self.cache.add(start, str(instance)) if function.accepts(instance.arguments) else WHOLE
 
     def of_property(self, instance: PropertyInstance) -> int:
         """The same for a property. If it takes a StepInfo, the register `actor` must say who took the step."""
@@ -99,7 +100,8 @@ class Statements:
         evaluator, prop = self.compiled.evaluator, instance.prop
         views = (evaluator.view, evaluator.after_view) if prop.kind == "step" else (evaluator.view,)
         function = self._function(prop, views, len(instance.arguments) + prop.wants_step)
-        return self.cache.add(_PropertyStart(function, instance)) if function.accepts(instance.arguments) else WHOLE
+        start = _PropertyStart(function, instance)
+        return self.cache.add(start, prop.name) if function.accepts(instance.arguments) else WHOLE
 
     def calls(self) -> dict[str, int]:
         """The number of statements that have run, by the name of their function."""
@@ -149,7 +151,7 @@ class Function:
             return ANSWER if isinstance(self.owner, Property) else STEP
         if (point, to_the_end) not in self._pieces:
             kind = _PropertyStatement if isinstance(self.owner, Property) else _ActionStatement
-            self._pieces[point, to_the_end] = self.statements.cache.add(kind(self, point, to_the_end))
+            self._pieces[point, to_the_end] = self.statements.cache.add(kind(self, point, to_the_end), self.owner.name)
         return self._pieces[point, to_the_end]
 
     def register(self, variable: str) -> int:
@@ -173,10 +175,6 @@ class _ActionStart:
 
     function: Function
     instance: Instance
-
-    @property
-    def name(self) -> str:
-        return str(self.instance)
 
     def learn(self, row: str, _after: str, _registers: Sequence[int]) -> Learned:
         statements, instance, budget = self.function.statements, self.instance, self.instance.budget_slot
@@ -204,10 +202,6 @@ class _PropertyStart:
     function: Function
     instance: PropertyInstance
 
-    @property
-    def name(self) -> str:
-        return self.instance.prop.name
-
     def learn(self, _row: str, _after: str, registers: Sequence[int]) -> Learned:
         prop, statements = self.instance.prop, self.function.statements
         if not prop.wants_step:
@@ -227,7 +221,6 @@ class _Statement:
     function: Function
     point: Point
     to_the_end: bool
-    name: str = field(init=False)
     _evaluator: Evaluator = field(init=False)
     _variables: Variables = field(init=False)
     _run: Callable[..., Any] = field(init=False)
@@ -243,8 +236,7 @@ class _Statement:
     def __attrs_post_init__(self) -> None:
         function, statements = self.function, self.function.statements
         made = function.source.statement(self.point, to_the_end=self.to_the_end)
-        self.name, self._run, self._yields = function.owner.name, made.run, made.yields
-        self._chosen = made.chosen
+        self._run, self._yields, self._chosen = made.run, made.yields, made.chosen
         function.tracer.allow(made.run.__code__)
         self._evaluator, self._variables = statements.compiled.evaluator, statements.cache.variables
         self._inputs = dict.fromkeys(map(function.register, made.inputs))
@@ -410,7 +402,7 @@ class _ActionStatement(_Statement):
         if action.writes is not None:
             recorder.reads[statements.cache.actor] = None
             arguments = statements.actors[registers[statements.cache.actor]].arguments
-            evaluator.declared_writes.refuse_others(recorder.writes, action, arguments, self.name)
+            evaluator.declared_writes.refuse_others(recorder.writes, action, arguments, action.name)
         numbers = [recorder.writes[slot] for slot in schema.serial_slots.intersection(recorder.writes)]
         if numbers and (not statements.renumbers or int in map(type, numbers)):  # few plain numbers are allowed
             raise _UnusualError
