@@ -10,8 +10,8 @@ from typing import Any
 from attrs import field
 
 from clusterproof.data_classes import define
-from clusterproof.runtime.decision_trees import Node, insert
 from clusterproof.runtime.folds import FoldPart
+from clusterproof.runtime.radix_trees import Tree, find, insert
 
 
 @define(eq=False)
@@ -19,15 +19,12 @@ class FoldCache:
     """The results of one function for each id, with the same other arguments."""
 
     name: str
-    trees: dict[Any, Node] = field(init=False, factory=dict)
+    trees: dict[Any, Tree] = field(init=False, factory=dict)
     """A decision tree for each id."""
 
     def find(self, identity: Any, row: str) -> FoldPart | None:
         """The cached result for an id on a row; None if it has to be evaluated."""
-        node = self.trees.get(identity)
-        while node.__class__ is tuple:
-            node = node[1].get(row[node[0]])
-        part: FoldPart | None = node
+        part: FoldPart | None = find(self.trees.get(identity), row)
         return part
 
     def add(self, part: FoldPart, row: str) -> None:

@@ -1,4 +1,4 @@
-"""Decision trees whose nodes read several slots at once, for callers that look up whole rows.
+"""Decision trees that cache a function: each path has the slots that it read on a row, and ends in its result.
 
 A function of ten pods reads hundreds of slots, and few of their values decide which slot it reads next. So a node has
 all slots up to the next such decision. This takes a fraction of the time and memory of one node for each slot.
@@ -9,7 +9,7 @@ from __future__ import annotations
 from operator import itemgetter
 from typing import Any
 
-from clusterproof.runtime.decision_trees import contradiction
+from clusterproof.errors import impure
 
 Tree = Any
 """An inner node is (getter of its slots, {characters: subtree}, slots), a leaf is a result, and None is unknown."""
@@ -37,13 +37,13 @@ def insert(tree: Tree, reads: tuple[int, ...], row: str, leaf: Any, who: str) ->
         if slots != node[2]:
             common = next((place for place, slot in enumerate(slots) if slot != node[2][place]), len(slots))
             if not common:
-                raise contradiction(who, "read")
+                raise impure(who, "read something else in an equal state")
             node = children[values] = _split(node, common)
         children, values, done = node[1], node[0](row), done + len(node[2])
         node = children.get(values)
     rest = reads[done:]
     if node is not None and (rest or node != leaf):
-        raise contradiction(who, "read" if rest else "did")
+        raise impure(who, f"{'read' if rest else 'did'} something else in an equal state")
     if rest:
         read = itemgetter(*rest)
         leaf = read, {read(row): leaf}, rest

@@ -1,15 +1,15 @@
-"""Trees that read several slots at once know the same as trees that read one by one."""
+"""Trees that read several slots at once know the same as a list of all calls."""
 
 from __future__ import annotations
 
-from itertools import product
+from itertools import product, zip_longest
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from clusterproof.errors import ImpureError
-from clusterproof.runtime import decision_trees, radix_trees
+from clusterproof.runtime import radix_trees
 
 pytestmark = pytest.mark.slow
 
@@ -19,24 +19,27 @@ READS = st.builds(
 )
 
 
-def slot_by_slot(node, row):
-    """Return the leaf of a plain decision tree."""
-    while isinstance(node, tuple):
-        node = node[1].get(row[node[0]])
-    return node
+def contradicts(call, earlier):
+    """Return whether two calls read other slots, or have other results, before they have read other values."""
+    (reads, row, result), (its_reads, its_row, its_result) = call, earlier
+    for slot, its_slot in zip_longest(reads, its_reads):
+        if slot != its_slot or row[slot] != its_row[slot]:
+            return slot != its_slot
+    return result != its_result
 
 
 @given(st.lists(st.tuples(READS, st.sampled_from(ROWS), st.integers(0, 2)), min_size=5))
 def test_the_same_results_and_contradictions(calls):
-    """After any calls, both kinds of trees have the same result for every row, and have refused the same calls."""
-    plain = radix = None
+    """After any calls, a tree has the result of every row with the values of a call, and has refused contradictions."""
+    known, tree = [], None
     for call in calls:
-        try:
-            plain = decision_trees.insert(plain, *call, "f")
-        except ImpureError as error:
-            with pytest.raises(ImpureError, match=str(error).partition("\n")[0]):
-                radix_trees.insert(radix, *call, "f")
+        if any(contradicts(call, earlier) for earlier in known):
+            with pytest.raises(ImpureError, match="something else in an equal state"):
+                radix_trees.insert(tree, *call, "f")
         else:
-            radix = radix_trees.insert(radix, *call, "f")
+            tree = radix_trees.insert(tree, *call, "f")
+            known.append(call)
 
-        assert [radix_trees.find(radix, row) for row in ROWS] == [slot_by_slot(plain, row) for row in ROWS]
+        for row in ROWS:
+            results = (result for reads, seen, result in known if all(row[slot] == seen[slot] for slot in reads))
+            assert radix_trees.find(tree, row) == next(results, None)

@@ -15,9 +15,9 @@ from clusterproof.checker.search.shared.options import Options
 from clusterproof.claims import StepInfo
 from clusterproof.data_classes import define
 from clusterproof.errors import impure
-from clusterproof.runtime.decision_trees import Node, insert
 from clusterproof.runtime.evaluation import Evaluation, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
+from clusterproof.runtime.radix_trees import Tree, insert
 
 EvaluateFunction = Callable[[str, Instance], Evaluation]
 
@@ -38,7 +38,7 @@ class CheckedFunctions:
 
     evaluate_once: EvaluateFunction
     judge_once: JudgeFunction
-    _trees: dict[object, Node] = Factory(dict)
+    _trees: dict[object, Tree] = Factory(dict)
 
     def evaluate(self, row: str, instance: Instance) -> Evaluation:
         """Evaluate an instance on a row. Raises ImpureError if it gave another result in an equal state."""

@@ -17,9 +17,9 @@ from clusterproof.data_classes import define, frozen
 from clusterproof.equal_names import is_declared_to_ignore_names
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.decision_trees import Node, insert
 from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.radix_trees import Tree, find, insert
 
 
 @frozen(eq=False)
@@ -40,7 +40,7 @@ class RepresentativeCache:
     compiled: Compiled
     id_class: IdClass
     _rotations: dict[int, Renamer] = field(init=False, factory=dict)
-    _known: dict[int, Node] = field(init=False, factory=dict)
+    _known: dict[int, Tree] = field(init=False, factory=dict)
     _in_paths: list[tuple[ClassId, ...]] = field(init=False)
     _representatives: dict[int, Representative | None] = field(init=False, factory=dict)
 
@@ -82,13 +82,10 @@ class RepresentativeCache:
         except SpecError:  # this action is not about the first id
             return None
 
-    def find(self, row: str, other: Representative) -> Evaluation | None:
-        """The cached evaluation of a representative on the renamed row; None if there is none."""
-        node = self._known.get(other.first.number)
-        while node.__class__ is tuple:
-            slot = other.renamer.back[node[0]]
-            node = node[1].get(other.renamer.character(slot, row[slot]))
-        return node
+    def find(self, first: Instance, row: str) -> Evaluation | None:
+        """The cached evaluation for the first id on a row; None if there is none."""
+        found: Evaluation | None = find(self._known.get(first.number), row)
+        return found
 
     def keep(self, first: Instance, row: str, compared: Evaluation) -> None:
         """Cache an evaluation for the first id. Its reads must include those under all rotations."""

@@ -176,9 +176,8 @@ class SymmetryCheck:
     def _check_representative(self, other: Representative, row: str, known: Evaluation) -> tuple[int, ...]:
         """Like `_check_action`, through the cached check for the first id of the class."""
         cache: Any = self._representatives
-        found = cache.find(row, other)
-        if found is None:
-            there = other.renamer.row(row)
+        there = other.renamer.row(row)
+        if (found := cache.find(other.first, there)) is None:
             try:
                 done = self.compiled.evaluate(there, other.first)
             except (SpecError, UserCodeError, ImpureError):  # it raised nothing for the other id
