@@ -58,6 +58,10 @@ class Path:
         """The path with one more step."""
         return Path(steps=(*self.steps, step_name), rows=(*self.rows, row))
 
+    def joined(self, later: Path) -> Path:
+        """The path with the steps of another one, which begins in its last row."""
+        return Path(steps=(*self.steps, *later.steps), rows=(*self.rows, *later.rows[1:]))
+
 
 class Observer(Protocol):
     """Observes a search."""

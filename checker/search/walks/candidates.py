@@ -12,7 +12,7 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.walks.context import WalkContext
-from clusterproof.checker.search.walks.fair_suffix import SuffixGraph, is_pending_on
+from clusterproof.checker.search.walks.fair_suffix import SuffixGraph, is_pending_on, with_prefix
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
@@ -148,13 +148,4 @@ def try_ending(context: WalkContext, example: Counterexample, path: Path) -> Cou
             rows.append(step.row)
     pending = instance.prop.kind == "leads_to" and is_pending_on(context, instance, path.rows)
     violation = SuffixGraph(context, Path(steps=tuple(steps), rows=tuple(rows))).violation(instance, pending=pending)
-    if violation is None:
-        return None
-    return attrs.evolve(
-        violation,
-        path=Path(
-            steps=(*path.steps, *violation.path.steps),
-            rows=(*path.rows, *violation.path.rows[1:]),
-        ),
-        loop_from=None if violation.loop_from is None else violation.loop_from + len(path.steps),
-    )
+    return None if violation is None else with_prefix(path, violation)

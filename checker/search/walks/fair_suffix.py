@@ -10,7 +10,7 @@ from __future__ import annotations
 import random
 from collections.abc import Sequence
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
@@ -191,7 +191,7 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
                     graph = graph or SuffixGraph(context, Path(steps=(), rows=last))
                     violation = graph.violation(status.instance, pending=pending)
         except (UserCodeError, ImpureError) as error:
-            whole = Path(steps=(*walked.steps, *suffix.steps), rows=(*walked.rows, *suffix.rows[1:]))
+            whole = walked.joined(suffix)
             raised = path_to_error(context, whole, status.instance)
             if raised is None:
                 raise  # raised by an action, not by the property
@@ -199,7 +199,9 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
             found.append(raised)
         if violation is not None:
             status.broken.add(violation.says)
-            found.append(_with_prefix(walked, suffix, violation))
+            first = suffix.rows.index(violation.path.rows[0])
+            lead = Path(steps=suffix.steps[:first], rows=suffix.rows[: first + 1])
+            found.append(with_prefix(walked.joined(lead), violation))
     return found
 
 
@@ -246,16 +248,7 @@ def is_pending_on(context: WalkContext, instance: PropertyInstance, rows: Sequen
     return is_pending(context.memo.judge(instance, row).response for row in rows)
 
 
-def _with_prefix(before: Path, suffix: Path, violation: Counterexample) -> Counterexample:
-    """The counterexample, with the path to its first state in front."""
-    first = suffix.rows.index(violation.path.rows[0])
-    steps = (*before.steps, *suffix.steps[:first])
-    rows = (*before.rows, *suffix.rows[1 : first + 1])
-    return Counterexample(
-        instance=violation.instance,
-        says=violation.says,
-        path=Path(steps=(*steps, *violation.path.steps), rows=(*rows, *violation.path.rows[1:])),
-        loop_from=None if violation.loop_from is None else violation.loop_from + len(steps),
-        stutters=violation.stutters,
-        starved=violation.starved,
-    )
+def with_prefix(before: Path, violation: Counterexample) -> Counterexample:
+    """The counterexample, with a path to its first state in front."""
+    loop_from = None if violation.loop_from is None else violation.loop_from + len(before.steps)
+    return evolve(violation, path=before.joined(violation.path), loop_from=loop_from)
