@@ -74,7 +74,7 @@ def test_a_state_that_is_not_expanded_has_unknown_edges():
     """Reading the edges of an unexpanded or unknown state is an error."""
     graph = compress({0: [(5, 1)]}, unexpanded=[1])
 
-    assert not graph.complete
+    assert not graph.expanded.all()
     for state in (-1, 1, 2):
         with pytest.raises(IndexError, match="not expanded"):
             graph.edges(state)
