@@ -3,19 +3,21 @@
     python benchmarks/ladder.py [--tlc JAR] [--rungs timers,network] [--small] [--program PATH]
 
 Times are CPU seconds of whole processes on one core. A verdict other than PROVED, or a wrong count, stops the run.
+The reference engine is stopped once it has taken as long as `auto`.
 """
 
 from __future__ import annotations
 
 import argparse
 import json
+import math
 import sys
 import tempfile
 from pathlib import Path
 
 import keeping
 import tlc
-from attrs import frozen
+from attrs import evolve, frozen
 from counts import WrongCountsError
 from measuring import TooSlowError, measured_within, stay_on_one_core
 
@@ -63,6 +65,15 @@ class Ladder:
     seconds: int
     small: bool
 
+    def cells(self, rung: Rung, peers: list[str]) -> list[str]:
+        """Return a cell for each peer."""
+        found: dict[str, str] = {}
+        for peer in peers:
+            is_limited = peer == "reference" and not self.small and found.get("auto", "")[:1].isdigit()
+            ladder = evolve(self, seconds=math.ceil(float(found["auto"]))) if is_limited else self
+            found[peer] = ladder.cell(rung, peer)
+        return list(found.values())
+
     def cell(self, rung: Rung, peer: str) -> str:
         """Return the CPU seconds of an engine or of TLC, or why there are none."""
         size, expected = rung.small if self.small else rung.large
@@ -108,7 +119,7 @@ def main() -> None:
         for name in options.rungs:
             rung = RUNGS[name]
             _, states = rung.small if options.small else rung.large
-            print(f"{name:26}{states:10,}", *(f"{ladder.cell(rung, peer):>10}" for peer in options.peers), flush=True)
+            print(f"{name:26}{states:10,}", *(f"{cell:>10}" for cell in ladder.cells(rung, options.peers)), flush=True)
 
 
 if __name__ == "__main__":
