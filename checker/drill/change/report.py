@@ -133,7 +133,10 @@ def _harm(found: ChangeResult) -> str:
         how_long = "until you act" if longest == FOREVER else f"for {duration(longest)}"
         return f"{refused} {'The rest' if refused else 'This change'} {takes} {who} down {how_long}.".lstrip()
     if rows and not refused:
-        gets = "may get" if all(row.outcomes[CHANGE.name].likelihood for row in rows) else "gets"
+        cells = (row.outcomes[CHANGE.name] for row in rows)
+        gets = (
+            "may get" if all(each.likelihood or (each.stuck and each.stuck.why.premise) for each in cells) else "gets"
+        )
         return f"The rollout of {some_names([names[row.name] for row in rows if not row.is_address])} {gets} stuck."
     if refused or failing:
         return refused or f"This change brings {counted(len(alerts(failing)), 'new finding')}."

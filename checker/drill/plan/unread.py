@@ -5,23 +5,37 @@ from collections.abc import Collection, Iterator
 from pathlib import Path
 
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.units import Rendered, Unit
+from clusterproof.checker.inputs.repository.units import CHART, Rendered, Skipped, Unit
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
 
 MAX_BYTES = 2**20
 
 
 def files_of_unrendered(folder: Deployed, deployers: Collection[Resource]) -> Iterator[tuple[Unit, dict[str, str]]]:
-    """For each unit with a missing part, a checksum of each of its files from which no object was read."""
-    read = {Path(each.file).parts[-2:] for unit in folder.units for each in unit.resources}
-    for unit in (each for each in folder.units if each.omitted):
+    """For each unit with a missing part, or that a guess left out, a checksum of each file that gave no object.
+
+    A file counts once, for the innermost unit that has it.
+    """
+    read, seen = {Path(each.file).parts[-2:] for unit in folder.units for each in unit.resources}, set[Path]()
+    units = [(each.unit, [*_inputs(folder, each, deployers)]) for each in folder.units if each.omitted]
+    left_out = (unit for unit, why in folder.skipped.items() if why in (Skipped.UNUSED, Skipped.VARIANT))
+    units += ((unit, [_own_files(unit, unit.path)]) for unit in left_out if unit.path)
+    for unit, inputs in sorted(units, key=lambda each: -len(each[0].path.parts if each[0].path else ())):
         files = {
             str(path.relative_to(base)): path
-            for base, paths in _inputs(folder, unit, deployers)
+            for base, paths in inputs
             for path in paths
             if path.parts[-2:] not in read and path.parts[-1:] not in read and _is_own(path, folder.root)
         }
-        yield unit.unit, {name: _checksum(path) for name, path in files.items()}
+        yield unit, {name: _checksum(path) for name, path in files.items() if path not in seen}
+        seen.update(files.values() if unit.path else ())
+
+
+def _own_files(unit: Unit, path: Path) -> tuple[Path, list[Path]]:
+    """The files of a unit that was left out. Except in a chart, subfolders and other suffixes may be anything."""
+    if not path.is_dir():
+        return path.parent, [path]
+    return path, sorted(path.rglob("*") if unit.kind == CHART else path.glob("*.y*ml"))
 
 
 def _inputs(folder: Deployed, unit: Rendered, deployers: Collection[Resource]) -> Iterator[tuple[Path, list[Path]]]:

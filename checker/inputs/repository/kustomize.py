@@ -202,17 +202,17 @@ class _Build:
     def _is_generated(self, kustomization: Kustomization, generator: Resource) -> bool:
         """Whether to generate a ConfigMap or Secret: if its files are there, or if it changes another one.
 
-        Files with passwords, such as .env, are seldom in git.
+        Files with passwords, such as .env, are seldom in git, and dashboards often come from a URL.
         """
         if generator.text("behavior") in ("merge", "replace"):
             return True
         named = (each.text().split("=", 1)[-1] for key in ("envs", "files") for each in generator.items(key))
-        missing = [each for each in named if each not in (*kustomization.files, *kustomization.remote)]
-        if missing:
+        there = (*kustomization.files, *(kustomization.remote if self.workspace.settings.fetch else ()))
+        missing = [each for each in named if each not in there]
+        for file in missing[:1]:
+            why = f"{file} {'is not downloaded without --fetch' if file in kustomization.remote else 'does not'}"
             name = generator.text("name")
-            self.into.warnings.append(
-                f"{generator.source}: the generated {name} is assumed to exist, although {missing[0]} does not."
-            )
+            self.into.warnings.append(f"{generator.source}: the generated {name} is assumed to exist, although {why}.")
         return not missing
 
     def _optional_patches(self, kustomization: Kustomization) -> Iterator[object]:

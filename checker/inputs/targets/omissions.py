@@ -43,7 +43,7 @@ def sentence(omission: Omission) -> str:
     if omission.is_placed:
         return omission.detail
     what = f"{omission.kind} {omission.name}" if omission.name else f"all {_plural(omission.kind)}"
-    what = {"file": "file", "command": f"command `{omission.name}`"}.get(omission.kind, what)
+    what = {"file": "file", "base": "base", "command": f"command `{omission.name}`"}.get(omission.kind, what)
     place = f"{omission.source}: " if omission.source is not None and omission.source.file[:1] != "-" else ""
     if omission.reason is Reason.OPERATOR:
         return f"{place}{what}: a controller that is not simulated makes its pods"

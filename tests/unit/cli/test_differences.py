@@ -268,3 +268,11 @@ def test_a_new_version_of_a_remote_base(change: Callable[..., Any], url: str, is
 
     assert data["deleted" if is_deleted else "uncompared"] == ["Secret/login"]
     assert data["not_checked"]
+
+
+def test_a_change_to_what_a_guess_leaves_out(change: Callable[..., Any]) -> None:
+    """The guess may be wrong, so the file is named."""
+    files = {"a/web.yaml": as_text(WEB, SERVICE)}
+    old, new = (files | {"b/web.yaml": as_text(workload(replicas=count))} for count in (3, 4))
+
+    assert change(old, new)[1].startswith("Not checked: 1 of 1 difference. unread files/b: web.yaml")

@@ -83,7 +83,7 @@ def test_a_remote_base_is_fetched_only_on_request(server):
     [
         "components: [URL]",
         "patches: [{path: URL}]",
-        "configMapGenerator: [{name: a, files: [a=URL]}]",
+        "configMapGenerator: [{name: a, behavior: merge, files: [a=URL]}]",
         "transformers: [patcher.yaml]",
         "transformers: ['{apiVersion: builtin, kind: PatchTransformer, metadata: {name: a}, path: \"URL\"}']",
     ],
@@ -95,6 +95,15 @@ def test_other_remote_files_leave_the_unit_out(server, field):
     found = read({**BASE, **{name: text.replace("URL", f"{server.url}/x") for name, text in files.items()}})
 
     assert (omitted(found), server.requests) == ([("kustomization", "prod", "remote")], [])
+
+
+def test_a_generator_with_a_remote_file(server):
+    """Its object is assumed to exist, so that a dashboard does not cost the whole unit."""
+    text = f"resources: [../base]\nconfigMapGenerator: [{{name: a, files: ['a={server.url}/x']}}]"
+    found = read({**BASE, "prod/kustomization.yaml": text})
+
+    assert (replicas(found), omitted(found), server.requests) == ({"web": 2}, [], [])
+    assert "a is assumed to exist, although" in found.warnings[0]
 
 
 def test_no_plugin_runs():
