@@ -22,7 +22,7 @@ from clusterproof.runtime.compiled import Compiled
 
 MAX_STATES = 10_000
 
-PROPERTIES = [judged for parts in CATALOGUE.values() for judged in parts]
+PROPERTIES = [judged for parts in CATALOGUE.values() for judged in parts if is_declared_to_ignore_names(judged)]
 
 
 @cache
