@@ -113,6 +113,7 @@ def test_the_search_stops_beyond_the_constraint(check, options):
         assert (result.states, result.beyond) == (16 + 1 + 8, 8)
 
 
+@pytest.mark.slow
 def test_runs_that_leave_the_constraint_refute_nothing(check):
     """A run that leaves the constraint neither violates a liveness property nor counts as a deadlock."""
     result = check(clocks(everybody_rests, nobody_rests))
@@ -224,6 +225,7 @@ def everybody_shows_nine(s: Clocks) -> Claims:
     yield claim(min(s.time.values()) == 9, "all clocks show 9")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", [{"engine": "reference"}, {"engine": "learned"}, {}])
 def test_liveness_needs_an_execution_within_the_constraint(check, options):
     """If every execution leaves the constraint, liveness is UNDETERMINED; other properties have their verdicts."""

@@ -8,8 +8,9 @@ from support.systems.small import shop
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models import mini_cluster, paxos, philosophers, raft, snapshot, two_phase_commit
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 @pytest.mark.parametrize(
     ("system", "states", "outcomes"),
     [
@@ -28,7 +29,6 @@ def test_the_classics(check, system, states, outcomes):
     assert result.exit_code() == 0
 
 
-@pytest.mark.slow
 def test_paxos(check):
     """As many states as TLC finds in MCPaxosTiny of the TLA+ examples; one value is chosen, and each can be."""
     result = check(paxos.system(ballots=2))
@@ -37,7 +37,6 @@ def test_paxos(check):
     assert result.exit_code() == 0
 
 
-@pytest.mark.slow
 def test_raft_needs_majorities(check, monkeypatch):
     """One term has 698 states, and two servers lead in it only if one vote is enough."""
     proved = check(raft.system(terms=1), symmetry=False)
@@ -48,7 +47,6 @@ def test_raft_needs_majorities(check, monkeypatch):
     assert refuted.verdict is Verdict.REFUTED
 
 
-@pytest.mark.slow
 def test_snapshots_have_all_the_money(check, monkeypatch):
     """A snapshot is complete in the end, and has as much money as there is, unless banks do not record theirs."""
 
@@ -64,7 +62,6 @@ def test_snapshots_have_all_the_money(check, monkeypatch):
     assert refuted.verdict is Verdict.REFUTED
 
 
-@pytest.mark.slow
 def test_the_mini_cluster(check):
     """The mini cluster has exactly the known numbers of states, steps and levels."""
     result = check(mini_cluster.system())

@@ -61,6 +61,7 @@ def test_a_value_outside_its_type_is_a_warning(check, field: str, value: Any, sa
     assert check(system_of(act, start=Desk())).warnings == (f"{line}: {said}",)
 
 
+@pytest.mark.slow
 def test_a_random_search_warns_of_the_initial_state():
     """Initial states are checked too, and not only by the engines."""
     system = system_of(start=Desk(count="0"), deadlock="forbidden")  # type: ignore[arg-type]

@@ -51,6 +51,8 @@ from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models import philosophers
 
+pytestmark = pytest.mark.slow
+
 SYSTEMS: dict[str, Callable[[], System[Any]]] = {
     "shop": lambda: shop(
         nothing_is_lost, something_is_lost, done_is_done, only_workers_change_jobs, all_is_done, the_machine_is_up,
@@ -74,7 +76,6 @@ def lengths(result: PropertyResult) -> dict[str, tuple[int, int]]:
     return {trace.says: (len(trace.steps), sum(step.fault for step in trace.steps)) for trace in result.traces}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SYSTEMS)
 def test_what_the_reference_refutes_is_refuted_as_shortly(name: str) -> None:
     """The explorer finds every trace of the reference engine, with as few steps and faults, and proves nothing.
@@ -93,7 +94,6 @@ def test_what_the_reference_refutes_is_refuted_as_shortly(name: str) -> None:
             assert (found.name, found.verdict) == (known.name, Verdict.UNDETERMINED)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("judged", "code", "strict_code"),
     [(nothing_is_lost, 1, 1), (all_is_done, 0, 3), (a_job_may_be_lost, 0, 0), (says_nothing, 2, 2)],
@@ -108,7 +108,6 @@ def test_exit_codes(judged: Any, code: int, strict_code: int) -> None:
     assert (result.exit_code("refuted"), result.exit_code("undetermined")) == (code, strict_code)
 
 
-@pytest.mark.slow
 def test_chosen_by_name_and_silent_is_vacuous() -> None:
     """A property that is selected by name and makes no claim is undetermined, as with every engine."""
     (result,) = explore_system(

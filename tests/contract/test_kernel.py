@@ -87,6 +87,7 @@ def gets_warm(s: Oven) -> Claims:
     yield claim(s.heat == 1, "it is warm")
 
 
+@pytest.mark.slow
 def test_a_small_proof_is_repeated_and_a_large_one_is_sampled(monkeypatch: pytest.MonkeyPatch) -> None:
     """The result says how far the kernel has followed a proof."""
     monkeypatch.setattr("clusterproof.checker.check.second_opinion.MAX_STATES", 10)
@@ -327,6 +328,7 @@ class Bakery:
     prices: Map[str, int] = Map({"bread": 1})
 
 
+@pytest.mark.slow
 def test_unusual_values_keep_their_proofs() -> None:
     """The kernel tells the same values apart as the engines."""
     baker = Component("baker")

@@ -52,7 +52,7 @@ def nobody_twice(s: Desk) -> Claims:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine", ["reference", pytest.param("learned", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("engine", ["reference", "learned"])
 def test_an_empty_collection_disables_a_step_unless_it_is_optional(engine: str) -> None:
     """The queue has 7 states and the folder 2, and the kernel finds the same."""
     result = check_system(System(Desk(), components=[clerk], properties=[nobody_twice]), engine=engine)

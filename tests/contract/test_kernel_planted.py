@@ -301,6 +301,7 @@ def has_no_debt(s: Account) -> Claims:
     yield claim(s.credit >= 0, "it has no debt")
 
 
+@pytest.mark.slow
 def test_only_the_runtime_warns_of_equal_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     """Functions can tell 0 from 0.0, so these are two states for the kernel too, and hide a deadlock from both."""
     system = system_of(Account(), has_no_debt, decay, expire, deadlock="forbidden")

@@ -91,6 +91,7 @@ def test_a_field_that_grows_is_named(check):
     assert "value grows: if it never stops, limit it with require(...)" in result.properties[0].reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("states", range(1, 30))
 def test_truncated_is_never_proved(check, states):
     """No bound on states leads to a proof too early, or to a verdict that contradicts the complete search."""

@@ -6,6 +6,8 @@ import random
 import time
 from typing import NewType
 
+import pytest
+
 from clusterproof import Action, Claims, Component, Map, Property, SetOf, System, always, claim, require, state
 from clusterproof.checker.results.verdict import Verdict
 
@@ -44,6 +46,7 @@ def few_are_dusted(library: Library) -> Claims:
     yield claim(len(library.dusted) < 3, "at most two shelves are dusted")
 
 
+@pytest.mark.slow
 def test_a_pure_action_that_stops_early_is_pure(check):
     """An action that looks at interchangeable ids in order, and stops as soon as it can, is pure."""
     empty = Library(

@@ -14,6 +14,8 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.linearizability import History, answered, called, linearizable, register
 from clusterproof.networks import Bag, Network
 
+pytestmark = pytest.mark.slow
+
 Node = NewType("Node", str)
 Client = NewType("Client", Node)
 CLIENTS = (Client(Node("ann")), Client(Node("bob")))
@@ -109,7 +111,6 @@ def world(*names: str, losses: int = 0) -> System[World]:
     )
 
 
-@pytest.mark.slow
 def test_one_server_is_a_register(check):
     """One server is linearizable, with as many states as in Stateright, and also if a message is lost."""
     kept, lossy = check(world("s1"), symmetry=False), check(world("s1", losses=1), symmetry=False)

@@ -21,6 +21,8 @@ from clusterproof import (
 )
 from clusterproof.checker.results.verdict import Verdict
 
+pytestmark = pytest.mark.slow
+
 TOP = 30
 LITTLE = Bounds(states=300, seconds=60.0)
 """Enough for the 62 states with one fault, but not for the 1,024 with both."""
@@ -118,7 +120,6 @@ def tanks(*properties, budget=1):
     )
 
 
-@pytest.mark.slow
 def test_says_what_holds_for_each_fault(check):
     """What only both faults can break is UNDETERMINED, and PROVED for each fault alone."""
     (result,) = check(tanks(never_both_full), bounds=LITTLE).properties
@@ -127,7 +128,6 @@ def test_says_what_holds_for_each_fault(check):
     assert result.reason.endswith("; PROVED for each fault alone")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("judged", "steps"), [(first_has_room, TOP + 1), (stays_dry, TOP + 1)])
 def test_finds_what_one_fault_breaks(check, judged, steps):
     """A counterexample with one fault is found although it is deeper than the search with both, and it replays."""
@@ -138,7 +138,6 @@ def test_finds_what_one_fault_breaks(check, judged, steps):
     assert sum("FAULT" in str(step) for step in result.traces[0].steps) == 1
 
 
-@pytest.mark.slow
 def test_one_fault_may_be_a_witness(check):
     """What a single fault reaches is PROVED, and what needs several is not REFUTED."""
     first, second = check(tanks(second_is_full, both_are_full), bounds=LITTLE).properties
@@ -148,7 +147,6 @@ def test_one_fault_may_be_a_witness(check):
     assert "PROVED" not in second.reason
 
 
-@pytest.mark.slow
 def test_a_witness_with_one_fault_is_no_proof_if_several_faults_lead_to_more_claims(check):
     """A reachable property is not PROVED by a single fault if it may claim more after several."""
     (result,) = check(tanks(first_is_full), bounds=LITTLE).properties
@@ -156,7 +154,6 @@ def test_a_witness_with_one_fault_is_no_proof_if_several_faults_lead_to_more_cla
     assert result.verdict is Verdict.UNDETERMINED
 
 
-@pytest.mark.slow
 def test_a_property_that_says_nothing_after_one_fault_is_not_called_proved(check):
     """No single fault proves a property that makes no claim before both."""
     (result,) = check(tanks(one_has_room_if_both_fill), bounds=LITTLE).properties
@@ -165,7 +162,6 @@ def test_a_property_that_says_nothing_after_one_fault_is_not_called_proved(check
     assert "PROVED" not in result.reason
 
 
-@pytest.mark.slow
 def test_a_fault_is_no_way_out_of_a_deadlock(check):
     """A state in which only faults can happen is a deadlock."""
     system = attrs.evolve(tanks(first_has_room), deadlock="forbidden")
@@ -175,7 +171,6 @@ def test_a_fault_is_no_way_out_of_a_deadlock(check):
     assert found == {"first-has-room": Verdict.REFUTED, "no-deadlock": Verdict.REFUTED}
 
 
-@pytest.mark.slow
 def test_a_complete_search_says_nothing_about_single_faults(check):
     """Nothing is added where all states are known."""
     (result,) = check(tanks(first_has_room)).properties
@@ -191,7 +186,6 @@ def test_unbounded_faults_are_never_used_up(check):
     assert "alone" not in result.reason
 
 
-@pytest.mark.slow
 def test_faults_with_the_same_name_are_told_apart(check):
     """Faults of two components happen alone, too, if they have the same name."""
     parts = [Component("left"), Component("right")]
@@ -210,7 +204,6 @@ def stepwise(*properties):
     return attrs.evolve(tanks(*properties), stepwise=True)
 
 
-@pytest.mark.slow
 def test_stepwise_search_says_what_it_has_finished(check):
     """A bound leaves the answers of the smaller searches."""
     (result,) = check(stepwise(never_both_full), bounds=Bounds(depth=TOP + 3)).properties
@@ -219,7 +212,6 @@ def test_stepwise_search_says_what_it_has_finished(check):
     assert result.reason.endswith("; holds without faults and with one break-first or one break-second")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("judged", [first_has_room, stays_dry, never_both_full, second_is_full, both_are_full])
 def test_stepwise_search_changes_no_verdict(check, judged):
     """Without a bound, it answers like the search with all faults."""
@@ -228,7 +220,6 @@ def test_stepwise_search_changes_no_verdict(check, judged):
     assert result.verdict is whole.verdict
 
 
-@pytest.mark.slow
 def test_random_runs_follow_a_bound(check):
     """What needs all faults, and lies beyond the bound, is found by chance."""
     (result,) = check(stepwise(never_both_full), bounds=LITTLE).properties

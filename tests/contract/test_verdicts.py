@@ -107,6 +107,7 @@ def test_a_fault_without_budget_keeps_a_system_from_settling(check):
     assert [starved.step for starved in trace.starved] == ["worker[j0].start()"]
 
 
+@pytest.mark.slow
 def test_a_property_without_claims_is_not_checked(check):
     """A property without claims is not checked; selected by name it is undetermined, and alone it is not a success."""
     alone = check(shop(says_nothing))

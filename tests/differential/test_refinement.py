@@ -91,7 +91,7 @@ jumps = st.lists(st.tuples(st.integers(0, 3), st.integers(0, 3)), min_size=1, ma
 promises = st.lists(st.sampled_from((None, weak, strong)), min_size=3, max_size=3)
 
 
-@pytest.mark.parametrize("engine", ["reference", pytest.param("learned", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("engine", ["reference", "learned"])
 @repeated(80)
 @given(some=st.lists(jumps, min_size=3, max_size=3), promised=promises, wanted=st.sampled_from((weak, strong)))
 def test_promises_of_an_abstract_system(engine, some, promised, wanted):

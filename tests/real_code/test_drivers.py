@@ -297,6 +297,7 @@ def test_a_table_is_observed_by_the_ids_of_the_code() -> None:
     assert "observed coats is {}" in failure(seeing(lambda _: {}), CLOAKROOM, **IDS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seconds", [4, 7])
 def test_hidden_steps_happen_in_time(seconds: int) -> None:
     """A coat that is cleared too early or too late is noticed."""

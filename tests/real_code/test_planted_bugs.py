@@ -7,6 +7,8 @@ from support.systems.leased_lock import OPTIONS, Locks, system
 
 from clusterproof.conformance import Mismatch, conforms
 
+pytestmark = pytest.mark.slow
+
 LOST_WRITE = "a write is lost in a restart"
 SHORTEST = {
     "a token is used again": ["acquire(ann)", "release(ann)", "acquire(ann)"],
@@ -23,7 +25,6 @@ def failure_of(bug: str, **options: object) -> Mismatch:
     return raised.value
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("bug", SHORTEST)
 def test_pairs_of_steps_find_the_shortest_failure(bug: str) -> None:
     """The systematic part finds four of the bugs, and the calls of a failure can be pinned."""
@@ -32,7 +33,6 @@ def test_pairs_of_steps_find_the_shortest_failure(bug: str) -> None:
     assert conforms(system(), Locks, calls=SHORTEST[bug], **OPTIONS).calls == len(SHORTEST[bug])
 
 
-@pytest.mark.slow
 def test_a_random_run_finds_the_lost_write_and_it_is_remembered() -> None:
     """A long failing run is shortened to the calls that matter, which the next test makes first."""
     first, second = failure_of(LOST_WRITE, steps=3000), failure_of(LOST_WRITE, steps=1)
@@ -43,7 +43,6 @@ def test_a_random_run_finds_the_lost_write_and_it_is_remembered() -> None:
     assert second.calls == first.calls
 
 
-@pytest.mark.slow
 def test_threads_find_the_missing_transaction() -> None:
     """The race shows only when calls overlap."""
     conforms(system(), lambda: Locks("no transaction"), steps=300, **OPTIONS)
@@ -51,7 +50,6 @@ def test_threads_find_the_missing_transaction() -> None:
     assert "┌ " in str(failure_of("no transaction", threads=2, steps=3000))
 
 
-@pytest.mark.slow
 def test_the_correct_service_passes() -> None:
     """Every action, refusal and mark is reached, also with threads, and the report claims no proof."""
     reached = conforms(system(), Locks, threads=2, steps=1500, **OPTIONS)
@@ -76,7 +74,6 @@ def test_a_failure_says_what_was_allowed_and_why() -> None:
     assert lines[5].endswith(": require(s.holder == c and not s.lease.due())")
 
 
-@pytest.mark.slow
 def test_the_seed_decides_the_runs() -> None:
     """Equal seeds make the same calls, and other seeds others."""
     first, again, other = (conforms(system(), Locks, steps=400, seed=seed, **OPTIONS) for seed in (1, 1, 2))

@@ -55,12 +55,14 @@ def validated(records: Iterator[Record] | list[Record], without: str = "") -> Lo
     return validate_log(system(), "log", enumerate(kept, start=1), Options(hidden=["sweep"]))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("without", ["", "time", "result", "args"])
 def test_the_right_service_is_explained(without: str) -> None:
     """The log of the service without a bug is explained, whatever it leaves out."""
     assert validated(log_of("", 200), without).answer is LogVerdict.EXPLAINED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS)
 def test_full_logs_name_the_first_wrong_answer(bug: str) -> None:
     """The unexplained line is the first one in which the service answers otherwise than the right one."""

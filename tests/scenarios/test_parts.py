@@ -62,9 +62,9 @@ def verdicts(*found: dict[str, Any]) -> Verdicts:
         pytest.param((CANNOT, workload("web")), ("k8s.yaml", "--property=replicas-converge"), 2, id="one refuted"),
         pytest.param(ROOM, ("deleted.yaml", "--property=node-capacity"), 2, id="no room for both"),
         pytest.param((workload("web"),), ("k8s.yaml",), 2, id="properties of one group"),
-        pytest.param(ROOM, ("k8s.yaml",), 5, id="more parts than groups", marks=pytest.mark.slow),
-        pytest.param(BOTH, ("k8s.yaml",), 3, id="a Service over both", marks=pytest.mark.slow),
-        pytest.param(BOTH, ("k8s.yaml", "--slicing=off"), 2, id="indivisible", marks=pytest.mark.slow),
+        pytest.param(ROOM, ("k8s.yaml",), 5, id="more parts than groups"),
+        pytest.param(BOTH, ("k8s.yaml",), 3, id="a Service over both"),
+        pytest.param(BOTH, ("k8s.yaml", "--slicing=off"), 2, id="indivisible"),
     ],
 )
 def test_all_parts_together(run: Run, documents: Sequence[str], words: Sequence[str], count: int) -> None:

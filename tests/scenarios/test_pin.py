@@ -81,7 +81,6 @@ def test_objects_that_are_gone_are_no_fix(tmp_path: Path) -> None:
     assert "UsageError" in outcome()
 
 
-@pytest.mark.slow
 def test_pinning_again_changes_nothing(capsys: pytest.CaptureFixture[str]) -> None:
     """Pinning a trace again does not write a second test, and never overwrites an edited one."""
     main(["pin", TRACE, "tests"])

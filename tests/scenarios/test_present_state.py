@@ -135,6 +135,7 @@ def test_a_budget_of_pods_that_are_not_drilled_blocks_the_drain(tmp_path: Path) 
     assert [each.data["exit_code"] for each in found] == [0, 1]
 
 
+@pytest.mark.slow
 def test_one_namespace_does_not_answer_for_a_whole_node(tmp_path: Path) -> None:
     """A budget elsewhere may block the drain."""
     found = drill(tmp_path, [*NODES, *WEB, pod("web-b", "n2")], "--node=n1", "--event=upgrade", "-n", "default")
@@ -142,6 +143,7 @@ def test_one_namespace_does_not_answer_for_a_whole_node(tmp_path: Path) -> None:
     assert found.said("other-namespaces")
 
 
+@pytest.mark.slow
 def test_a_note_says_which_namesake_it_means(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """Staging and production often have the same names."""
     staging = [each | {"metadata": each["metadata"] | {"namespace": "staging"}} for each in (*WEB, CRASHING)]
@@ -263,6 +265,7 @@ def test_a_use_above_the_limit_is_an_outage(tmp_path: Path) -> None:
     assert found.said("use-above-limit") == ["The pods of web need 2Gi, and are killed at their limit of 1Gi."]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "is_warned"),
     [("java -Xmx1g -jar a.jar", True), ("java -Xmx2g -Xmx768m", False), ("node --max-old-space-size=1024", True)],
@@ -295,6 +298,7 @@ def test_certificates_are_judged_on_the_given_date(tmp_path: Path, today: str, r
     assert all(today in text for text in found.said(*rules, "certificate-valid"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ends_ago", "rules"), [(DAY, ["certificate-expired"]), (-5 * DAY, ["certificate-ends-soon"]), (-20 * DAY, [])]
 )

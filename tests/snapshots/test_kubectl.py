@@ -76,6 +76,7 @@ def _parsed(command: str) -> tuple[list[str], dict[str, object]]:
     return words, options
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "instant", "commands"),
     [

@@ -87,6 +87,7 @@ def test_arrows_between_any_lanes():
     ]
 
 
+@pytest.mark.slow
 @given(text=st.text())
 def test_escaped_text_is_harmless_and_exact(text):
     """Escaped text contains no special character of Mermaid, nor the word `end`, and can be decoded exactly."""

@@ -79,6 +79,7 @@ def _by_number(f: Any) -> bool:
     return all(f.hosts[f"h{number}"].load == number + 1 for number in range(3))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("judged", [True, False], ids=["property", "action"])
 @pytest.mark.parametrize("wrong", [_by_name, _by_place, _by_number])
 def test_who_is_in_which_state(wrong, judged):

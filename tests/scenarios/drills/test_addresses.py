@@ -78,6 +78,7 @@ def test_the_label_for_gates_is_written_as_a_patch() -> None:
     assert yaml.safe_load(patch)["metadata"] == {"name": "default", "labels": GATE}
 
 
+@pytest.mark.slow
 def test_an_unknown_readiness_gate_fails_no_build() -> None:
     """Without the Namespace, the gap is a guess with a warning."""
     found = drill("rollout", PAUSED, alb())
@@ -106,6 +107,7 @@ def test_services_share_the_requests_of_an_address() -> None:
     assert (cell["outcome"], cell["partly_seconds"]) == ("some", 10)
 
 
+@pytest.mark.slow
 def test_an_address_never_answers_if_its_service_selects_nothing() -> None:
     """A wrong selector is one finding, and the address is named with it."""
     found = drill(CRASH, workload(), service("web", {"app": "wbe"}), NGINX)
@@ -127,6 +129,7 @@ def test_the_stop_race_is_told_once_and_gets_no_column() -> None:
     assert "ingress or gateway pods" in found.said
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("container", "version", "hook"),
     [

@@ -8,11 +8,12 @@ import pytest
 from support.kubernetes.builder import RECREATE, app, budget, env, ingress, init, postgres, probe, said, thing, webhook
 from support.kubernetes.drills import drill, drill_cells, workers
 
+pytestmark = pytest.mark.slow
+
 DB = app("db", kind="StatefulSet")
 WAITS_FOR_DB = init("until nc -z db 80; do sleep 1; done")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("callers", "outcome", "key"),
     [
@@ -32,7 +33,6 @@ def test_an_outage_passes_only_along_certain_edges(callers: list[str], outcome: 
     assert (cell["outcome"], "Service/db" in cell[key]) == (outcome, True)
 
 
-@pytest.mark.slow
 def test_a_part_of_the_requests_fails_with_one_of_two_workloads() -> None:
     """A Service goes down only if all workloads behind it need the other one, and never with its callers."""
     canary = app("canary", selector={"app": "web", "track": "canary"}).partition("\n")[0]
@@ -45,7 +45,6 @@ def test_a_part_of_the_requests_fails_with_one_of_two_workloads() -> None:
     assert (found.outage("api"), found.cell("api")["fails_with"]) == (("some", 0), [])
 
 
-@pytest.mark.slow
 def test_an_outage_and_a_stuck_upgrade_are_two_findings() -> None:
     """The cell has both, and neither an accepted outage nor one in the baseline hides the budget."""
     apps = app("web", needs="db", replicas=2), app("db")
@@ -67,7 +66,6 @@ def test_an_outage_and_a_stuck_upgrade_are_two_findings() -> None:
     assert [since(earlier, *blocked).code for earlier in (down, stuck, both)] == [1, 1, 0]
 
 
-@pytest.mark.slow
 def test_a_guess_fails_no_build() -> None:
     """A declared dependency fails a build that accepts the outage of the database, and a guessed one does not."""
     guessed, declared = (
@@ -81,7 +79,6 @@ def test_a_guess_fails_no_build() -> None:
     assert [declared.cell(name)["fails_with"] for name in ("web", "db")] == [["Service/db"], []]
 
 
-@pytest.mark.slow
 def test_a_guess_forbids_no_outage() -> None:
     """If a guessed Service never answers, nothing says that the others keep answering."""
     found = drill("rollout", app("web", env(DB_HOST="db")), app("db", pod={"schedulingGates": [{"name": "never"}]}))
@@ -90,7 +87,6 @@ def test_a_guess_forbids_no_outage() -> None:
     assert "No request fails" not in found.said
 
 
-@pytest.mark.slow
 def test_a_dependent_points_at_the_fix_of_its_service() -> None:
     """The finding about web has the fix that helps db."""
     found = drill("rollout", app("web", needs="db"), app("db", strategy=RECREATE, replicas=2), options="--twice=all")
@@ -100,7 +96,6 @@ def test_a_dependent_points_at_the_fix_of_its_service() -> None:
     assert (web["change"], web["line"]) == (f"for db: {db['change']}", db["line"])
 
 
-@pytest.mark.slow
 def test_the_fix_of_a_service_ends_the_outage_of_those_that_probe_it() -> None:
     """With a second pod of api, no outage of web is said to remain."""
     web = app("web", probe("readiness", "curl", "api"), replicas=2)
@@ -111,7 +106,6 @@ def test_the_fix_of_a_service_ends_the_outage_of_those_that_probe_it() -> None:
     assert ("\n1. api" in found.out, "\n2. " in found.out) == (True, False)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("startup", "outcome", "causes"), [("20s", "some", []), ("60s", "down", ["Service/db"])])
 def test_a_liveness_probe_takes_all_pods_down(startup: str, outcome: str, causes: list[str]) -> None:
     """A restart of db kills the containers that ask it, unless it is back before the third probe."""
@@ -122,7 +116,6 @@ def test_a_liveness_probe_takes_all_pods_down(startup: str, outcome: str, causes
     assert (cell["outcome"], cell["fails_with"]) == (outcome, causes)
 
 
-@pytest.mark.slow
 def test_a_crash_loop_without_end_stays_down() -> None:
     """While db never returns, web counts as down, and the remedy is that of db."""
     found = drill_cells("worker-lost", app("web", probe("liveness", "curl", "db"), replicas=2), DB, options=workers(3))
@@ -131,7 +124,6 @@ def test_a_crash_loop_without_end_stays_down() -> None:
     assert "db, which it needs, stops answering" in found.cell()["story"][0]["text"]
 
 
-@pytest.mark.slow
 def test_a_need_at_the_start_matters_only_to_new_pods() -> None:
     """The crash of db does nothing to web, but a web that is lost together with db waits for it."""
     found = drill_cells("container-crash worker-lost", app("web", pod=WAITS_FOR_DB), DB, options=workers(2))
@@ -141,7 +133,6 @@ def test_a_need_at_the_start_matters_only_to_new_pods() -> None:
     assert (lost["outcome"], lost["fails_with"]) == ("never", ["Service/db"])
 
 
-@pytest.mark.slow
 def test_a_cycle_runs_until_both_are_down() -> None:
     """Two workloads that need each other to start are deployed, survive a crash, and not the loss of their worker."""
     apps = app("a", needs="b: start"), app("b", needs="a: start")
@@ -151,14 +142,12 @@ def test_a_cycle_runs_until_both_are_down() -> None:
     assert [each["outcome"] for each in cells.values()] == ["down", "never"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("needs", "code"), [("a", 0), ("a: readiness", 1)])
 def test_only_a_cycle_that_blocks_never_starts_again(needs: str, code: int) -> None:
     """Calls may go round in a circle, and waiting may not."""
     assert drill_cells("all-pods-restart", app("a", needs="b: start"), app("b", needs=needs)).code == code
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("policy", "outcome"), [("OrderedReady", "never"), ("Parallel", "down")])
 def test_an_ordered_quorum_does_not_come_back(policy: str, outcome: str) -> None:
     """When all pods are drained from the only worker, the first new one waits for a second that is never created."""
@@ -169,7 +158,6 @@ def test_an_ordered_quorum_does_not_come_back(policy: str, outcome: str) -> None
     assert (found.cell("db")["outcome"], "OrderedReady" in found.said) == (outcome, policy == "OrderedReady")
 
 
-@pytest.mark.slow
 def test_a_probe_that_asks_a_leader() -> None:
     """Its workload is down during a failover, whose length the custom object can say, and the page shows its end."""
     objects = postgres(2, marks=said(failover="1m33s")), app("web", needs="db-rw: readiness", replicas=2)
@@ -187,7 +175,6 @@ def test_a_probe_with_a_second_host_is_a_guess() -> None:
     assert [each["certain"] for each in drill_cells("rollout", web, app("db")).data["dependencies"]] == [False]
 
 
-@pytest.mark.slow
 def test_a_block_passes_to_callers_and_addresses() -> None:
     """Whatever needs a Service that a NetworkPolicy cuts off never answers, and the server itself does."""
     policy = thing("NetworkPolicy", "db", "networking.k8s.io/v1", spec={"podSelector": {"matchLabels": {"app": "db"}}})
@@ -197,7 +184,6 @@ def test_a_block_passes_to_callers_and_addresses() -> None:
     assert [name for name, row in found.rows.items() if not row["broken"]] == ["db"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("operator", "causes"), [("Exists", ["Service/hook"]), ("DoesNotExist", [])])
 def test_a_webhook_sees_the_hash_of_a_template(operator: str, causes: list[str]) -> None:
     """The Deployment controller adds that label, so a webhook for bare pods holds up no rollout."""

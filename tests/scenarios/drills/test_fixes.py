@@ -430,7 +430,7 @@ def test_pods_that_only_scores_keep_apart(cpu: float, is_cautioned: bool) -> Non
     [
         ("worker-reboot", [postgres(1)]),
         ("worker-reboot", [app("db", kind="StatefulSet"), app("web", marks=said(needs="db", may_run_twice="true"))]),
-        pytest.param("", [app("hook", replicas=2), webhook("hook")], marks=pytest.mark.slow),
+        ("", [app("hook", replicas=2), webhook("hook")]),
     ],
     ids=["of an operator", "with a needed Service that stays down", "for an event that then has no column"],
 )

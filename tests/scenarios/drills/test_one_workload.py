@@ -103,6 +103,7 @@ def test_what_ends_a_permanent_outage(event: str, count: int, objects: Any, acti
     assert f"web is down until you {action}" in found.said
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("options", "never"), [("--startup=60s", True), ("--startup=20s", False), ("", False)])
 def test_probe_that_kills_a_slow_start(options: str, never: bool) -> None:
     """A container that needs longer than its liveness probe waits never starts."""
@@ -130,6 +131,7 @@ def test_a_local_traffic_policy_keeps_no_request_from_a_lost_worker() -> None:
 # ---------------------------------------------------------------- mistakes in the manifests
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "code"), [("web", 1), ("other", 0)])
 def test_a_service_with_a_wrong_selector_never_answers(name: str, code: int) -> None:
     """A Service that misses the Deployment of its name is an outage; another one may lead to pods made elsewhere."""
@@ -147,6 +149,7 @@ def test_a_service_of_the_leader_is_not_wrong() -> None:
     assert [row["broken"] for row in found.rows.values()] == [None]
 
 
+@pytest.mark.slow
 def test_a_budget_that_selects_nothing_is_a_mistake() -> None:
     """A PodDisruptionBudget with a wrong label is named, because it protects no pod."""
     said = drill(CRASH, app("web", replicas=2), budget("web", {"app": "wep"})).said
@@ -155,6 +158,7 @@ def test_a_budget_that_selects_nothing_is_a_mistake() -> None:
     assert "Mistake: all.yaml:5: PodDisruptionBudget/web protects no pod" in said
 
 
+@pytest.mark.slow
 def test_a_probe_on_an_undeclared_port_is_a_question() -> None:
     """The answer names a port that the probes ask and no container declares, because it may be a mistake."""
     web = app("web", ports(80) | {"readinessProbe": {"tcpSocket": {"port": 81}}}, replicas=2)

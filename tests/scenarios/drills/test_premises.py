@@ -25,6 +25,8 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.drills import drill, drill_cells
 
+pytestmark = pytest.mark.slow
+
 ONE_NODE = ["ReadWriteOnce"]
 
 

@@ -137,6 +137,7 @@ def test_explain_tells_the_story_of_one_service() -> None:
     assert (explained.code, wrong.code) == (1, 2)
 
 
+@pytest.mark.slow
 def test_a_rule_has_one_name_everywhere() -> None:
     """JSON, SARIF and --accept know a warning by its rule, and accepting it for one object leaves the other."""
     objects = (app(name, TINY, replicas=2) for name in ("web", "cart"))

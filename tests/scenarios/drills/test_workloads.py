@@ -123,6 +123,7 @@ def test_only_the_workload_with_too_large_requests_is_refused(limits: Any) -> No
     assert (found.rows["Deployment/little"]["broken"], found.outage("Deployment/little")) == (None, ("ok", 0))
 
 
+@pytest.mark.slow
 def test_a_service_that_lacks_the_pods_of_one_workload() -> None:
     """If one of two workloads behind a Service is refused, the other one answers, and the rollout does not end."""
     found = drill_cells("rollout", *TWO_SIZES, service("web", {"tier": "web"}), limit_range(max={"cpu": 1}))
@@ -151,6 +152,7 @@ def test_wrong_values_of_annotations(key: str, value: str) -> None:
     assert (found.code, f"all.yaml:1: clusterproof/{key}: '{value}'" in found.err) == (2, True)
 
 
+@pytest.mark.slow
 def test_annotations_without_effect() -> None:
     """A misspelt one, one on the wrong kind and one on the pods get a warning each."""
     db = workload("db", kind="StatefulSet")
@@ -198,6 +200,7 @@ def test_the_only_master() -> None:
     assert {name: each["outcome"] for name, each in cells.items()} == {CRASH: "down", "upgrade": "unfinished"}
 
 
+@pytest.mark.slow
 def test_a_workload_with_the_name_of_an_operators() -> None:
     """The one in the files is drilled, and the custom object counts as left out."""
     found = drill_cells(CRASH, postgres(2), app("db", kind="StatefulSet"))

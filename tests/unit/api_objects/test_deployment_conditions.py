@@ -96,6 +96,7 @@ def test_a_pod_that_is_refused_is_a_replica_failure() -> None:
     assert "exceeded quota" in failures[0]["message"]
 
 
+@pytest.mark.slow
 def test_what_is_deleted_in_the_foreground_has_a_finalizer() -> None:
     """After a deletion in the foreground, Deployment and ReplicaSet have a deletion time and the finalizer
     foregroundDeletion.

@@ -167,6 +167,7 @@ def test_init_containers_and_sidecars() -> None:
     assert shown(Instant(cluster=pending))[:2] == ["0/2", "Init:0/2"]
 
 
+@pytest.mark.slow
 def test_a_sidecar_that_is_waited_for() -> None:
     """A sidecar counts as initialized after its start, and each container is reported when it starts."""
     probe = "startupProbe: {tcpSocket: {port: 1}, initialDelaySeconds: 8}"
@@ -186,6 +187,7 @@ def test_a_sidecar_that_is_waited_for() -> None:
     assert started == [f"Started container {name}" for name in ("s", "b", "web")]
 
 
+@pytest.mark.slow
 def test_sidecars_that_have_exited() -> None:
     """If a sidecar has exited, the pod is not ready although its containers are, and restarts of sidecars count."""
     bare, init = PodId("bare"), "initContainers: [{name: s, image: s, restartPolicy: Always}]"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from support.kubernetes.clusters import after, changed, deployment, running_cluster, service
 
 from clusterproof.models.kubernetes.components import endpointslice_controller
@@ -13,6 +14,7 @@ from clusterproof.models.kubernetes.kubectl.printers.table import Options
 from clusterproof.models.kubernetes.state.names import PodId, ServiceId
 
 
+@pytest.mark.slow
 def test_a_published_endpoint_is_ready_and_says_that_it_does_not_serve() -> None:
     """With publishNotReadyAddresses, an endpoint is ready although its condition `serving` is false."""
     c = running_cluster(deployment(1), service("publishNotReadyAddresses: true"))

@@ -246,6 +246,7 @@ def test_a_certain_break(change: Callable[..., Any], before: Files, after: Files
     assert found == code
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("kustomize"), reason="needs kustomize on the PATH")
 @pytest.mark.parametrize(
     ("url", "is_deleted"),

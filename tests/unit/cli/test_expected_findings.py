@@ -104,6 +104,7 @@ def test_a_refuted_property_may_be_accepted(bridge: Path, command: Callable[...,
     assert "REFUTED" not in ran.out
 
 
+@pytest.mark.slow
 def test_accepted_outages_accept_no_property(bridge: Path, command: Callable[..., Any]) -> None:
     """`any` means every event of a drill, so a refuted property still fails a check."""
     assert command("check", "bridge.py:system", "--accept", "any<=10s").code == 1

@@ -201,7 +201,6 @@ def test_wrong_questions_are_refused(cars: Page, path: str, asked: dict[str, Any
     assert cars.ask("/view", choices=[0], at=0)["status"] == 200
 
 
-@pytest.mark.slow
 def test_the_command_serves_until_ctrl_c(here: Path) -> None:
     """The command prints its address, and Ctrl-C ends it without further output."""
     command = [sys.executable, "-m", "clusterproof", "explorer", "philosophers"]

@@ -75,6 +75,7 @@ def test_the_target_that_was_typed_runs(command: Command, here: Path, bridge: Pa
     assert command("graph", *words).code == 0
 
 
+@pytest.mark.slow
 def test_a_target_beside_no_file_is_refused(command: Command, bridge: Path, here: Path) -> None:
     """`--target` alone names the system; together with something other than a check file or trace it is refused."""
     beside = command("check", "philosophers", "--target", "bridge.py:system")

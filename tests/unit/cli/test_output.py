@@ -61,6 +61,7 @@ def test_a_closed_pipe_costs_no_file(bridge: Path) -> None:
     assert (ran.returncode, (bridge.parent / "run.json").is_file()) == (141, True)
 
 
+@pytest.mark.slow
 @needs_full
 def test_files_that_cannot_be_written_are_named(command: Any, bridge: Path) -> None:
     """The verdict is printed, followed by the files that could not be written."""

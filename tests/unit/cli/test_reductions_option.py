@@ -15,6 +15,7 @@ from clusterproof.checker.search.engines.learned import splitting
 MERGING = "two-phase-commit", "--engine", "learned", "--symmetry", "on", "--json", "-"
 
 
+@pytest.mark.slow
 def test_no_states_are_merged(command):
     """Without reductions all states are counted, also if symmetry is asked for."""
     shown = command("check", *MERGING, "--reductions", "off")

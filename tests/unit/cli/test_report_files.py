@@ -78,6 +78,7 @@ def test_sarif_is_valid(sarif_schema: Any, report: Report) -> None:
     jsonschema.validate(json.loads(sarif_text(report)), sarif_schema)
 
 
+@pytest.mark.slow
 def test_a_mistake_in_sarif_is_seen(sarif_schema: Any) -> None:
     """The schema refuses a result without a message."""
     data = json.loads(sarif_text(REPORT))
@@ -157,6 +158,7 @@ def test_junit_keeps_to_the_schema() -> None:
     assert strange == []
 
 
+@pytest.mark.slow
 def test_a_check_of_ones_own_system_names_the_property(bridge: Path, command: Callable[..., Any]) -> None:
     """For a user's own system, a violation is reported at the function of its property."""
     ran = command("check", "bridge.py:system", "--sarif", "found.sarif", "--junit", "found.xml", "--json", "found.json")

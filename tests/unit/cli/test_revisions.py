@@ -101,6 +101,7 @@ def test_a_wrong_revision(root: Path, command: Callable[..., Any], words: tuple[
     assert says in ran.err
 
 
+@pytest.mark.slow
 def test_a_copy_runs_nothing_and_has_no_link_to_the_outside(root: Path, here: Path) -> None:
     """Filters, hooks and attributes have no effect on the copy, and only the links within it are kept."""
     (here / "outside.yaml").write_text(SETTINGS)

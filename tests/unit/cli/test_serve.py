@@ -295,7 +295,6 @@ def trace(here: Path, command: Callable[..., Any]) -> str:
     return "out/replicas-converge-Deployment-web.json"
 
 
-@pytest.mark.slow
 def test_the_command_serves_until_ctrl_c(here: Path, trace: str) -> None:
     """The command writes a kubeconfig file with a context for each step, and Ctrl-C removes it without a message."""
     words = [sys.executable, "-m", "clusterproof", "serve", f"{trace}@3", "--kubeconfig", "kubeconfig"]

@@ -89,6 +89,7 @@ def test_a_long_timeout_stretches_the_period() -> None:
     assert seconds_until_failure(Probe(period_seconds=5, timeout_seconds=20, failure_threshold=2)) == 5 + 20 + 20
 
 
+@pytest.mark.slow
 @given(probes=st.lists(PROBES, min_size=1, max_size=4))
 def test_one_container_makes_a_pod_fail_and_all_make_it_succeed(probes: list[Probe]) -> None:
     """A pod is unready as soon as one container fails its probe, and ready when the last one succeeds."""

@@ -40,6 +40,7 @@ def planned(event: str, *objects: str | dict[str, object]) -> DrillPlan:
     return planned_drill(Request(manifests=("a",), texts={"a": as_text(*objects)}, drill=choice))
 
 
+@pytest.mark.slow
 def test_a_release_resets_the_replicas_of_an_autoscaled_deployment() -> None:
     """It has one pod until its autoscaler looks again, and three at the end."""
     plan = planned("rollout", app("web", requests(cpu="100m"), replicas=1), autoscaler(3))

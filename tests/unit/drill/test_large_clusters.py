@@ -72,6 +72,7 @@ def test_a_drill_on_500_nodes_answers(pod, outcome):
     assert drill_cells("zone-lost", app("web", replicas=2, pod=pod), nodes=nodes).cell()["outcome"] == outcome
 
 
+@pytest.mark.slow
 def test_an_application_beyond_the_limits_is_left_out():
     """A StatefulSet of a thousand pods is not simulated, and does not end the drill of other applications."""
     huge, small = (application(workload(kind="StatefulSet", replicas=count)) for count in (1000, 3))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 from support.systems.small import all_is_done, nothing_is_lost, shop
@@ -61,6 +62,7 @@ def test_the_share_of_new_states_is_of_the_last_walks():
     assert counted(["ab"] * 102).estimate().new_share == 0.0
 
 
+@pytest.mark.slow
 @given(st.lists(st.text("abcdefgh", min_size=1, max_size=8), min_size=1, max_size=9))
 def test_every_remembered_state_has_a_way(walks):
     """Each remembered state has a path from an initial state, and the estimate is never below the number of seen

@@ -74,6 +74,7 @@ def test_clients_on_a_node_need_its_own_pod() -> None:
     assert availability(crashed, WEB) is Availability.SOME_FAIL
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("crashed", [1, 2])
 def test_a_headless_service_leads_where_its_endpoints_are_ready(crashed: int) -> None:
     """A headless Service answers through the addresses of ready pods in DNS, without rules on the nodes."""

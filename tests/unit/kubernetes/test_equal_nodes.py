@@ -122,6 +122,7 @@ def test_every_placement_is_there_under_other_names(number: int, pods: int) -> N
     assert len(found) < len(renamed)
 
 
+@pytest.mark.slow
 def test_every_placement_on_three_workers_is_there() -> None:
     """Up to three equal workers are told apart at the start, so that every placement on them is checked."""
     found = placements(workers(3), pod(name="p1"), pod(name="p2"))

@@ -122,8 +122,8 @@ def test_a_pinned_test_finds_the_placement_of_its_pods(name, told_apart):
 @pytest.mark.parametrize(
     "options",
     [
-        pytest.param({"faults": {"crash-node": 1}}, marks=pytest.mark.slow),
-        pytest.param({"actions": {"delete-pod": 1}}, marks=pytest.mark.slow),
+        {"faults": {"crash-node": 1}},
+        {"actions": {"delete-pod": 1}},
         {"actions": {"drain": 1}, "drains": [WORKER]},
         {"actions": {"scale": 1}, "scales": (1,)},
     ],

@@ -56,6 +56,7 @@ def deleted(cascade: PropagationPolicy) -> Cluster:
     return after(calm(), kubectl.delete_deployment, WEB, cascade)
 
 
+@pytest.mark.slow
 def test_nothing_with_an_owner_is_collected() -> None:
     """No object with an existing owner is collected."""
     actions = [(COLLECT, OLD), (garbage_collector.delete_pod, A), (garbage_collector.orphan_replica_set, OLD)]
@@ -182,6 +183,7 @@ def test_a_deployment_adopts_orphans_of_its_selector() -> None:
     assert after(c, deployment_controller.scale_replica_set, WEB).replica_sets[OLD].replicas == 2
 
 
+@pytest.mark.slow
 def test_a_deployment_that_goes_adopts_nothing() -> None:
     """A Deployment that is being deleted adopts no ReplicaSet."""
     c = applied_again()

@@ -121,6 +121,7 @@ def test_a_member_that_returns_rejoins() -> None:
     assert [apiserver.answers_on(c, n) for n in NODES] == [False, True, True]
 
 
+@pytest.mark.slow
 def test_an_apiserver_starts_only_with_its_member_and_a_quorum() -> None:
     """An API server starts only if the etcd member of its own node runs and there is a quorum."""
     c = killed(calm(), (APISERVER, CONTROL_PLANE), *((ETCD, n) for n in NODES))

@@ -60,6 +60,7 @@ def the(c: Cluster) -> Container:
     return c.containers[POD]
 
 
+@pytest.mark.slow
 def test_init_containers_run_one_after_the_other() -> None:
     """The containers start after the last init container has succeeded, and the pod is Pending until then."""
     first = initializing()
@@ -95,6 +96,7 @@ def test_the_next_init_container_has_no_back_off() -> None:
     assert the(after(second, faults.fail_init_container, POD)).back_off == Timer()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("policy", "phase"), [("OnFailure", PodPhase.PENDING), ("Never", PodPhase.FAILED)])
 def test_an_init_container_fails_for_good_where_nothing_is_restarted(policy: str, phase: PodPhase) -> None:
     """If an init container fails, the pod fails with restartPolicy Never, and otherwise waits for the restart."""
@@ -138,6 +140,7 @@ def test_a_sidecar_without_startup_probe_is_not_waited_for() -> None:
     assert the(after(c, kubelet.become_ready, WORKER, POD)).ready
 
 
+@pytest.mark.slow
 def test_a_sidecar_has_to_start_before_the_next_container() -> None:
     """The next init container waits for the startup probe of a sidecar."""
     c = initializing(f"initContainers: [{SLOW_SIDECAR}, {{name: last, image: i}}]")
@@ -166,6 +169,7 @@ def with_sidecar(spec: str = ALONE) -> Cluster:
     return after(c, kubelet.report_status, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_a_crash_of_the_application_leaves_its_sidecars_alone() -> None:
     """After the application crashes, its containers restart without waiting for the startup probes of sidecars."""
     c = after(crashed(with_sidecar(), "application"), kubelet.restart_container, WORKER, POD)

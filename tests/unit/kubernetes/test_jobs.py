@@ -425,6 +425,7 @@ def test_the_first_deployed_state_has_jobs_that_are_over() -> None:
     assert [j.finished for c in system.initial_states for j in c.jobs.values()] == [True]
 
 
+@pytest.mark.slow
 def test_a_percentage_of_a_jobs_pods_cannot_be_told() -> None:
     """A budget with a percentage allows no disruption for the pods of a Job, because a Job has no scale."""
     budget = disruption_budget("maxUnavailable: 50%").replace("app: web", "app: pi")

@@ -54,11 +54,13 @@ def test_documents_are_applied_in_order() -> None:
     assert after(c, kubectl.apply_document).services[ServiceId("web")].exists
 
 
+@pytest.mark.slow
 def test_applying_a_field_again_sets_it_back() -> None:
     """Applying a manifest resets a field that somebody else changed, even if both manifests have the same value."""
     assert applied_again(deployment(1, image="web:2"), replicas=3).deployments[WEB].replicas == 1
 
 
+@pytest.mark.slow
 def test_a_changed_field_is_sent() -> None:
     """A new image gives a new template, which the controller has not observed yet."""
     c = applied_again(deployment(2, image="web:2"), replicas=1)
@@ -78,6 +80,7 @@ def test_another_command_is_another_template() -> None:
     assert after(after(default, kubectl.apply), kubectl.apply_document).deployments[WEB].template == "revision 1"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("given", "size"), [("replicas: 3", 3), ("minReadySeconds: 0", 1)])
 def test_a_replica_set_is_resized(given: str, size: int) -> None:
     """A ReplicaSet without a Deployment gets the replicas of its next manifest, or the default."""
@@ -120,6 +123,7 @@ def test_a_scale_without_an_answer_is_given_up() -> None:
     assert (c.deployments[WEB].replicas, c.kubectl.scaling) == (1, None)
 
 
+@pytest.mark.slow
 def test_scaling_to_what_is_there_is_nothing() -> None:
     """Scaling to the current number of replicas changes nothing."""
     c = running_cluster(deployment(), scales=(1, 2))
@@ -137,6 +141,7 @@ def test_kubectl_is_refused_without_a_control_plane(process: str) -> None:
     assert not any(is_enabled(c, action, *arguments) for action, *arguments in requests)
 
 
+@pytest.mark.slow
 def test_a_bound_pod_is_deleted_gracefully_and_an_unbound_one_at_once() -> None:
     """A pod on a node is deleted with a grace period, and one without a node at once.
 

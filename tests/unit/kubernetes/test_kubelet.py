@@ -73,6 +73,7 @@ def deleted(c: Cluster) -> Cluster:
 # ---------------------------------------------------------------- restarts
 
 
+@pytest.mark.slow
 def test_an_exited_container_is_restarted_at_once() -> None:
     """The first restart of a container is immediate."""
     c = after(crashed(calm()), kubelet.restart_container, WORKER, POD)
@@ -80,6 +81,7 @@ def test_an_exited_container_is_restarted_at_once() -> None:
     assert (c.containers[POD].state, c.containers[POD].crashes) == (ContainerState.RUNNING, 1)
 
 
+@pytest.mark.slow
 def test_the_second_restart_waits_ten_seconds() -> None:
     """The second restart of a container waits ten seconds (CrashLoopBackOff)."""
     once = after(crashed(calm()), kubelet.restart_container, WORKER, POD)
@@ -175,6 +177,7 @@ def test_a_restart_shows_in_the_status() -> None:
 # ---------------------------------------------------------------- configuration and probes
 
 
+@pytest.mark.slow
 def test_a_container_reads_its_config_map_when_it_starts() -> None:
     """A container reads a changed ConfigMap only when it restarts."""
     c = running_cluster(
@@ -186,6 +189,7 @@ def test_a_container_reads_its_config_map_when_it_starts() -> None:
     assert after(crashed(c), kubelet.restart_container, WORKER, POD).containers[POD].configuration == (2,)
 
 
+@pytest.mark.slow
 def test_a_container_waits_for_a_missing_config_map() -> None:
     """A container whose ConfigMap is missing does not start (CreateContainerConfigError)."""
     c = running_cluster(deployment(container=FROM_SETTINGS), config_map(color="red"))
@@ -227,6 +231,7 @@ def test_a_pod_becomes_available_after_min_ready_seconds() -> None:
 # ---------------------------------------------------------------- termination
 
 
+@pytest.mark.slow
 def test_a_deleted_pod_goes_step_by_step() -> None:
     """After a deletion, the kubelet learns of it, stops the container, and removes the object."""
     c = after(deleted(calm()), kubelet.hear_deletion, WORKER, POD)
@@ -290,6 +295,7 @@ def test_a_kubelet_hears_nothing_without_the_apiserver() -> None:
     assert not is_enabled(c, kubelet.hear_deletion, WORKER, POD)
 
 
+@pytest.mark.slow
 def test_what_a_kubelet_has_heard_it_carries_out_alone() -> None:
     """A kubelet stops a pod of whose deletion it knows without the API server, but removes the object only when that is
     back.

@@ -50,6 +50,7 @@ def test_listed_properties_exist():
     assert sorted(found) == sorted((kind, name) for kind, names in PROPERTIES.items() for name in names)
 
 
+@pytest.mark.slow
 def test_default_properties():
     """No default property of a Deployment with a Service, a budget and a ConfigMap is an obstacle."""
     defaults = [name for name in CATALOGUE if name not in OPT_IN]
@@ -59,6 +60,7 @@ def test_default_properties():
     assert obstacles(attrs.evolve(system, properties=inside)) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("documents", "options", "why"),
     [
@@ -87,6 +89,7 @@ def test_obstacles_in_a_check(documents, options, why):
     assert found.startswith(why)
 
 
+@pytest.mark.slow
 def test_a_taint_that_evicts():
     """A NoExecute taint is an obstacle, because its evictions count terminating pods."""
     system = cluster(deployment())

@@ -175,6 +175,7 @@ def test_a_namespace_that_somebody_made_is_lost() -> None:
     assert not next(iter(c.namespaces.values())).exists
 
 
+@pytest.mark.slow
 def test_machines_run_on_and_kubelets_stop_what_nobody_knows() -> None:
     """After the store is lost, containers keep running until their kubelets list their pods, and then stop."""
     c = begun_anew()
@@ -184,6 +185,7 @@ def test_machines_run_on_and_kubelets_stop_what_nobody_knows() -> None:
     assert BARE not in after(c, kubelet.stop_container, WORKER, BARE).containers
 
 
+@pytest.mark.slow
 def test_a_kubelet_registers_its_node_when_it_is_restarted() -> None:
     """After the store is lost, a node registers only when its kubelet restarts, and the explanation says so."""
     c = begun_anew()
@@ -256,6 +258,7 @@ def test_only_members_that_are_named_are_replaced() -> None:
     assert not is_enabled(c, lost_disks.replace_member, MEMBER)
 
 
+@pytest.mark.slow
 def test_nobody_replaces_a_member_without_a_quorum() -> None:
     """Without a quorum, no member can be replaced."""
     c = lost(calm(control_planes=3), CONTROL_PLANE, CONTROL_PLANE2)

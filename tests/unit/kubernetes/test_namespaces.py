@@ -71,6 +71,7 @@ def test_nothing_is_created_in_a_namespace_that_goes() -> None:
     assert namespaces.refusal(c, "default") == ""
 
 
+@pytest.mark.slow
 def test_other_namespaces_go_on() -> None:
     """Pods in other namespaces are not deleted."""
     c = terminating()

@@ -67,6 +67,7 @@ def test_a_container_becomes_unready_after_its_failure_threshold() -> None:
     assert not after(due(c, "probe"), kubelet.become_unready, WORKER, POD).containers[POD].ready
 
 
+@pytest.mark.slow
 def test_an_unready_container_becomes_ready_after_its_success_threshold() -> None:
     """An unready container becomes ready again after two successful probes in a row."""
     unready = after(due(silent("readiness", READINESS), "probe"), kubelet.become_unready, WORKER, POD)
@@ -206,6 +207,7 @@ def test_the_startup_probe_holds_the_others_back() -> None:
     assert (c.containers[POD].started, c.containers[POD].ready, c.containers[POD].probe) == (True, False, Timer(1))
 
 
+@pytest.mark.slow
 def test_an_application_that_does_not_start_is_killed() -> None:
     """An application that does not start in time is killed and restarted, after the delay, two periods and the last
     timeout.
@@ -218,6 +220,7 @@ def test_an_application_that_does_not_start_is_killed() -> None:
     assert (killed.containers[POD].state, killed.containers[POD].started) == (ContainerState.EXITED, True)
 
 
+@pytest.mark.slow
 def test_an_application_that_starts_late_goes_on() -> None:
     """If an application starts late but in time, the other probes begin."""
     c = after(after(restarted(), faults.fail_probe, POD, "startup"), faults.answer_probe, POD, "startup")

@@ -57,6 +57,7 @@ def full() -> Cluster:
     return running_cluster(deployment(2), quota("pods: 2, count/replicasets.apps: 1"))
 
 
+@pytest.mark.slow
 def test_what_is_let_in_is_charged() -> None:
     """Each admitted object is charged to the quota, here two pods and their ReplicaSet."""
     assert dict(full().quotas[ALL].used) == {"pods": 2, "count/replicasets.apps": 1}
@@ -203,6 +204,7 @@ def test_a_pod_beyond_a_limit_range_is_never_let_in() -> None:
     assert any("LimitRange/usual" in line and line.endswith("exists from the beginning") for line in system.assumptions)
 
 
+@pytest.mark.slow
 def test_jobs_count_and_wait() -> None:
     """A quota counts Jobs and their pods, which also get the defaults of a LimitRange."""
     c = after(running_cluster(quota("requests.cpu: 200m, count/jobs.batch: 1"), job()), kubectl.apply_document)

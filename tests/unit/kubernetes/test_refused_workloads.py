@@ -69,6 +69,7 @@ def test_a_refused_pod_is_named(limit: str, refused: set[str], start: str) -> No
     assert refuted("replicas-converge", limit, large, start=start) == refused
 
 
+@pytest.mark.slow
 def test_what_a_webhook_refuses_does_not_run() -> None:
     """A CronJob that is sent while no webhook answers never runs."""
     assert refuted("cron-jobs-run", service(), webhook(resources="cronjobs"), cron_job(), start="apply") == {

@@ -201,6 +201,7 @@ def test_a_paused_deployment_is_not_timed() -> None:
     assert is_enabled(c, CREATE, WEB)
 
 
+@pytest.mark.slow
 def test_another_deadline_counts_from_the_last_progress() -> None:
     """If a later manifest extends the deadline, the remaining time increases by the difference."""
     longer = deployment(image="web:2", more="progressDeadlineSeconds: 90")
@@ -258,6 +259,7 @@ def updated(limit: int = 0) -> Cluster:
     return after(c, STATUS, WEB)
 
 
+@pytest.mark.slow
 def test_an_old_replica_set_beyond_the_limit_goes() -> None:
     """With a history limit of 0, the old ReplicaSet is deleted after a complete rollout."""
     c = after(updated(), CLEAN_UP, WEB)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from functools import cache
 
+import pytest
 from support.kubernetes.clusters import (
     CONTROL_PLANE,
     WORKER,
@@ -82,6 +83,7 @@ def test_a_bound_pod_is_never_bound_again() -> None:
     assert not is_enabled(c, scheduler.bind, BARE)
 
 
+@pytest.mark.slow
 def test_a_full_node_is_not_taken() -> None:
     """No pod is bound to a node that has reached its limit of pods."""
     settled = small_system(deployment(2), workers=2, pods=1, properties=()).initial_states

@@ -340,6 +340,7 @@ def test_a_check_begins_where_scores_lead() -> None:
     assert len(placements()) == 4
 
 
+@pytest.mark.slow
 def test_a_check_that_begins_anywhere_goes_on_by_scores() -> None:
     """A check that begins in every placement still uses scores for later pods."""
     system = small_system(pod(name="a"), pod(name="b"), service(), workers=2, properties=(), scheduler="highest-score")

@@ -92,6 +92,7 @@ def test_terminating_endpoints_serve_when_no_other_is_ready() -> None:
     assert rules(c) == [A]
 
 
+@pytest.mark.slow
 def test_rules_outlive_the_proxy_and_the_control_plane() -> None:
     """While the proxy or the control plane is down, the old rules stay, and no new ones are written."""
     stale = synced(changed(calm(), "pods", A, ready=False))
@@ -155,6 +156,7 @@ def test_a_node_port_is_served_as_the_external_policy_says() -> None:
     assert [n for n, proxy in c.proxies.items() if list(proxy.rules[WEB])] == [CONTROL_PLANE, WORKER]
 
 
+@pytest.mark.slow
 def test_terminating_endpoints_serve_their_own_node() -> None:
     """With a Local policy, a node uses its own terminating endpoints, even if others are ready elsewhere.
 
@@ -168,6 +170,7 @@ def test_terminating_endpoints_serve_their_own_node() -> None:
     assert kube_proxy.wanted_rules(c, CONTROL_PLANE, WEB) == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changes", "condition"),
     [

@@ -47,6 +47,7 @@ def test_a_pod_without_a_probe_is_ready_before_it_listens() -> None:
     assert live_endpoints(c, WORKER, ServiceId("web")) == [WEB_A]
 
 
+@pytest.mark.slow
 def test_a_readiness_probe_waits_for_the_application() -> None:
     """A pod with a readiness probe is ready only when it listens, so the startup needs no timer."""
     c = started(PROBE)

@@ -75,6 +75,7 @@ def enabled(c: Cluster, action: object, ordinals: range = range(4)) -> list[int]
 # ---------------------------------------------------------------- names and templates
 
 
+@pytest.mark.slow
 def test_pods_are_named_for_their_ordinals_and_labelled_with_their_names() -> None:
     """Each pod has its name as a label, so that a Service can select a single one; a second pod of this name has the
     same labels.
@@ -88,6 +89,7 @@ def test_pods_are_named_for_their_ordinals_and_labelled_with_their_names() -> No
     assert pod_name(DB_0_AGAIN) == pod_name(DB_0) == "db-0"
 
 
+@pytest.mark.slow
 def test_what_points_to_an_old_pod_does_not_mean_the_new_one_of_its_name() -> None:
     """While an endpoint still refers to the deleted pod, its replacement has
     another id, although it has the same name.
@@ -117,6 +119,7 @@ def test_a_missing_pod_is_created_at_the_lowest_ordinal() -> None:
     assert enabled(parallel, create) == [0, 2]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("changes", [{"ready": False}, {"deleting": True}, {"until_available": Timer(5)}])
 def test_nothing_happens_above_a_pod_that_is_not_well(changes: dict[str, object]) -> None:
     """With OrderedReady, a pod that is unready, terminating or not yet available delays all higher ordinals."""

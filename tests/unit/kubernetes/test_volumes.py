@@ -199,6 +199,7 @@ def test_a_diagnosis_says_who_has_the_disk() -> None:
     assert "keep the pods that share the volume on one node" in found.change[0]
 
 
+@pytest.mark.slow
 def test_clusters_without_claims_have_no_state_of_them() -> None:
     """Volumes that do not limit any pod add no fields to the state."""
     assert len(running_cluster(deployment()).claims) == 0

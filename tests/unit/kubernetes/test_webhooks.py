@@ -64,6 +64,7 @@ def test_while_it_answers_everybody_is_let_in() -> None:
     assert webhooks.refusals(calm(), "CREATE", "Pod", "default", {}) == []
 
 
+@pytest.mark.slow
 def test_its_own_pods_wait_for_it_for_ever() -> None:
     """If the webhook has no pod left, its own new pods are refused forever, with the API server's message."""
     c = silent(calm())
@@ -90,6 +91,7 @@ def test_selectors_leave_its_own_pods_alone(further: str) -> None:
     assert is_enabled(silent(calm(further)), replicaset_controller.create_pod, WEB_1)
 
 
+@pytest.mark.slow
 def test_others_wait_for_it() -> None:
     """While the webhook does not answer, pods of other workloads are refused."""
     c = without(silent(calm(OTHERS_ONLY)), "pods", PodId("solo-a"))
@@ -97,6 +99,7 @@ def test_others_wait_for_it() -> None:
     assert not is_enabled(c, replicaset_controller.create_pod, SOLO)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "document",
     [webhook("failurePolicy: Ignore"), webhook("matchConditions: [{name: x, expression: 'true'}]"), ELSEWHERE, ADDRESS],
@@ -155,6 +158,7 @@ def test_workloads_may_be_refused_when_they_are_created() -> None:
 # ---------------------------------------------------------------- apply, and what comes of it
 
 
+@pytest.mark.slow
 def test_who_deploys_waits_until_it_answers() -> None:
     """With start: deployed, the webhook is created last; with start: apply, in the order of the manifests."""
     documents = webhook(), deployment(), service()

@@ -158,6 +158,7 @@ def test_pods_that_are_deleted_together_are_ranked_once() -> None:
     assert {pod.node for pod in c.pods.values() if not pod.deleting} == {"other"}
 
 
+@pytest.mark.slow
 def test_any_of_the_deleted_pods_may_count() -> None:
     """A pod may be deleted if only some of those that were just deleted still count, as if the others had stopped."""
     c = changed(calm(5), "replica_sets", OLD, replicas=2)

@@ -67,6 +67,7 @@ def no_free_name() -> System[Plant]:
     return plant(c, boxes=("a",))
 
 
+@pytest.mark.slow
 def test_others_are_first():
     """Steps with last=True wait for urgent steps, and not for a user or for steps that change nothing."""
     assert after(reporting()) == ["c.first()", "user.ask()"]

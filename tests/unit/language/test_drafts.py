@@ -315,6 +315,7 @@ def test_collections_refuse_contradictions(make: Any, text: str):
         make()
 
 
+@pytest.mark.slow
 @given(st.sets(st.sampled_from("abcdef")), st.sets(st.sampled_from("abcdef")))
 def test_sets_behave_like_sets(members: set[str], others: set[str]):
     """A SetOf behaves like a set in members, size, truth and equality, and has a fixed order."""
@@ -359,6 +360,7 @@ def test_a_set_of_ids_can_be_assigned():
         footprint(lambda c: c.lit.remove(A))
 
 
+@pytest.mark.slow
 @given(
     st.dictionaries(st.sampled_from("abc"), st.integers(0, 2)),
     st.dictionaries(st.sampled_from("abc"), st.integers(0, 2)),

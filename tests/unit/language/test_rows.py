@@ -59,6 +59,7 @@ def test_what_python_calls_equal_may_differ(pair: tuple[Any, Any]):
     assert [repr(schema.decode[slot][ord(character)]) for character in characters] == [repr(value) for value in pair]
 
 
+@pytest.mark.slow
 def test_a_slot_may_take_many_values():
     """A slot may have tens of thousands of values, each with its own character."""
     schema = Schema(Lamp())
@@ -82,6 +83,7 @@ def test_a_slot_cannot_take_endlessly_many_values(monkeypatch: pytest.MonkeyPatc
         [schema.encode(slot, number) for number in range(12)]
 
 
+@pytest.mark.slow
 @given(st.data(), st.text(min_size=1, max_size=8))
 @example(None, "\ud800x")
 def test_patch_replaces_characters(data: Any, row: str):

@@ -91,6 +91,7 @@ def serials(compiled: Compiled, row: str) -> list[int]:
     return [number for number in numbers if number is not None]
 
 
+@pytest.mark.slow
 def test_there_are_finitely_many_states(store: Compiled):
     """The number of states is finite although the store is written forever, and the numbers stay small."""
     rows = explore(store)
@@ -99,6 +100,7 @@ def test_there_are_finitely_many_states(store: Compiled):
     assert max(max(serials(store, row)) for row in rows) < 2 * 5  # five fields hold numbers
 
 
+@pytest.mark.slow
 def test_fresh_is_larger_than_all_before(store: Compiled):
     """In the row that step properties read, a new serial number is larger than every number of the state before."""
     (about,) = store.property_instances(only_grows)

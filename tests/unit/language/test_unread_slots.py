@@ -15,6 +15,8 @@ from clusterproof import Component, Map, SetOf, Table, choose, evolve
 from clusterproof.runtime.evaluation import Evaluation, Evaluator
 from clusterproof.runtime.schema import Schema
 
+pytestmark = pytest.mark.slow
+
 Look = Callable[[Any], Any]
 Named = tuple[str, Look]
 
@@ -102,7 +104,6 @@ def evaluated(evaluator: Evaluator, look: Named, row: str) -> Evaluation:
     return evaluator.run_action(Component("tester").action(act), (), row, look[0])
 
 
-@pytest.mark.slow
 @given(look=looks, house=houses, others=st.lists(houses, min_size=1, max_size=4), data=st.data())
 def test_an_unread_slot_makes_no_difference(look: Named, house: House, others: list[House], data: st.DataObject):
     """Rows that differ only in a slot that was not read have the same result, so results can be remembered by reads."""

@@ -119,6 +119,7 @@ def test_room_is_only_needed_for_what_is_written() -> None:
     assert 0 < sum(needed) <= written
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failing", [0, 1, 5, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 200])
 def test_a_full_disk_proves_nothing(failing: int) -> None:
     """If some write to a temporary file fails, the check ends without an answer and with the reason."""

@@ -104,6 +104,7 @@ def test_a_search_needs_no_compiler() -> None:
     assert done.stdout == "set()\n"
 
 
+@pytest.mark.slow
 def test_without_machine_code_the_search_is_slow(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture
 ) -> None:

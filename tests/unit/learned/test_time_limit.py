@@ -53,7 +53,7 @@ def all_are_counted(s: Network) -> Claims:
 NETWORK = System(Network(), components=[nodes], properties=[all_are_counted], symmetric=[Node])
 
 
-@pytest.mark.parametrize("seconds", [10, pytest.param(600, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seconds", [10, 600])
 @pytest.mark.parametrize(
     ("owner", "name", "symmetry"),
     [

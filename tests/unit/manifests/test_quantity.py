@@ -109,6 +109,7 @@ def test_rounding_up_never_loses_a_part(number):
     assert 0 <= memory_bytes(f"{number:f}") - exact < 1
 
 
+@pytest.mark.slow
 @given(st.text(max_size=20) | st.from_regex(r"[+-]?[0-9.]{1,8}[eEmkKMGi+-]{0,3}[0-9]{0,4}", fullmatch=True))
 def test_any_text_is_parsed_or_refused(text):
     """The parser never fails with another exception than ValueError."""

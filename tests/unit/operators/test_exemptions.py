@@ -5,8 +5,9 @@ from support.operators.checking import answers, happened, new
 
 from clusterproof.operators import apply, delete, edit, wait
 
+pytestmark = pytest.mark.slow
 
-@pytest.mark.slow
+
 def test_custom_kind_does_not_hide_its_namesake(kopf_system):
     """The ConfigMap that the operator makes for a custom one keeps its first size."""
     source = """
@@ -31,7 +32,6 @@ def test_handlers_that_change_nothing_are_not_proved(kopf_system):
     assert "KeyError: 'port'" in answers(kopf_system(source, [new()]))["same-end"].reason
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("entries", "is_left"), [("{}", False), ("{name: 'gone'}", True), ("{f'{name}_port': '1'}", True)]
 )
@@ -54,7 +54,6 @@ def test_shared_object_may_stay_without_the_deleted_name(kopf_system, entries, i
     assert ("deletion-completes" in answers(kopf_system(source, [new(), delete("Thing/x")], faults={}))) == is_left
 
 
-@pytest.mark.slow
 def test_deletion_that_harms_a_living_object_is_found(kopf_system):
     """The other thing still needs the shared object."""
     source = """
@@ -73,7 +72,6 @@ def test_deletion_that_harms_a_living_object_is_found(kopf_system):
     assert "ConfigMap/common is missing" in happened(system, "history-does-not-matter")
 
 
-@pytest.mark.slow
 def test_thread_of_a_pool_lacks_the_context_of_the_handler(kopf_system):
     """kopf finds the owner in a context variable."""
     source = """
@@ -87,7 +85,6 @@ def test_thread_of_a_pool_lacks_the_context_of_the_handler(kopf_system):
     assert "LookupError" in happened(kopf_system(source, [new()], faults={}), "comes-to-rest")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("between", [[], [wait(60)]])
 def test_edit_of_a_child_does_not_excuse_a_later_edit(kopf_system, between):
     """The user must wait for the child, but the operator still has to follow the new size."""
@@ -101,7 +98,6 @@ def test_edit_of_a_child_does_not_excuse_a_later_edit(kopf_system, between):
     assert ".data.size" in happened(kopf_system(source, user, faults={}), "history-does-not-matter")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_existing", [False, True])
 def test_hasty_user_does_not_excuse_a_lost_update(kopf_system, is_existing):
     """If the operator sees the creation and the edit as one, it writes no status either."""
@@ -124,7 +120,6 @@ def test_hasty_user_does_not_excuse_a_lost_update(kopf_system, is_existing):
     assert "Thing/x .status" in happened(system, "same-end")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("change", "may_wait"), [({"status": {"ip": "a"}}, True), ({"spec": {"ip": "a"}}, False)])
 def test_handler_may_wait_for_the_status_of_its_object(kopf_system, change, may_wait):
     """A step that sets a status stands in for another controller, such as that of a load balancer."""
@@ -141,7 +136,6 @@ def test_handler_may_wait_for_the_status_of_its_object(kopf_system, change, may_
     ) == may_wait
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("child", "is_left"), [("report", False), ("x-login", True)])
 def test_child_of_a_living_owner_may_stay(kopf_system, child, is_left):
     """It stays on purpose, unless it is named after the deleted object."""
@@ -158,7 +152,6 @@ def test_child_of_a_living_owner_may_stay(kopf_system, child, is_left):
     assert ("deletion-completes" in answers(system)) == is_left
 
 
-@pytest.mark.slow
 def test_user_may_end_a_pod_before_it_is_ready(kopf_system):
     """Its status then lacks what the kubelet would have written."""
     source = """

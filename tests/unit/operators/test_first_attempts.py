@@ -23,6 +23,7 @@ def system(tmp_path):
     return made
 
 
+@pytest.mark.slow
 def test_one_message_names_all_that_is_missing(system):
     """Trial runs follow the advice, up to the function that cannot use an invented answer."""
     source = f"""
@@ -86,6 +87,7 @@ def test_operator_that_only_fails_is_not_proved(system, work, says):
     assert says in result.reason
 
 
+@pytest.mark.slow
 def test_empty_input_proves_nothing(system):
     """The printed line for a missing object has only its name."""
     source = f"""

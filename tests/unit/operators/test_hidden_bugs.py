@@ -196,6 +196,7 @@ def test_cached_function_remembers_until_a_crash():
     assert [*answers(system_of(draws, [new()], faults=CRASH))] == ["no-data-is-lost"]
 
 
+@pytest.mark.slow
 def test_random_value_from_the_import_prevents_a_proof_with_crashes(tmp_path):
     """A restart would draw it again, so the user has to say that it does not matter."""
     file = tmp_path / "instance.py"
@@ -354,6 +355,7 @@ def in_namespace(namespace):
     return apply({**Thing, "metadata": {"name": "x", "namespace": namespace}})
 
 
+@pytest.mark.slow
 def test_copy_in_the_default_namespace_is_compared():
     """An object in `default` is not mistaken for the one with its name in the scenario's namespace."""
 

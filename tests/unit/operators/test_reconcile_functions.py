@@ -459,6 +459,7 @@ def test_workers_overlap():
     assert [[*answers(each)] for each in systems] == [[], ["same-end"]]
 
 
+@pytest.mark.slow
 def test_lost_calls_time_out():
     """A lost reply raises an error although the object was created."""
 

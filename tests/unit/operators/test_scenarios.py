@@ -13,6 +13,7 @@ from clusterproof.operators import apply, delete, edit
 SOURCE = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a", "namespace": "default"}}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_applied", [True, False])
 def test_copy_in_another_namespace_is_left_behind(is_applied):
     """The copy has the name of the deleted object, so it once counted as that object."""
@@ -27,6 +28,7 @@ def test_copy_in_another_namespace_is_left_behind(is_applied):
     assert "ConfigMap/kube-public/a is left behind" in happened(system, "deletion-completes")
 
 
+@pytest.mark.slow
 def test_child_in_an_older_version_is_collected():
     """The model cannot convert an autoscaler of v1 to v2."""
     spec = {"maxReplicas": 2, "scaleTargetRef": {"kind": "Deployment", "name": "a"}}

@@ -67,6 +67,7 @@ def test_printed_line_gives_a_verdict(system, statement):
     assert any("makes ConfigMap/x" in each for each in replaced.assumptions)
 
 
+@pytest.mark.slow
 def test_library_function_is_replaced_during_the_import(system):
     """A connection that the module opens does not keep it from being checked."""
     source = """
@@ -226,6 +227,7 @@ def test_verdict_names_the_branch_that_anything_hides(system):
     assert any("one branch" in each and "has_bucket" in each for each in assumptions)
 
 
+@pytest.mark.slow
 def test_missing_kind_of_the_dynamic_client_proves_nothing(system):
     """The operator gives up without the kind, so none of its real work would be checked."""
     source = """

@@ -8,6 +8,8 @@ from support.operators.checking import answers, happened, new, visible_answers
 from clusterproof.checker.check import check_system
 from clusterproof.operators import delete, edit
 
+pytestmark = pytest.mark.slow
+
 ARRIVE = "outside-calls-arrive"
 START = """
     import asyncio, contextlib, json, sqlite3, subprocess, time, requests
@@ -38,7 +40,6 @@ CALLS = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("call", CALLS)
 def test_write_that_a_crash_skips_is_found(system, call):
     """The child is taken as a sign that the service has got its call."""
@@ -48,7 +49,6 @@ def test_write_that_a_crash_skips_is_found(system, call):
     assert visible_answers(system(f"ensure(name)\n{call}")) == {}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("call", CALLS)
 def test_swallowed_failure_of_a_write_is_found(system, call):
     """The handler succeeds, so kopf never repeats it."""
@@ -58,7 +58,6 @@ def test_swallowed_failure_of_a_write_is_found(system, call):
     assert visible_answers(system(swallows, faults={"lose-reply": 1})) == {}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("method", ["grant", "update", "replace"])
 def test_skipped_call_is_found_whatever_its_name(system, method):
     """A client may have a method that dicts or texts have, too."""
@@ -67,7 +66,6 @@ def test_skipped_call_is_found_whatever_its_name(system, method):
     assert f"client.{method}" in happened(system(body), ARRIVE)
 
 
-@pytest.mark.slow
 def test_writes_from_one_line_are_told_apart(system):
     """A later call with other arguments does not make up for a lost one."""
     body = """
@@ -79,7 +77,6 @@ def test_writes_from_one_line_are_told_apart(system):
     assert "connect().add" in happened(system(body, faults={"lose-request": 1}), ARRIVE)
 
 
-@pytest.mark.slow
 def test_random_arguments_may_differ_in_a_repetition(system):
     """The second attempt has another password and another time."""
     body = "import secrets\nconnect().add(name, secrets.token_hex(), int(time.time()))\nensure(name)"
@@ -87,7 +84,6 @@ def test_random_arguments_may_differ_in_a_repetition(system):
     assert verdicts(system(body, faults={"crash": 1, "lose-request": 1}))[ARRIVE] == "PROVED"
 
 
-@pytest.mark.slow
 def test_write_that_may_be_lost_can_be_ignored(system):
     """The name is that of the trace."""
     body = "with contextlib.suppress(Exception):\n    connect().notify(name)\nconnect().add(name)\nensure(name)"
@@ -95,7 +91,6 @@ def test_write_that_may_be_lost_can_be_ignored(system):
     assert visible_answers(system(body, faults={"lose-request": 1}, ignore=["connect().notify"])) == {}
 
 
-@pytest.mark.slow
 def test_question_with_a_fallback_is_no_write(system):
     """A call whose result the code reads never fails."""
     body = """
@@ -107,7 +102,6 @@ def test_question_with_a_fallback_is_no_write(system):
     assert visible_answers(system(body, faults={"lose-request": 1})) == {}
 
 
-@pytest.mark.slow
 def test_user_who_does_not_wait_is_owed_nothing(system):
     """The operator need not send a size that it has never seen."""
     user = [new(), edit("Thing/x", spec={"size": 2}), edit("Thing/x", spec={"size": 3}), delete("Thing/x")]
@@ -115,7 +109,6 @@ def test_user_who_does_not_wait_is_owed_nothing(system):
     assert verdicts(system('connect().resize(spec["size"])', user, 'on.update("things")'))[ARRIVE] == "PROVED"
 
 
-@pytest.mark.slow
 def test_write_about_an_unready_workload_is_not_owed(system):
     """Without a fault, the claim may be bound before the operator looks."""
     body = """
@@ -131,7 +124,6 @@ def test_write_about_an_unready_workload_is_not_owed(system):
     assert verdicts(system(body, faults={}))[ARRIVE] == "PROVED"
 
 
-@pytest.mark.slow
 def test_only_the_writes_are_proved_if_all_work_is_outside(system):
     """The other properties compare states, and that of the service is unknown."""
     found = verdicts(system("connect().add(name)"))
@@ -140,7 +132,6 @@ def test_only_the_writes_are_proved_if_all_work_is_outside(system):
     assert {*found.values()} == {"UNDETERMINED"}
 
 
-@pytest.mark.slow
 def test_trace_shows_no_arguments_of_a_function(system):
     """They may come from a Secret."""
     result = answers(system("if name not in maps():\n    ensure(name)\n    connect().login('hunter2')"))[ARRIVE]
@@ -148,7 +139,6 @@ def test_trace_shows_no_arguments_of_a_function(system):
     assert "hunter2" not in repr(result.traces[0].why)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "condition",
     [
@@ -176,7 +166,6 @@ def test_guesses_lead_to_the_work(system, condition, otherwise):
     assert any("are guesses" in each for each in made.assumptions)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "loop",
     ["while connect().state() != 'up':\n    time.sleep(1)", "page = connect()\nwhile page:\n    page = page.next"],
@@ -186,7 +175,6 @@ def test_loop_on_an_invented_answer_ends(system, loop):
     assert visible_answers(system(f"{loop}\nensure(name)")) == {}
 
 
-@pytest.mark.slow
 def test_guess_does_not_hide_a_missing_stand_in(system):
     """The other branch would avoid the program."""
     body = "ensure(name)\nif connect().is_new():\n    subprocess.run(['psql'])"
@@ -194,7 +182,6 @@ def test_guess_does_not_hide_a_missing_stand_in(system):
     assert "program:psql" in answers(system(body))["same-end"].reason
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("first", "second"),
     [
@@ -224,7 +211,6 @@ def test_no_call_stands_for_another(system, first, second):
     assert visible_answers(system(body.replace("CAUGHT", "KeyError"), faults=faults | {"crash": 1})) == {}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("call", ["asyncio.to_thread(client.add, name)", "asyncio.wait_for(client.add(name), 5)"])
 def test_call_through_asyncio_can_be_lost(kopf_system, call):
     """The wrapper passes the result on, and the handler drops it."""
@@ -240,7 +226,6 @@ def test_call_through_asyncio_can_be_lost(kopf_system, call):
     assert "never arrives" in happened(made, ARRIVE)
 
 
-@pytest.mark.slow
 def test_skipped_assignment_is_found(system):
     """A client may look like a dict."""
     body = "store = connect()\nif name not in maps():\n    ensure(name)\n    store[name] = 1"
@@ -248,7 +233,6 @@ def test_skipped_assignment_is_found(system):
     assert "store[key]" in happened(system(body), ARRIVE)
 
 
-@pytest.mark.slow
 def test_lost_call_of_a_database_raises_its_own_error(system):
     """Operators catch that, and not TimeoutError."""
     body = "with contextlib.suppress(sqlite3.Error):\n    sqlite3.connect('db').execute('INSERT')"
@@ -257,7 +241,6 @@ def test_lost_call_of_a_database_raises_its_own_error(system):
     assert "never arrives" in happened(made, ARRIVE)
 
 
-@pytest.mark.slow
 def test_call_may_arrive_through_another_variable(system):
     """The code that recovers has its own client."""
     body = """
@@ -272,7 +255,6 @@ def test_call_may_arrive_through_another_variable(system):
     assert visible_answers(system(body)) == {}
 
 
-@pytest.mark.slow
 def test_guess_does_not_avoid_work_because_of_a_logged_error(system):
     """The branch with the bug also logs an exception that has nothing to do with the answer."""
     body = """
@@ -288,7 +270,6 @@ def test_guess_does_not_avoid_work_because_of_a_logged_error(system):
     assert "ConfigMap/tls-" in happened(system(body), "same-end")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("fields", ['"stringData": connect().keys()', '"immutable": connect().a, "type": connect().b'])
 def test_invented_value_gets_the_type_of_its_field(system, fields):
     """The API server wants a map or a truth value there."""
@@ -297,7 +278,6 @@ def test_invented_value_gets_the_type_of_its_field(system, fields):
     assert visible_answers(system(body, faults={})) == {}
 
 
-@pytest.mark.slow
 def test_status_code_is_guessed(system):
     """Some services answer a POST with 201."""
     body = "assert requests.post('https://db.example.com/users').status_code == 201\nensure(name)"
@@ -305,7 +285,6 @@ def test_status_code_is_guessed(system):
     assert visible_answers(system(body, faults={})) == {}
 
 
-@pytest.mark.slow
 def test_client_in_a_variable_may_be_anything(kopf_system):
     """It is not called first."""
     source = """
@@ -321,7 +300,6 @@ def test_client_in_a_variable_may_be_anything(kopf_system):
     assert "cloud.buckets.add" in happened(kopf_system(source, [new()], outside={"cloud": "anything"}), ARRIVE)
 
 
-@pytest.mark.slow
 def test_operator_that_only_reads_and_changes_nothing_is_not_proved(system):
     """The invented answer has led it past its work."""
     found = verdicts(
@@ -331,7 +309,6 @@ def test_operator_that_only_reads_and_changes_nothing_is_not_proved(system):
     assert {*found.values()} == {"UNDETERMINED"}
 
 
-@pytest.mark.slow
 def test_call_for_one_object_does_not_pay_for_another(system):
     """The arguments are no plain data, so the calls look alike."""
     body = "if name not in maps():\n    ensure(name)\n    connect().add(object())"
@@ -340,7 +317,6 @@ def test_call_for_one_object_does_not_pay_for_another(system):
     assert "add at" in happened(system(body, [edit("Thing/a", spec={"size": 2})], existing=existing), ARRIVE)
 
 
-@pytest.mark.slow
 def test_arguments_may_change_in_a_retry(system):
     """The body then has kopf's record of the failure."""
     body = "connect().add(dict(_['body']), attempt=_['retry'])\nensure(name)"
@@ -348,7 +324,6 @@ def test_arguments_may_change_in_a_retry(system):
     assert visible_answers(system(body, faults={"lose-request": 1})) == {}
 
 
-@pytest.mark.slow
 def test_error_before_any_answer_is_a_finding(system):
     """No stand-in can have caused it."""
     made = system("for each in spec.get('zones'):\n    connect().add(each)", outside={"connect": "anything"}, faults={})
@@ -356,7 +331,6 @@ def test_error_before_any_answer_is_a_finding(system):
     assert "TypeError" in happened(made, "comes-to-rest")
 
 
-@pytest.mark.slow
 def test_loop_that_reads_an_invented_answer_is_no_finding(system):
     """The real registry would have the image after the first build."""
     body = """
@@ -370,7 +344,6 @@ def test_loop_that_reads_an_invented_answer_is_no_finding(system):
     )
 
 
-@pytest.mark.slow
 def test_lacking_await_is_not_blamed_on_an_answer(system):
     """No answer makes a coroutine."""
     assert "coroutine" in happened(system('connect().execute("a")\nensure(asyncio.sleep(0)["name"])'), "comes-to-rest")
@@ -394,7 +367,6 @@ def test_function_that_uses_a_client_is_not_proposed_for_replacement(kopf_system
     assert "store" not in reason
 
 
-@pytest.mark.slow
 def test_guesses_go_on_until_the_cluster_shows_the_work(system):
     """The branch that only writes a log to the service would leave the child unchecked."""
     body = """

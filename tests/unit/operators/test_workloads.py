@@ -5,6 +5,8 @@ from support.operators.checking import answers, happened, new, system_of
 
 from clusterproof.operators import delete, edit
 
+pytestmark = pytest.mark.slow
+
 RELEASE = [new(image="v1"), edit("Thing/x", spec={"image": "v2"})]
 ON_DELETE = {"updateStrategy": {"type": "OnDelete"}}
 PARTITION = {"updateStrategy": {"rollingUpdate": {"partition": 1}}}
@@ -46,7 +48,6 @@ def seen_states(reconcile, user, kind):
     return seen
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "spec", "hangs"),
     [
@@ -72,7 +73,6 @@ def test_waiting_for_an_update_that_never_comes(kind, spec, hangs):
     assert "not rolled out" in happened(system, "comes-to-rest") if hangs else answers(system) == {}
 
 
-@pytest.mark.slow
 def test_operator_that_deletes_old_pods_is_proved():
     """With OnDelete, a deleted pod comes back with the new template."""
 
@@ -86,7 +86,6 @@ def test_operator_that_deletes_old_pods_is_proved():
     assert answers(system_of(reconcile, RELEASE, owns=["StatefulSet"], faults={"crash": 1})) == {}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "extra", "expected", "updated"),
     [
@@ -105,7 +104,6 @@ def test_pods_after_a_release_with_one_more_replica(kind, extra, expected, updat
     assert (expected, updated) in seen
 
 
-@pytest.mark.slow
 def test_resumed_deployment_becomes_available():
     """A Deployment that was created paused has no pods until it is resumed."""
     user = [new(image="v1", extra={"paused": True}), edit("Thing/x", spec={"extra": {"paused": False}})]
@@ -115,7 +113,6 @@ def test_resumed_deployment_becomes_available():
         assert all((pods, [each["status"] for each in status["conditions"]]) == expected for pods, status in seen)
 
 
-@pytest.mark.slow
 def test_lost_template_prevents_a_proof():
     """The model does not guess the pod that comes back below a partition, if no other pod has its template."""
     user = [*RELEASE, delete("Pod/x-0")]
@@ -136,7 +133,6 @@ def test_job_without_parallelism_does_not_complete():
     assert "not done" in happened(system_of(reconcile, [new()], faults={}), "comes-to-rest")
 
 
-@pytest.mark.slow
 def test_new_stateful_set_adopts_orphans():
     """A StatefulSet counts and updates the pods that its predecessor has left."""
     spec = {"containers": [{"name": "c", "image": "v0"}]}
@@ -150,14 +146,12 @@ def test_new_stateful_set_adopts_orphans():
     assert answers(system_of(applies("StatefulSet"), RELEASE[:1], **arguments)) == {}
 
 
-@pytest.mark.slow
 def test_invariant_sees_pods_that_the_operator_never_reads():
     """An invariant about pods is not proved merely because the model has left them out."""
     system = system_of(applies("Deployment"), RELEASE[:1], invariants=[lambda each: len(images(each)) < 2], faults={})
     assert [*answers(system)] == ["lambda"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("reference", "triggers"),
     [({"controller": True}, True), ({}, False), ({"controller": True, "apiVersion": "other.example/v1"}, False)],
@@ -175,7 +169,6 @@ def test_owns_follows_only_the_controller(reference, triggers):
     assert (answers(system_of(reconcile, user, owns=["ConfigMap"], faults={"crash": 1})) == {}) == triggers
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("result", "again"), [(5, True), (-5, False), ({"requeue_after": -5}, False)])
 def test_negative_delay_is_no_requeue(result, again):
     """As in controller-runtime, a deadline that has passed asks for no further call."""
@@ -189,7 +182,6 @@ def test_negative_delay_is_no_requeue(result, again):
     assert (answers(system_of(reconcile, user, faults={"crash": 1})) == {}) == again
 
 
-@pytest.mark.slow
 def test_deployment_counts_its_rollouts():
     """The annotation with the revision is there for the operator, and is no difference between runs."""
     seen = set()

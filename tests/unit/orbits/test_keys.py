@@ -44,6 +44,7 @@ def test_who_mixes_who_is_sorted_and_who_is_permuted():
     assert (tangled.unordered, tangled.ordered, len(tangled.renamings)) == ((), (), 12)
 
 
+@pytest.mark.slow
 def test_too_many_renamings_are_cut():
     """With too many permutations, fewer ids count as interchangeable."""
     system = symmetric_system(recipe("hold", tangled=True, guests=5))
@@ -54,6 +55,7 @@ def test_too_many_renamings_are_cut():
     assert not merging_for(system, max_renamings=1).permuted
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("system", [two_phase_commit.system(3), mini_cluster.system(p=2)], ids=["2pc", "cluster"])
 def test_renamed_rows_have_the_same_fingerprint(system):
     """Every renaming of a row has the same fingerprint as the row, with any seed."""

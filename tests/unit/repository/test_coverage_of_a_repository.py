@@ -82,6 +82,7 @@ def test_a_chart_beside_its_manifests_is_a_variant():
     assert replicas(read({}, values=("../mine.yaml",)))["shop/shop-shop"] == 3
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_name_alone_makes_no_variant():
     """A chart whose workload has another image is another application."""

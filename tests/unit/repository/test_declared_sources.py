@@ -204,6 +204,7 @@ def test_mistakes_have_a_line(drill, text, says):
     assert (code, says in said) == (2, True), said
 
 
+@pytest.mark.slow
 def test_a_file_with_only_answers(drill):
     """The folder is then still searched, and the answers count."""
     write({OWN: "accept: any<=for good", "k8s/web.yaml": workload("web")})

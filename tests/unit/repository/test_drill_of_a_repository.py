@@ -78,6 +78,7 @@ def test_a_service_that_never_answers_fails_with_any_event(drill):
     assert drill("-f", ".", event="container-crash")[0] == 1
 
 
+@pytest.mark.slow
 def test_a_missing_key_stops_a_workload(drill):
     """A container that needs a key which its ConfigMap lacks never starts."""
     variable = "        env: [{name: A, valueFrom: {configMapKeyRef: {name: a, key: b}}}]\n        readinessProbe:"

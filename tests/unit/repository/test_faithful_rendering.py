@@ -314,6 +314,7 @@ def test_the_values_of_a_helm_release(spec, expected):
     )
 
 
+@pytest.mark.slow
 @needs_helm
 def test_target_paths_are_read_like_set():
     """The parser of keys and values agrees with the installed helm."""

@@ -30,6 +30,7 @@ from unit.repository.repositories import (
 )
 
 
+@pytest.mark.slow
 def test_flux_deploys_one_cluster():
     """Only what the chosen cluster names is read, whatever its folder is called."""
     files = {f"apps/{name}/app.yaml": workload(name) for name in ("web", "staging", "retired", "toy")}

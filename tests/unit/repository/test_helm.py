@@ -75,6 +75,7 @@ def test_a_chart_that_needs_values():
     assert "set a password; give its values with --values FILE" in missing.advice
 
 
+@pytest.mark.slow
 def test_charts_that_ask_for_kinds():
     """A chart that chooses an apiVersion by the kinds of the cluster gets the current one."""
     version = '{{ if .Capabilities.APIVersions.Has "policy/v1/PodDisruptionBudget" }}v1{{ else }}v1beta1{{ end }}'
@@ -112,6 +113,7 @@ def test_remote_charts_are_fetched_only_on_request(server):
     assert place(found, "b-db", replicas=3) == "web.replicas flux/b.yaml:5"
 
 
+@pytest.mark.slow
 def test_links_that_leave_the_repository_are_not_followed(repository):
     """A template cannot print a file of the user's through a link."""
     (repository.parent / "private").write_text("secret")

@@ -46,6 +46,7 @@ def test_every_example_in_the_comments_is_valid(drill):
     assert drill("--placements", "0")[0] in (0, 1)
 
 
+@pytest.mark.slow
 def test_each_environment_gets_its_sources(drill):
     """Production comes first, and the Applications of other environments are excluded."""
     files = {f"envs/{name}/web.yaml": workload("web") for name in ("dev", "prod")}

@@ -13,6 +13,7 @@ BASE = {"base/kustomization.yaml": "resources: [web.yaml]\n", "base/web.yaml": w
 PATCH = "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\nspec:\n  replicas: 1\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("overlay", "expected"),
     [

@@ -122,14 +122,8 @@ def test_a_host_from_a_secret_gets_a_stand_in(capsys):
     "words",
     [
         ["drill", "-f", ".", "--event", "container-crash"],
-        pytest.param(
-            ["check", "-f", ".", "--fault", "crash-container=1", "--property", "service-available"],
-            marks=pytest.mark.slow,
-        ),
-        pytest.param(
-            ["check", "-f", "templates/web.yaml", "--fault", "crash-container=1", "--property", "service-available"],
-            marks=pytest.mark.slow,
-        ),
+        ["check", "-f", ".", "--fault", "crash-container=1", "--property", "service-available"],
+        ["check", "-f", "templates/web.yaml", "--fault", "crash-container=1", "--property", "service-available"],
         ["drill", "-f", "-", "--event", "container-crash"],
     ],
 )

@@ -93,6 +93,7 @@ def test_a_manifest_with_the_suffix_of_a_template():
     assert omitted(read({"k8s/production.tmpl": workload("web")})) == [("template folder", "k8s", "other tool")]
 
 
+@pytest.mark.slow
 @needs_kustomize
 def test_overlays_that_make_other_kinds_of_one_workload(drill):
     """They are alternatives, although no object of one has the kind and name of an object of the other."""
@@ -117,6 +118,7 @@ def test_files_that_each_have_the_whole_application():
     assert replicas(read({}, environment="k8s/b.yaml")) == {"web": 3, "db": 1, "cache": 4}
 
 
+@pytest.mark.slow
 @needs_helm
 def test_a_chart_beside_manifests_with_the_name_of_its_release():
     """The name of the release does not hide that both have the same workload."""
@@ -137,6 +139,7 @@ def test_clusters_are_not_mixed(is_bootstrapped):
     assert {*replicas(read(files))} == ({"east"} if is_bootstrapped else {"east", "loose"})
 
 
+@pytest.mark.slow
 def test_a_mirror_with_another_name(drill):
     """A URL is taken for this repository if a deep path exists here, and the report says so."""
     write({".git/config": "url = /mirrors/17.git", "apps/web/a.yaml": workload("web"), "db/a.yaml": workload("db")})

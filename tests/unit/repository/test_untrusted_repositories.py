@@ -264,6 +264,7 @@ def test_sigterm_leaves_nothing_behind(tmp_path):
     assert [each.name for each in (tmp_path / "scratch").iterdir()] == [".keep"]
 
 
+@pytest.mark.slow
 @needs_kustomize
 def test_the_border_without_git(capsys):
     """`-k` reads the bases of a folder, as kustomize does, and `-f` stays inside the folder."""
