@@ -158,7 +158,7 @@ def _false_since(trace: Trace) -> list[str]:
     """Since when the claim is false, if the system has no better explanation."""
     if trace.kind in SAFETY_KINDS:
         return [f"this is false after step {len(trace.steps)}" if trace.steps else "this is false at the start"]
-    endings = {"leads_to": "this never happens", "again_and_again": "this stops happening"}
+    endings = {"leads_to": "`given` holds, and `then` never follows", "again_and_again": "this stops happening"}
     return [endings.get(trace.kind, "this does not become true permanently")]
 
 

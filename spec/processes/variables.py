@@ -96,7 +96,7 @@ class Variables:
             self._source.refuse(node, f"{what}, and may have no value there", "an assignment before the first label")
         hint = self._declared(name)
         if hint is None:
-            self._source.refuse(node, f"{what}, so it needs a type", f"it as in `{name}: int = ...`")
+            self._source.refuse(node, f"{what}, so it needs a type", f"`{name}: YourType = ...`")
         if hint == Serial:
             self._source.refuse(node, f"{what}, so it holds a copy of a serial number", f"{name}: HeldSerial")
         if any((typing.get_origin(each) or each) in _CHANGING for each in types_in(hint)):

@@ -69,7 +69,7 @@ def test_one_line_says_that_only_a_loss_fails_the_run(ask: Ask) -> None:
     code, report = ask(together, "--node=n1")
 
     assert (code, report.startswith("You can drain n1")) == (1, True)
-    assert "The exit code is 1 only for an outage when n1 reboots or n1 is lost." in report
+    assert "This run still fails, for an outage when n1 reboots or n1 is lost. --event upgrade" in report
 
 
 def test_an_accepted_outage_does_not_forbid_the_drain(ask: Ask) -> None:

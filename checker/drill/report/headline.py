@@ -63,12 +63,13 @@ def _never_ends(rows: Sequence[ServiceResult], event: Event, names: Mapping[str,
 
 def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str], *, is_alone: bool) -> str:
     """An event and the rows that it takes down, to follow "when". is_alone: whether the table has no other row."""
-    verb = "can be" if event.strikes != "all" and not is_alone else "are" if len(down) > 1 else "is"
     outcomes = [row.outcomes[event.name] for row in down]
     seconds, until = how_long(outcomes)
-    endless = f", and {sum(each.grade is Grade.NEVER for each in outcomes)} of them" if seconds and until else ""
-    who = some_names(names[row.name] for row in down)
-    text = f"{circumstances(event, outcomes)}, {who} {verb} down{seconds}{endless}{until}"
+    endless = [names[row.name] for row in down if seconds and row.outcomes[event.name].grade is Grade.NEVER]
+    who = [names[row.name] for row in down if names[row.name] not in endless]
+    verb = "can be" if event.strikes != "all" and not is_alone else "are" if len(who) > 1 else "is"
+    others = f", and {some_names(endless)}" if endless else ""
+    text = f"{circumstances(event, outcomes)}, {some_names(who)} {verb} down{seconds}{others}{until}"
     if len(down) == 1 and outcomes[0].fails_with:
         text += f", together with {some_names(names[name] for name in outcomes[0].fails_with)}"
     return text

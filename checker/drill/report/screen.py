@@ -231,7 +231,7 @@ class Screen:
         is_real = any(note.rule == "date" for note in self._result.notes) and number <= limits["stories"]
         commands = commands_for(finding.row, self._result.only_nodes) if self._is_full or is_real else ()
         if code := self._code("\n".join(commands)):
-            yield from (*self._paragraph("To repeat it on staging:", indent=INDENT), *code)
+            yield from (*self._paragraph("To try its rollout or drain on staging:", indent=INDENT), *code)
         if others and self._is_full:
             yield from self._paragraph(f"The same holds for {series(others)}.", indent=INDENT)
 

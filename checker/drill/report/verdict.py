@@ -139,7 +139,8 @@ class _Verdict:
             events = " or ".join(each.says for each in result.events if each.name in later)
             is_now = not events or any(result.by_name[name].broken for name, _ in hit)
             why = ["what is wrong now"] * is_now + [f"an outage when {events}"] * bool(events)
-            yield f"The exit code is 1 only for {', and for '.join(why)}."
+            alone = " --event upgrade judges the drain alone." * (not is_now)
+            yield f"This run still fails, for {', and for '.join(why)}.{alone}"
         yield from coverage_lines(result.coverage) if result.coverage.omitted else ()
         unchecked = joined(self._notes(*BLIND_SPOTS, assumptions.unknown_owner))
         yield from (f"Not checked: {says(*group)}" for group in unchecked)

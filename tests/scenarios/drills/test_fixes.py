@@ -305,7 +305,7 @@ def test_pods_that_tolerate_everything() -> None:
 @pytest.mark.parametrize(
     ("container", "pod", "key", "words"),
     [
-        (REDIS, {"volumes": [{"name": "data", "emptyDir": {}}]}, "question", "cost the data"),
+        (REDIS, {"volumes": [{"name": "data", "emptyDir": {}}]}, "question", "lose the data"),
         ({}, HOST_PATH, "question", "?"),
         (
             REDIS,

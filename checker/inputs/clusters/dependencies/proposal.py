@@ -16,7 +16,7 @@ from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 HEADER = f"""\
 # What your workloads need. Confirm a guess by leaving its line; strike it out by writing `{NOTHING}`.
 # A Service is needed for: requests, readiness, liveness, start.
-# Save this as needs.yaml, and run: clusterproof drill needs.yaml -f ..."""
+# Put this into your clusterproof.yaml. Or save it as needs.yaml, and run: clusterproof drill needs.yaml -f ..."""
 _IMPLICIT = (Origin.DNS, Origin.WEBHOOK)
 """These dependencies follow from the others and from the cluster, so the user need not confirm them."""
 

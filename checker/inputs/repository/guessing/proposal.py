@@ -144,7 +144,7 @@ class _Proposer:
         scripts = [each for each in self.search.values.recipes if not each.is_documentation]
         if not runs_pods or is_near or self._recipe_of(paths, scripts):
             return ""
-        return "it lies apart from the main part, and no script names it"
+        return "most workloads are in another top-level folder, and no script names this"
 
     def _recipe_of(self, paths: Sequence[Path | None], recipes: Sequence[Recipe]) -> Recipe | None:
         top = self.search.workspace.folder

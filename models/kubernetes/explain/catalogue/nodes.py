@@ -107,7 +107,7 @@ def leave_early(target: Target) -> Fix | None:
     if spec.tolerations:
         what_to_do += ", with these in front of the other tolerations"
     if written.has_host_path or (target.twice.answer is Twice.HAS_DATA and not written.claims):
-        question = "may a reboot of its worker cost the data in its pod? The pod is then replaced."
+        question = "may it lose the data in its pod? With this fix, a reboot of its worker replaces the pod."
     return attrs.evolve(found, shown={"tolerations": short}).saying(what_to_do, question)
 
 
