@@ -305,8 +305,9 @@ def test_pods_that_tolerate_everything() -> None:
 @pytest.mark.parametrize(
     ("container", "pod", "key", "words"),
     [
-        (REDIS, {"volumes": [{"name": "data", "emptyDir": {}}]}, "question", "lose the data"),
-        ({}, HOST_PATH, "question", "?"),
+        ({}, {"volumes": [{"name": "data", "emptyDir": {}}]}, "question", "lose the data in its emptyDir,"),
+        ({}, HOST_PATH, "question", "lose the data in its hostPath,"),
+        (REDIS, {}, "question", "lose the data in its pod,"),
         (
             REDIS,
             {"tolerations": [{"key": "a", "operator": "Exists"}]},

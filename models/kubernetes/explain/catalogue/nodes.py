@@ -106,8 +106,9 @@ def leave_early(target: Target) -> Fix | None:
     what_to_do, question = f"evict its pods {SHORT_SECONDS} seconds after their node fails", ""
     if spec.tolerations:
         what_to_do += ", with these in front of the other tolerations"
-    if written.has_host_path or (target.twice.answer is Twice.HAS_DATA and not written.claims):
-        question = "may it lose the data in its pod? With this fix, a reboot of its worker replaces the pod."
+    place = "emptyDir" if written.has_empty_dir else "hostPath" if written.has_host_path else ""
+    if place or (target.twice.answer is Twice.HAS_DATA and not written.claims):
+        question = f"may it lose the data in its {place or 'pod'}, even when its worker only reboots?"
     return attrs.evolve(found, shown={"tolerations": short}).saying(what_to_do, question)
 
 
