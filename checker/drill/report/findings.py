@@ -208,7 +208,9 @@ class Ranking:
             rows = (row for name in names for row in index.get((event.name, name), ()) if row.name not in names)
             return sorted({row.name: row for row in rows}.values(), key=lambda row: not row.is_address)
 
-        return attrs.evolve(finding, down=reached(self._down), guessed=reached(self._guessed))
+        down = reached(self._down)
+        certain = {row.name for row in down}
+        return attrs.evolve(finding, down=down, guessed=[e for e in reached(self._guessed) if e.name not in certain])
 
     def _lacks_a_probe(self, cell: Cell) -> bool:
         is_outage = cell.event.release != "none" and not cell.outcome.stuck

@@ -65,11 +65,10 @@ def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str],
     """An event and the rows that it takes down, to follow "when". is_alone: whether the table has no other row."""
     outcomes = [row.outcomes[event.name] for row in down]
     seconds, until = how_long(outcomes)
-    endless = [names[row.name] for row in down if seconds and row.outcomes[event.name].grade is Grade.NEVER]
-    who = [names[row.name] for row in down if names[row.name] not in endless]
+    who = [names[row.name] for row in down if not until or row.outcomes[event.name].grade is Grade.NEVER]
     verb = "can be" if event.strikes != "all" and not is_alone else "are" if len(who) > 1 else "is"
-    others = f", and {some_names(endless)}" if endless else ""
-    text = f"{circumstances(event, outcomes)}, {some_names(who)} {verb} down{seconds}{others}{until}"
+    others = f", and {counted(len(down) - len(who), 'other')}" if seconds and until else ""
+    text = f"{circumstances(event, outcomes)}, {some_names(who)} {verb} down{until}{others}{seconds}"
     if len(down) == 1 and outcomes[0].fails_with:
         text += f", together with {some_names(names[name] for name in outcomes[0].fails_with)}"
     return text

@@ -47,7 +47,7 @@ LEAST = {"rows": 2} | dict.fromkeys(
 )
 """The limits with which any report fits: for the lines of a paragraph, and for the items of each list; else 0."""
 WISHES = (
-    *({"lines": each} for each in (2, 3, 6)),
+    *({"lines": each} for each in (2, 3, 6, 9)),
     {"findings": 2, "rows": 3, "risks": 3},
     {"findings": 3, "rows": 4, "now": 3, "refused": 3, "read": 2, "lines": MAX_LINES, "mistakes": 2, "warnings": 1},
     {"rows": 6, "advice": 2, "now": 6, "mistakes": 4, "read": 4, "accepted": 4, "remarks": 1, "findings": MAX_FINDINGS},
@@ -199,7 +199,7 @@ class Screen:
         """The table, and the lines below it."""
         table = self._table(None if self._is_full else self._limits["rows"])
         words = legend(self._rows, table.cells, verbose=self._is_full)
-        words += [f"-v adds {counted(len(table.hidden), 'column')}."] * bool(table.hidden)
+        words += [f"-v adds {series(table.hidden)}."] if table.hidden else []
         return table.lines, [*self._paragraph(" ".join(words)), *self._list("harmless"), *self._list("needs")]
 
     @property
@@ -265,8 +265,9 @@ class Screen:
         yield from (line for group in shown for line in self._paragraph(self._note(group)))
         for group in rest[:1]:  # a title alone would be about every workload
             rule, names = RULES[group[0].rule], subjects(*with_namespaces(group, self._result.namesakes))
-            title = rule.title + f" ({names})" * bool(names) + ("." if group[0].severity is rule.severity else "?")
-            yield from self._more(len(rest), "more warning" if shown else "warning", title)
+            is_certain = group[0].severity is rule.severity  # otherwise the title claims more than the note
+            text = rule.title + f" ({names})" * bool(names) + "." if is_certain else says(*group)
+            yield from self._more(len(rest), "more warning" if shown else "warning", text)
         yield from (*self._list("remarks"), *self._list("accepted"), *self._list("assumptions"))
         if not self._is_full:
             rules = (group[0].rule for group in self._notes(Severity.UNCHECKED))

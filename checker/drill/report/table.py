@@ -24,8 +24,8 @@ class Table:
     lines: Sequence[str] = ()
     cells: Sequence[Outcome] = ()
     """The outcomes that it shows."""
-    hidden: Sequence[Event] = ()
-    """The harmful events for which it has no space."""
+    hidden: Sequence[str] = ()
+    """The harmful events for which it has no space, each with its worst cell."""
 
 
 def harmful(rows: Sequence[ServiceResult], events: Sequence[Event]) -> list[Event]:
@@ -100,8 +100,13 @@ def table_of(
     return Table(
         lines=[line.rstrip() for line in lines[:-1]],
         cells=[each for column in worst for each in column],
-        hidden=[event for event in wanted if event not in columns],
+        hidden=[_at_worst(event, rows) for event in wanted if event not in columns],
     )
+
+
+def _at_worst(event: Event, rows: Group) -> str:
+    worst = max((row.outcomes[event.name] for row in rows), key=_badness)
+    return f"{' '.join(event.heading).strip()} ({cell(worst)})"
 
 
 def _column(heading: Sequence[str], cells: Iterable[str]) -> list[str]:

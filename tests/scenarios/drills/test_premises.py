@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+from itertools import chain
+
 import pytest
 from support.kubernetes.builder import (
     HOSTNAME,
@@ -11,6 +14,7 @@ from support.kubernetes.builder import (
     autoscaler,
     claim,
     disk,
+    env,
     ingress,
     mounts,
     node,
@@ -135,3 +139,28 @@ def test_an_operator_s_object_was_read_and_its_failover_is_assumed() -> None:
 
     assert "was not read" not in found.said
     assert "A failover is assumed to take 1m." in found.said
+
+
+def test_what_certainly_goes_down_is_not_guessed_again() -> None:
+    """The address of web also needs jobs, which is guessed to call web."""
+    calling = app("web", env(JOBS_URL="http://jobs")), app("jobs", env(WEB_URL="http://web"))
+    found = drill_cells("worker-lost", *calling, ingress(), options="--explain web")
+
+    assert "That may take down jobs (jobs names it in WEB_URL)." in found.said
+
+
+def test_a_column_without_space_is_named_with_its_worst_cell() -> None:
+    """An outage at every release must not hide behind a count."""
+    found = drill("", app("web", NO_PROBE | ports(80), pod=mounts("data")), disk(), ingress(), app("db"))
+
+    assert re.search(r"-v adds \w+ \w+ \(DOWN \w+\)", found.said)
+
+
+def test_a_question_among_further_warnings_stays_a_question() -> None:
+    """The title of its rule would say that no policy lets the proxy in."""
+    allowed = [{"from": [{"namespaceSelector": {"matchLabels": {"role": "edge"}}}]}]
+    policy = thing("NetworkPolicy", "edge", "networking.k8s.io/v1", spec={"podSelector": {}, "ingress": allowed})
+    sites = ((app(name), ingress(name, f"{name}.example.com")) for name in "abcde")
+    found = drill_cells("container-crash", policy, *chain(*sites))
+
+    assert "(-v), such as: Does NetworkPolicy/edge let the proxy" in found.said

@@ -66,5 +66,5 @@ def add_readiness_gate(target: Target) -> Fix | None:
         return None
     metadata = {"name": target.workload.metadata.namespace, "labels": dict.fromkeys(target.gate_labels, "enabled")}
     return object_fix({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}).saying(
-        f"label the Namespace with {min(target.gate_labels)}, so that pods wait for their health check"
+        f"label the Namespace with {min(target.gate_labels)}=enabled, so that pods wait for their health check"
     )
