@@ -15,7 +15,9 @@ from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.plan.undeclared_ports import is_side_port
+from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.operators import LEADER
 from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.explain.catalogue import (
     budgets,
@@ -113,6 +115,9 @@ def _target(application: Application, name: str) -> Target:
     ungated = (each for each in application.backends if each.service in services and each.gate == "no")
     tight = [each for each in manifests.resource_quotas if "pods" in each.hard]
     wanted = sum(wanted_pods(each, application.nodes) for each in workloads) if tight else 0
+    has_leader = any(application.failover(each) is not None for each in services.values())
+    for_clients = (each for each in services.values() if not all(map(is_side_port, each.ports)))
+    unmarked = (service_name(each) for each in for_clients if LEADER not in each.metadata.annotations)
     return Target(
         workload=workload,
         written=written,
@@ -124,6 +129,7 @@ def _target(application: Application, name: str) -> Target:
         twice=may_run_twice(application, workload),
         scaler=application.scalers.get(name),
         maker=application.makers.get(name),
+        past_the_leader=[each for each in unmarked if has_leader and each not in application.makers],
         recreated_by=recreated_by(workload),
         shares_a_disk=any(len(users) > 1 and workload in users for users in disk_users(workloads, manifests)),
         webhooks=manifests.webhook_configurations,

@@ -324,6 +324,25 @@ def test_what_leaving_a_lost_worker_early_may_cost(container: Any, pod: Any, key
     assert "other tolerations" not in fixes_for(*HELPED[kind])[kind]["what_to_do"]
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("labels", "port", "marks", "asks"),
+    [
+        ({}, "sql", {}, True),
+        ({"cnpg.io/instanceRole": "primary"}, "sql", {}, False),
+        ({}, "metrics", {}, False),
+        ({}, "sql", {"clusterproof/leader": "false"}, False),
+    ],
+)
+def test_a_second_instance_behind_the_user_s_service(labels: Any, port: str, marks: Any, *, asks: bool) -> None:
+    """Writes would reach the replica, unless the Service selects the leader, is for metrics, or is said to want all."""
+    own = service("sql", {"cnpg.io/cluster": "db", **labels}, marks, ports=[{"name": port, "port": 5432}])
+    found = drill("worker-reboot", postgres(1), own, options=workers(2))
+
+    assert found.kinds("questions" if asks else "changes") == ["more-instances"]
+    assert ("may Service/sql, which selects all instances, lead to a replica?" in found.said) == asks
+
+
 # ---------------------------------------------------------------- quotas
 
 

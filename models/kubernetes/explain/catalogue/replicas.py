@@ -55,6 +55,6 @@ def more_instances(target: Target) -> Fix | None:
     if not isinstance(workload, api.Deployment | api.StatefulSet) or workload.replicas >= maker.safe_replicas:
         return None
     head = head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
-    return object_fix(field_patch(head, maker.replicas_field, maker.safe_replicas)).saying(
-        "let the operator run a second instance"
-    )
+    found = object_fix(field_patch(head, maker.replicas_field, maker.safe_replicas))
+    asked = (f"may {each}, which selects all instances, lead to a replica?" for each in target.past_the_leader)
+    return found.saying("let the operator run a second instance", " And ".join(asked))

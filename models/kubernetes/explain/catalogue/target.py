@@ -100,6 +100,8 @@ class Target:
     scaler: Scaler | None = None
     maker: Maker | None = None
     """The custom object from which an operator makes it."""
+    past_the_leader: Sequence[str] = ()
+    """The user's Services that select all its pods, although only one of them leads."""
     recreated_by: str = ""
     """The annotation that makes each release delete it."""
     shares_a_disk: bool = False
