@@ -220,6 +220,7 @@ def test_python_files_lie_in_packages(checkout: Checkout) -> None:
     assert [checkout.show(folder) for folder in folders if not (folder / "__init__.py").is_file()] == []
 
 
+@pytest.mark.slow
 def test_nobody_imports_a_folder_by_its_name(checkout: Checkout) -> None:
     """The package is imported only as `clusterproof...`; `import spec` would create a second copy of every class."""
     offenders = [
@@ -232,6 +233,7 @@ def test_nobody_imports_a_folder_by_its_name(checkout: Checkout) -> None:
     assert offenders == []
 
 
+@pytest.mark.slow
 def test_imports_go_downward(checkout: Checkout) -> None:
     """A layer imports only lower layers, except for the files that are listed as lazy imports."""
     offenders = [
@@ -246,6 +248,7 @@ def test_imports_go_downward(checkout: Checkout) -> None:
     assert offenders == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("folder", LAYERS)
 def test_folders_are_built_in_layers(checkout: Checkout, folder: str) -> None:
     """Each part of a folder imports only lower parts of the same folder, so that no two parts need each other."""
@@ -263,6 +266,7 @@ def test_folders_are_built_in_layers(checkout: Checkout, folder: str) -> None:
     assert offenders == []
 
 
+@pytest.mark.slow
 def test_no_files_import_each_other(checkout: Checkout) -> None:
     """No file imports itself through other files, not even inside a function or for annotations."""
     modules = checkout.modules()
@@ -276,6 +280,7 @@ def test_no_files_import_each_other(checkout: Checkout) -> None:
     TopologicalSorter(needs).prepare()  # raises CycleError with the files of a circle
 
 
+@pytest.mark.slow
 def test_the_kernel_shares_no_code_with_the_engines(checkout: Checkout) -> None:
     """The kernel imports only itself and the declarations of the language: nothing of `runtime` or the searches."""
     imported = {found.name for file, found in imports_of_the_package(checkout) if file.startswith("checker/kernel/")}
@@ -285,6 +290,7 @@ def test_the_kernel_shares_no_code_with_the_engines(checkout: Checkout) -> None:
     assert [name for name in others if name.startswith(("clusterproof.runtime", "clusterproof.checker"))] == []
 
 
+@pytest.mark.slow
 def test_classes_share_their_repr(checkout: Checkout) -> None:
     """Classes are made by `clusterproof.data_classes`, because attrs' own decorators take longer for each class."""
     offenders = [
@@ -297,6 +303,7 @@ def test_classes_share_their_repr(checkout: Checkout) -> None:
     assert offenders == []
 
 
+@pytest.mark.slow
 def test_nobody_imports_the_examples(checkout: Checkout) -> None:
     """No other file imports the examples, which are written as users write their own files."""
     package = tuple(f"clusterproof.{each.rstrip('/').replace('/', '.')}" for each in WRITTEN_AS_USERS_DO)
@@ -309,6 +316,7 @@ def test_nobody_imports_the_examples(checkout: Checkout) -> None:
     assert offenders == []
 
 
+@pytest.mark.slow
 def test_every_exception_is_needed(checkout: Checkout) -> None:
     """Each file that is listed as a lazy import of a higher layer needs this exception."""
     reaching_up = {file for file, found in imports_of_the_package(checkout) if found.layer() in lazily_allowed(file)}
@@ -316,6 +324,7 @@ def test_every_exception_is_needed(checkout: Checkout) -> None:
     assert [prefix for prefix in MAY_IMPORT_LAZILY if not any(file.startswith(prefix) for file in reaching_up)] == []
 
 
+@pytest.mark.slow
 def test_language_needs_attrs_only(checkout: Checkout) -> None:
     """The language depends only on the standard library and attrs."""
     foreign = {
@@ -376,6 +385,7 @@ def test_start_is_quick(module: str) -> None:
     assert (done.returncode, done.stdout.split(), done.stderr) == (0, [], "")
 
 
+@pytest.mark.slow
 def test_small_checks_load_little() -> None:
     """A check of a small system loads neither the Kubernetes model nor what only long checks and other inputs need."""
     unneeded = SLOW_TO_IMPORT | {"clusterproof.models.kubernetes", "multiprocessing", "yaml"}
@@ -406,6 +416,7 @@ def test_installed_package_is_this_checkout(checkout: Checkout) -> None:
     assert differing == [], "edited since the install; run `pip install --editable .`"
 
 
+@pytest.mark.slow
 def test_test_files_may_share_a_name(tmp_path: Path) -> None:
     """Two test files in different folders may have the same name with the project's pytest settings."""
     settings = Checkout.around_the_tests().root / "pyproject.toml"

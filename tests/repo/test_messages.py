@@ -47,6 +47,7 @@ def looks_at_a_message(node: ast.AST) -> bool:
     return getattr(within, "attr", "") in MESSAGES or any(map(WORDS.search, texts))
 
 
+@pytest.mark.slow
 def test_no_report_looks_at_a_message(checkout: Checkout) -> None:
     """The drill, the reports and the fixes read kinds and fields, and no sentences."""
     paths = [path for folder in FOLDERS for path in (checkout.root / folder).rglob("*.py")]

@@ -65,6 +65,7 @@ def test_files_are_short(checkout: Checkout) -> None:
     assert {name: length for name, length in lengths.items() if length > FILE_LINES_MAX} == {}
 
 
+@pytest.mark.slow
 def test_functions_fit_a_screen(checkout: Checkout) -> None:
     """No function is longer than 70 lines."""
     lengths = {
@@ -102,6 +103,7 @@ def test_central_types_have_one_meaning(checkout: Checkout) -> None:
     assert sorted(name for _, name in found - RELEASED_ALIASES) == sorted(CENTRAL_TYPES), sorted(found)
 
 
+@pytest.mark.slow
 def test_no_path_of_one_machine(checkout: Checkout) -> None:
     """No file contains an absolute path that exists on only one machine."""
     offenders = [
@@ -130,6 +132,7 @@ def test_machine_paths_are_recognised(pieces: list[str], found: bool) -> None:
     assert (ONE_MACHINE_ONLY.search("".join(pieces)) is not None) == found
 
 
+@pytest.mark.slow
 def test_modules_say_what_they_are_for(checkout: Checkout) -> None:
     """Every Python file begins with a docstring that has content."""
     said = {checkout.show(path): ast.get_docstring(parse(path)) or "" for path in checkout.python_files()}
@@ -137,6 +140,7 @@ def test_modules_say_what_they_are_for(checkout: Checkout) -> None:
     assert [path for path, text in said.items() if text.rstrip(".") in {"", "TODO", "FIXME"}] == []
 
 
+@pytest.mark.slow
 def test_public_names_are_documented(checkout: Checkout) -> None:
     """Every public function, class and method of the package has a docstring."""
     bare = [
@@ -149,6 +153,7 @@ def test_public_names_are_documented(checkout: Checkout) -> None:
     assert bare == []
 
 
+@pytest.mark.slow
 def test_tests_state_their_claim(checkout: Checkout) -> None:
     """Every test has a docstring whose first paragraph is one sentence."""
     silent = [
