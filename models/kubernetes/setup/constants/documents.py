@@ -7,7 +7,7 @@ from typing import TypeVar
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
-from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS, ModelledObject
+from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS, DocumentKind, ModelledObject
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.state.workload_scopes import Document
 
@@ -20,7 +20,9 @@ def documents_of(applied: Sequence[api.Manifests]) -> tuple[Document, ...]:
     seen: dict[tuple[str, str], int] = {}
     contents: dict[str, Mapping[str, str]] = {}
     for manifests in applied:
-        listed = [(kind, each) for kind in DOCUMENT_KINDS for each in manifests.of_kinds(kind)]
+        listed: list[tuple[DocumentKind, ModelledObject]] = [
+            (kind, each) for kind in DOCUMENT_KINDS for each in manifests.of_kinds(kind)
+        ]
         for kind, each in sorted(listed, key=lambda pair: (pair[1].source.file, pair[1].source.line)):
             name = name_of(each)
             version = seen.get((kind, name), -1) + 1
