@@ -63,7 +63,8 @@ class SimulatedCluster(Simulator[Cluster]):
         eager: Collection[Action[Any]] = (application.complete,),
         indexed: bool = True,
     ) -> None:
-        self.scope = attrs.evolve(constants_of(applied, topology, scope, for_check=False), background=tuple(background))
+        built = constants_of(applied, topology, scope, for_check=False)
+        self.scope = attrs.evolve(built, background=tuple(background), has_trace=False)
         self.arrival: Callable[[PodId], Any] | None = None
         """A sort key for the waiting pods of one priority. Pods with None come last, in a seeded random order."""
         self.taint_order: Callable[[NodeId], Any] | None = None

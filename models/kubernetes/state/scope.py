@@ -199,6 +199,8 @@ class ClusterScope:
     grace_seconds: int = 50
     """The value of --node-monitor-grace-period."""
     traffic: TrafficScope = Factory(TrafficScope)
+    has_trace: bool = True
+    """Whether its reader sees the steps, and so knows the names that the model has given to pods."""
     background: tuple[PlacedPod, ...] = ()
     """Pods that are not in the state. The scheduler sees them on their nodes, and they never move."""
     scheduler_index: SchedulerIndex | None = None

@@ -98,6 +98,18 @@ def test_only_a_pod_with_a_port_is_said_to_open_one(container: dict[str, object]
     assert f"It is down when a new release {says}, until you roll" in found.said
 
 
+def test_an_invented_name_of_a_pod_is_not_printed() -> None:
+    """An operator names its pods as it likes. Only a bare pod has its name in the manifests."""
+    blocked = drill_cells("upgrade", postgres(1))
+    huge = requests(cpu=64)
+    bare = thing("Pod", "solo", spec={"containers": [{"name": "main", "image": "solo:1", **huge}]})
+    pending = drill_cells("worker-lost", app("web", huge, replicas=2), bare, options="--set node_cpu=2 -v")
+
+    assert "forbids the eviction of a pod of db (" in blocked.said
+    assert "2 pods of web fit no node" in pending.said
+    assert "solo fits no node" in pending.said
+
+
 def test_namesakes_are_told_apart() -> None:
     """They get their namespace, or their kind."""
     bots = (with_metadata(workload("vote-bot"), namespace=name) for name in "ab")

@@ -11,7 +11,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
 from clusterproof.models.kubernetes.explain.catalogue.budgets import deleting, head_of_budget, one_at_a_time
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, pods_text, workload_of
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
 from clusterproof.suggested_changes import SuggestedChange
@@ -56,7 +56,7 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
         text = f"delete it, or let it select other pods than PodDisruptionBudget/{first}"
         fixes = {b: SuggestedChange(text, fixes=(deleting([c.scope.budgets[b]]),)) for b in others}
         yield Diagnosis(
-            happened=(f"kubectl drain {n} fails: {names} select {series(pods)}, and a pod may have only one",),
+            happened=(f"kubectl drain {n} fails: {names} select {pods_text(c, pods)}, and a pod may have only one",),
             change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", fixes[b]) for b in others),
         )
 
@@ -69,7 +69,7 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
         owners = dict.fromkeys(each.controller for each in covered_pods(c, b) if each.controller)
         unscaled = (each for each in owners if JobId(each) in c.scope.jobs or each.startswith("DaemonSet/"))
         counts = f"it cannot count its pods, because it also selects those of {series(unscaled)}"
-    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {series(pods)} ({counts})"
+    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({counts})"
     if budget.desired_healthy < budget.expected_pods:
         words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
         text: str = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)

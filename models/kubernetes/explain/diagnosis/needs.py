@@ -36,7 +36,7 @@ def pods_without_dependencies(c: Cluster, pods: Iterable[PodId] | None = None) -
             if is_unavailable and _is_affected(container, need) and (pod.owner, need) not in reported:
                 reported.add((pod.owner, need))
                 what = need.target if need.target.startswith("Service/") else f"{need.pods} running pods"
-                yield about_pod(c, p, f"Pod/{p} {_SYMPTOMS[need.effect]}, because it needs {what}", _change(need))
+                yield about_pod(c, p, f"{_SYMPTOMS[need.effect]}, because it needs {what}", _change(need))
 
 
 def _is_affected(container: Container, need: Need) -> bool:

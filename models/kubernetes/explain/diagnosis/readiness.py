@@ -25,4 +25,4 @@ def pods_never_ready(c: Cluster) -> Iterator[Diagnosis]:
         if probe:
             ports = " or ".join(map(str, listened_ports(c, p)))
             text = f"let {probe} ask " + (f"port {ports}" if ports else "the port on which the container listens")
-            yield about_pod(c, p, f"Pod/{p} never becomes ready: its {probe} asks a port where nothing listens", text)
+            yield about_pod(c, p, f"never becomes ready: its {probe} asks a port where nothing listens", text)

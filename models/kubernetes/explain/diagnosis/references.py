@@ -8,13 +8,12 @@ from clusterproof.models.kubernetes.api import Labels, Service
 from clusterproof.models.kubernetes.components.endpoints import port_targets
 from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_service
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, change, edit, setting
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, change, edit, pods_text, setting
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, ServiceId, StatefulSetId
 from clusterproof.system import Diagnosis
-from clusterproof.wording import series
 
 
 def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
@@ -25,7 +24,7 @@ def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
         versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
         for missing in missing_keys(c.scope, p, pod.owner, versions) if all(versions) else ():
             text = f"name a key that {missing.kind}/{missing.name} has, or add {missing.key} to it"
-            yield about_pod(c, p, f"Pod/{p} cannot start: {missing}", text)
+            yield about_pod(c, p, f"cannot start: {missing}", text)
 
 
 def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -> Iterator[Diagnosis]:
@@ -51,7 +50,7 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         text = f"set targetPort of port {port.port} to {_suggested_ports(c, pods[0], port.protocol)}"
         text += ", or let spec.selector leave these pods out" if among else ""
         yield Diagnosis(
-            happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {series(pods)}, where {why}",),
+            happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {pods_text(c, pods)}, where {why}",),
             change=(change(service.source, f"Service/{s}", setting("spec.selector" if among else "spec.ports", text)),),
         )
 

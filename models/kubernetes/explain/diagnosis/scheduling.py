@@ -21,13 +21,12 @@ from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import I
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, pods_text, setting, workload_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
-from clusterproof.wording import series
 
 ADD_WORKER = "add a worker, or bring back the nodes that are down or cordoned"
 ADD_NODES = SuggestedChange("or add nodes", adds_nodes=True)
@@ -61,7 +60,7 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
             groups.setdefault((refusals_text(incoming.spec, reasons), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
-        yield Diagnosis(happened=(f"{series(pods)} {fit} no node: {error}",), change=changes)
+        yield Diagnosis(happened=(f"{pods_text(c, pods)} {fit} no node: {error}",), change=changes)
 
 
 def refusals_text(spec: PodSpec, reasons: Mapping[str, Refusal]) -> str:

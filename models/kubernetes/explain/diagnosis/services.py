@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.references import pods_wit
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import paused_deployments
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
 from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import pods_text
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId
 from clusterproof.system import Diagnosis
@@ -43,7 +44,7 @@ def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> It
         return
     pods = [p for p in c.scope.pods_of_service[s] if p in c.pods or p in blamed]
     by_state = grouped((_pod_state(c, p), p) for p in pods)
-    states = "; ".join(f"{fate}: {series(names)}" for fate, names in by_state.items())
+    states = "; ".join(f"{fate}: {pods_text(c, names)}" for fate, names in by_state.items())
     happened = f"no pod of Service/{s} answers ({states})" if states else f"Service/{s} has no pods"
     unscheduled, broken = (
         list(pods_without_node(c)),

@@ -23,12 +23,12 @@ def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
             continue
         rejected = kubelet_admission.why_rejected(c, pod.node, p, pod)
         if rejected is not None:
-            happened = f"Pod/{p} names {pod.node}, whose kubelet rejects it: {rejected}"
+            happened = f"names {pod.node}, whose kubelet rejects it: {rejected}"
             yield about_pod(c, p, happened, "remove nodeName, so that the scheduler looks for a node")
         for why in volumes.why_not_mounted(c, p, pod):
             holders = {c.claims[claim].attached for claim in c.scope.claims_of(p, pod.owner)}
             lost = [n for n in holders if n is not None and not c.machines[n].up]
-            happened = f"Pod/{p} cannot start on {pod.node}: {why}"
+            happened = f"cannot start on {pod.node}: {why}"
             if lost:
                 yield about_pod(c, p, happened, f"{SHARE}, or {delete_node_advice(lost[0])}")
             else:

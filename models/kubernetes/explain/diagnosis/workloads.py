@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from clusterproof.data_classes import frozen
@@ -18,6 +19,7 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, JobScope, ReplicaSetScope
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
+from clusterproof.wording import counted, series
 
 _WORKLOADS = tuple(FIELDS.values())
 
@@ -133,12 +135,19 @@ def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwne
     return workload_of_job(owner, of) if isinstance(of, JobScope) else None
 
 
+def pods_text(c: Cluster, pods: Sequence[PodId]) -> str:
+    """Some pods by name. Without a trace, those whose names are in no input are counted by their workloads."""
+    made = [] if c.scope.has_trace else [p for p in pods if c.pods[p].owner and p not in c.scope.existing_pods]
+    owners = {p: each.name.partition("/")[2] for p in made if (each := workload_of(c.scope, p, c.pods[p].owner))}
+    counts = (f"{counted(n, 'pod') if n > 1 else 'a pod'} of {name}" for name, n in Counter(owners.values()).items())
+    return series([*(p for p in pods if p not in owners), *counts])
+
+
 def about_pod(c: Cluster, p: PodId, happened: str, *changes: str) -> Diagnosis:
-    """What happens to a pod, with alternative changes to its workload if it has one."""
-    workload = workload_of(c.scope, p, c.pods[p].owner)
-    return Diagnosis(
-        happened=(happened,), change=tuple(map(workload.change, filter(None, changes))) if workload else ()
-    )
+    """What happens to a pod, with alternative changes to its workload if it has one. happened: without its subject."""
+    workload, name = workload_of(c.scope, p, c.pods[p].owner), pods_text(c, [p])
+    edits = tuple(map(workload.change, filter(None, changes))) if workload else ()
+    return Diagnosis(happened=(f"{'Pod/' * (name == p)}{name} {happened}",), change=edits)
 
 
 def workload_of_job(name: str, job: JobScope) -> PodOwner:
