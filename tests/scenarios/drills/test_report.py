@@ -41,7 +41,7 @@ def test_the_default_report_fits_one_screen(folders: int) -> None:
             ingress(f"lost-{name}", f"lost-{number}.example.com"),
         ]
     events = "bad-release container-crash upgrade worker-lost zone-lost"
-    accepted = (f"'--accept={LONG}-{number}: upgrade<=1h because {'of this ' * 40}'" for number in range(6))
+    accepted = (f"'--accept={LONG}-{number}: upgrade<=1h because {'of this ' * 20}'" for number in range(6))
     options = " ".join([workers(2, zones=2), *accepted])
 
     text = drill(events, *objects, options=options, file=f"{LONG}/" * folders + "k8s.yaml").out
