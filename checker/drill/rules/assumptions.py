@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.constants.storage import kind_made_by
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, waits_for_deletion, workloads_of
 
 PUBLIC_PORTS = {80, 443}
@@ -51,7 +52,10 @@ def node_labels(facts: Facts) -> Iterator[Note]:
         yield Note(origin=Basis.ASSUMED)
 
 
-@assumption("The kind of a volume", "The volumes of {0} are network disks, each in one zone.")
+@assumption(
+    "The kind of a volume",
+    "The volumes of {0} are network disks, each in one zone[[ (the drill does not know {unknown})]].",
+)
 def network_disk(facts: Facts) -> Iterator[Note]:
     """The workloads with an obstacle or a remedy that another kind of volume would not have."""
 
@@ -60,7 +64,14 @@ def network_disk(facts: Facts) -> Iterator[Note]:
         return any(why and why.premise is Premise.DISK for why in (row.broken, row.lacks, *found))
 
     names = dict.fromkeys(name for row in facts.services if rests_on_it(row) for name in row.workloads)
-    return (note_on(name, origin=Basis.ASSUMED) for name in names)
+    templates = (each for one in facts.manifests.stateful_sets for each in one.volume_claim_templates)
+    used = {each.storage_class for each in (*facts.manifests.persistent_volume_claims, *templates)}
+    unknown = tuple(
+        f"the provisioner {each.provisioner} of StorageClass/{each.metadata.name}"
+        for each in facts.manifests.storage_classes
+        if (each.metadata.name in used or (each.is_default and None in used)) and not kind_made_by(each.provisioner)
+    )
+    return (note_on(name, origin=Basis.ASSUMED, unknown=unknown) for name in names)
 
 
 @assumption("A claim is in no manifest", "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.")

@@ -45,6 +45,24 @@ def test_a_volume_of_an_unknown_class_is_only_assumed_to_be_a_disk() -> None:
     assert "until you delete the Node (assuming a network disk)." in lost.said
 
 
+@pytest.mark.parametrize(
+    ("provisioner", "remedy", "is_unknown"),
+    [
+        ("example.org/local-path-fast", "bring the worker back", False),
+        ("example.org/disks", "delete the Node", True),
+    ],
+)
+def test_a_renamed_or_unknown_provisioner(provisioner: str, remedy: str, *, is_unknown: bool) -> None:
+    """A known one is recognised by a part of its name, and an unknown one is named if a claim uses its class."""
+    fast = thing("StorageClass", "fast", "storage.k8s.io/v1", provisioner=provisioner)
+    idle = thing("StorageClass", "idle", "storage.k8s.io/v1", provisioner="example.org/other")
+    data = claim("data", accessModes=ONE_NODE, storageClassName="fast")
+    found = drill_cells("worker-lost", app("web", pod=mounts("data")), data, fast, idle)
+
+    assert found.cell()["action"].startswith(remedy)
+    assert (f"does not know the provisioner {provisioner} of StorageClass/fast)." in found.said) == is_unknown
+
+
 def test_a_persistent_volume_needs_no_assumption() -> None:
     """The manifests say what kind of volume it is."""
     spec = {"accessModes": ONE_NODE, "capacity": {"storage": "1Gi"}, "storageClassName": "ebs"}
@@ -99,7 +117,7 @@ def test_only_a_pod_with_a_port_is_said_to_open_one(container: dict[str, object]
 
 
 def test_an_invented_name_of_a_pod_is_not_printed() -> None:
-    """An operator names its pods as it likes. Only a bare pod has its name in the manifests."""
+    """Only a bare pod has its name in the manifests, so the others are counted by their workloads."""
     blocked = drill_cells("upgrade", postgres(1))
     huge = requests(cpu=64)
     bare = thing("Pod", "solo", spec={"containers": [{"name": "main", "image": "solo:1", **huge}]})

@@ -20,31 +20,21 @@ from clusterproof.models.kubernetes.state.names import ClaimId, NodeId, PodId, V
 from clusterproof.models.kubernetes.state.storage_scope import ClaimScope, VolumeScope
 
 NO_PROVISIONER = "kubernetes.io/no-provisioner"
-NODE_DISKS = (
-    "k8s.io/minikube-hostpath",
-    "local.csi.openebs.io",
-    "microk8s.io/hostpath",
-    "openebs.io/local",
-    "rancher.io/local-path",
-    "topolvm.io",
-    "zfs.csi.openebs.io",
-)
-"""Provisioners that create volumes on the disk of one node."""
+NODE_DISKS = ("hostpath", "local-path", "local.csi.openebs.io", "openebs.io/local", "topolvm.io", "zfs.csi.openebs.io")
+"""Parts of the names of provisioners that create volumes on the disk of one node."""
 NODE_DISK_CLASSES = ("hostpath", "local-path", "microk8s-hostpath", "openebs-hostpath")
 """The usual StorageClass names of such provisioners, for classes that are in no manifest."""
 
 SHARED_FILE_SYSTEMS = (
     "cephfs.csi.ceph.com",
-    "cluster.local/nfs-subdir-external-provisioner",
     "efs.csi.aws.com",
     "file.csi.azure.com",
     "filestore.csi.storage.gke.io",
-    "k8s-sigs.io/nfs-subdir-external-provisioner",
     "kubernetes.io/azure-file",
+    "nfs-subdir-external-provisioner",
     "nfs.csi.k8s.io",
-    "rook-ceph.cephfs.csi.ceph.com",
 )
-"""Provisioners of volumes that any number of nodes can use at a time."""
+"""The same for volumes that any number of nodes can use at a time."""
 
 MULTI_NODE_MODES = ("ReadWriteMany", "ReadOnlyMany")
 
@@ -83,6 +73,14 @@ def claims_given(applied: Sequence[api.Manifests], claims: Iterable[ClaimId]) ->
     }
     either = {claim: found.get(claim) or made.get(claim.rpartition("-")[0]) for claim in claims}
     return {claim: given for claim, given in either.items() if given is not None}
+
+
+def kind_made_by(provisioner: str) -> str:
+    """The kind of a provisioner's volumes; empty if it is unknown. Installations add their own words to its name."""
+    # Without a provisioner, a static one creates the volumes, so they are in no manifest.
+    if provisioner == NO_PROVISIONER or any(each in provisioner for each in NODE_DISKS):
+        return "local disk"
+    return "shared file system" if any(each in provisioner for each in SHARED_FILE_SYSTEMS) else ""
 
 
 def assumed_claim(claim: ClaimId) -> PersistentVolumeClaim:
@@ -166,15 +164,10 @@ class _Builder:
                 return [] if many else self._made_by("", kinds[0], None)
             return [v for kind in kinds for v in self._made_by("", "shared file system" if many else kind, None)]
         name, provisioner = f"StorageClass/{storage_class.metadata.name}", storage_class.provisioner
-        kind = "network disk"
-        if provisioner == NO_PROVISIONER:
-            if any(v.storage_class == storage_class.metadata.name for m in self.applied for v in m.persistent_volumes):
-                return []
-            kind = "local disk"  # a static provisioner creates the volumes, so they are in no manifest
-        if provisioner in NODE_DISKS:
-            kind = "local disk"
-        if provisioner in SHARED_FILE_SYSTEMS or (many and kind == "network disk"):
-            kind = "shared file system"
+        given = (v.storage_class for m in self.applied for v in m.persistent_volumes)
+        if provisioner == NO_PROVISIONER and storage_class.metadata.name in given:
+            return []
+        kind = kind_made_by(provisioner) or ("shared file system" if many else "network disk")
         return [] if many and kind == "local disk" else self._made_by(name, kind, storage_class.allowed_nodes)
 
     def _made_by(self, name: str, kind: str, allowed: tuple[api.NodeSelectorTerm, ...] | None) -> list[VolumeId]:
