@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.setup.constants.sets import identity_labels
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of, template_of
 
 MAX_ORDINALS = 10_000
 """The index reads only this many pods of a StatefulSet. A larger one is far too large to get an answer."""
@@ -81,6 +82,7 @@ def labels_of_pods(workload: Workload) -> Iterator[api.Labels]:
 
 
 def placed_pod(workload: Workload) -> PlacedPod:
-    """A pod of a workload, as the scheduler sees it."""
-    template = template_of(workload)
-    return PlacedPod(namespace=workload.metadata.namespace, labels=template.labels, spec=template.spec)
+    """A pod of a workload, as the scheduler sees it. The label of its revision has a made-up value."""
+    template, key = template_of(workload), REVISION_LABELS.get(kind_of(workload))
+    labels = {key: "revision", **template.labels} if key else template.labels
+    return PlacedPod(namespace=workload.metadata.namespace, labels=labels, spec=template.spec)

@@ -194,3 +194,15 @@ def test_a_question_among_further_warnings_stays_a_question() -> None:
     found = drill_cells("container-crash", policy, *chain(*sites))
 
     assert "(-v), such as: Does NetworkPolicy/edge let the proxy" in found.said
+
+
+def test_a_rule_may_select_by_a_label_that_the_controller_adds() -> None:
+    """All these pods have both labels, so both rules give the same cells."""
+
+    def report(key: str) -> str:
+        term = {"topologyKey": HOSTNAME, "labelSelector": {"matchExpressions": [{"key": key, "operator": "Exists"}]}}
+        pod = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
+        objects = app("web", pod=pod, replicas=2), app("db", replicas=2), app("cart")
+        return drill_cells("rollout worker-lost", *objects, options="--workers 3").said
+
+    assert report("pod-template-hash") == report("app")
