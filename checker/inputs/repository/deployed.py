@@ -10,7 +10,7 @@ from attrs import Factory
 
 from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer
 from clusterproof.checker.inputs.repository.sources import Declaration
-from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
+from clusterproof.checker.inputs.repository.units import BASE, CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.contents import Contents
@@ -68,14 +68,14 @@ class Deployed:
     @property
     def missing(self) -> list[Omission]:
         """The omissions without which no answer is about what is deployed."""
-        return [each for unit in self.essential for each in unit.omitted]
+        return _omissions(self.essential)
 
     @property
     def contents(self) -> Contents:
         """What the loader of manifests needs."""
         return Contents(
             resources=self.resources,
-            omitted=[each for unit in self.units for each in unit.omitted],
+            omitted=_omissions(self.units),
             errors=[each for unit in self.units for each in unit.errors],
             warnings=self.warnings,
             secrets=self.secrets,
@@ -108,6 +108,12 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
         root=workspace.root,
         **fields,
     )
+
+
+def _omissions(units: Iterable[Rendered]) -> list[Omission]:
+    """What the units lack. A line that names a remote base counts once, however many units include it."""
+    found = enumerate(each for unit in units for each in unit.omitted)
+    return [*{each if each.kind == BASE else number: each for number, each in found}.values()]
 
 
 def _mask(unit: Rendered, secrets: SecretValues) -> None:

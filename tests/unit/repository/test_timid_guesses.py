@@ -158,3 +158,17 @@ def test_a_known_repository_is_no_mirror():
     files = {".git/config": f"url = {URL}", "a.yaml": apps, "apps/web/a.yaml": workload("web"), "apps/db/a.yaml": ""}
 
     assert omitted(read(files)) == [("Application", "db", "remote")]
+
+
+@pytest.mark.slow
+@needs_kustomize
+def test_a_remote_base_counts_once():
+    """Two units include the line that names it."""
+    files = {f"{name}/kustomization.yaml": "resources: [../crds, web.yaml]" for name in "ab"}
+    files |= {f"{name}/web.yaml": workload(name) for name in "ab"}
+    found = read({**files, "crds/kustomization.yaml": "resources: ['https://git.invalid/crds.yaml']"})
+
+    assert (replicas(found), omitted(found)) == (
+        {"a": 1, "b": 1},
+        [("base", "https://git.invalid/crds.yaml", "remote")],
+    )
