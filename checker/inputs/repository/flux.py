@@ -130,7 +130,7 @@ class Flux:
             if data is not None and key in data:
                 yield reference, data[key]
             elif (found is not None and data is None) or reference.value("optional") is not True:
-                why = "not in these files" if found is None or data is not None else "encrypted"
+                why = "not in the files that were read" if found is None or data is not None else "encrypted"
                 name = name if data is None else f"{key} of {name}"
                 into.warnings.append(f"{reference.source}: {deployer.name} is drilled without {name}, which is {why}.")
 
@@ -171,7 +171,7 @@ class Flux:
 
     def _no_source(self, reference: Resource) -> NotRenderedError:
         return NotRenderedError(
-            Reason.FAILED, f"needs {reference.kind}/{reference.text('name')}, which is not in these files"
+            Reason.FAILED, f"needs {reference.kind}/{reference.text('name')}, which is not in the files that were read"
         )
 
     def _in_source(self, deployer: Resource, reference: Resource, path: str) -> Path:

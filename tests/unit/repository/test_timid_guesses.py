@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import pytest
 from unit.repository.repositories import (
+    HELM,
+    SOURCE,
     URL,
     argo,
     chart,
+    custom,
     deployed,
     flux,
     needs_helm,
@@ -172,3 +175,18 @@ def test_a_remote_base_counts_once():
         {"a": 1, "b": 1},
         [("base", "https://git.invalid/crds.yaml", "remote")],
     )
+
+
+@pytest.mark.slow
+@needs_kustomize
+def test_an_empty_environment_is_named(drill):
+    """What only another environment has is not said to be absent."""
+    source = {"kind": "OCIRepository", "name": "db"}
+    write({"clusters/production/kustomization.yaml": "resources: []", "apps/web.yaml": workload("web", 2)})
+    write({"clusters/local/kustomization.yaml": "resources: [db.yaml]"})
+    write({"clusters/local/db.yaml": custom(SOURCE, "OCIRepository", "db", url="oci://charts.invalid/db")})
+    write({"apps/db.yaml": custom(HELM, "HelmRelease", "db", chartRef=source)})
+    _, text = drill("-f", ".", "-v")
+
+    assert "Environment: production; there are also local (--environment NAME)." in text
+    assert "needs OCIRepository/db, which is not in the files that were read" in text

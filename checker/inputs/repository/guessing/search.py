@@ -295,6 +295,7 @@ class Search:
         units = [each for each in tree.parents if each.resources or each.omitted or each.errors]
         paths = [each.unit.path for each in units if each.unit.path is not None]
         has_choice = any(environments.name_of(each) or environments.chosen_in(each) for each in paths)
+        has_choice = has_choice or Skipped.ENVIRONMENT in tree.skipped.values()  # the chosen one may be empty
         # A folder that is one kustomization, or has only manifests, leaves nothing to guess.
         is_plain = all(e.unit.path == self.workspace.folder and e.unit.kind in (FILES, KUSTOMIZATION) for e in units)
         return deployed_of(
