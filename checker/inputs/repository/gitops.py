@@ -93,6 +93,9 @@ class UnitTree:
             other = other or rewritten_by(new, self.parents) or repeated_by(new, self.parents)
         if other is not None:
             self._skip_variant(new, other)
+            if parent is not None and self._is_other_cluster(parent, new, other):
+                self._remove(parent)
+                self.skipped[parent.unit] = Skipped.VARIANT
         else:
             self.accept(new, parent)
 
@@ -141,19 +144,21 @@ class UnitTree:
     def _next(self) -> int:
         """The index of the next deployer. One that renders a known unit again goes first; HelmReleases go last.
 
-        HelmReleases may need values that other units deploy.
+        HelmReleases may need values that other units deploy. The first variant wins, so the wanted folder leads.
         """
         flux = Flux(self.kustomizations, self._lookup)
         tops = [each.unit.path for each, above in self.parents.items() if above is None and each.unit.path]
-        waiting: list[tuple[bool, bool, int]] = []
+        wanted = self.kustomizations.workspace.settings.environment
+        waiting: list[tuple[bool, bool, bool, int]] = []
         for number, (deployer, _) in enumerate(self._pending):
             is_release = deployer.kind == HELM_RELEASE[1]
             folder = self._folder(deployer) if tops and not is_release else None
             renders_again = folder is not None and any(each.is_relative_to(folder) for each in tops)
             if renders_again and _key(deployer) not in self._followed and flux.is_ready(deployer):
                 return number
-            waiting.append((is_release, not flux.is_ready(deployer), number))
-        return min(waiting)[2]
+            is_wanted = bool(wanted) and f"/{Path(wanted).as_posix()}/" in f"/{Path(deployer.file).as_posix()}"
+            waiting.append((is_release, not flux.is_ready(deployer), not is_wanted, number))
+        return min(waiting)[-1]
 
     def _folder(self, deployer: Resource) -> Path | None:
         """The user's folder that a Kustomization or Application renders."""
@@ -221,6 +226,14 @@ class UnitTree:
             if known is not None and resource.kind in _IDENTIFYING and _content(known) != _content(resource):
                 return other
         return None
+
+    def _is_other_cluster(self, parent: Rendered, new: Rendered, other: Rendered) -> bool:
+        """Whether Applications in sibling folders make the same objects of one source, as two clusters would."""
+        rival = self.parents.get(other)
+        mine, theirs = parent.unit.path, rival and rival.unit.path
+        if not (mine and theirs and new.unit.path and parent.unit.kind == APPLICATION[1]):
+            return False
+        return mine != theirs and mine.parent == theirs.parent and new.unit.path == other.unit.path
 
     def _skip_variant(self, new: Rendered, other: Rendered) -> None:
         """Skip a variant. For plain files, also skip the whole folder in which the two paths diverge."""

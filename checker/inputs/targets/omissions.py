@@ -108,7 +108,7 @@ def choices(deployed: Deployed) -> Iterator[str]:
         rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
         read.append(f"Environment: {deployed.environment}{rest}.")
     elif others and not values:
-        read.append(f"Not read: the environment{'s' * (len(others) > 1)} {listed(others)} (--environment NAME).")
+        read.append(f"No environment was chosen; --environment takes {listed(others)}.")
     yield from [" ".join(read)] if read else []
     for url, path in deployed.assumed_urls.items():
         yield f"Assumed that {url} is this repository, because {path} is here; if not, `exclude` what names it."

@@ -190,3 +190,22 @@ def test_an_empty_environment_is_named(drill):
 
     assert "Environment: production; there are also local (--environment NAME)." in text
     assert "needs OCIRepository/db, which is not in the files that were read" in text
+
+
+@pytest.mark.slow
+@needs_helm
+@pytest.mark.parametrize(
+    ("environment", "expected"),
+    [("", {"aws/aws-agent": 1, "shop/shop-shop": 2}), ("argo/apps/gcp", {"gcp/gcp-agent": 1, "shop/shop-shop": 3})],
+)
+def test_applications_of_two_clusters_are_not_merged(environment, expected):
+    """Two Applications install one chart in the same place, so all else in their folders is an alternative, too."""
+    files = {".git/config": f'[remote "origin"]\n  url = {URL}\n', **chart("charts/shop")}
+    for count, name in enumerate(("aws", "gcp"), 2):
+        shop = argo("shop", "charts/shop", helm={"releaseName": "shop", "valuesObject": {"web": {"replicas": count}}})
+        files[f"argo/roots/{name}.yaml"] = argo(f"root-{name}", f"argo/apps/{name}")
+        files[f"argo/apps/{name}/a.yaml"] = argo(name, f"agents/{name}")
+        files[f"argo/apps/{name}/b.yaml"] = shop.replace('"name": "shop"', f'"name": "shop-{name}"')
+        files[f"agents/{name}/a.yaml"] = workload(f"{name}-agent")
+
+    assert replicas(read(files, environment=environment)) == expected
