@@ -56,6 +56,7 @@ class Skipped(Enum):
     ENVIRONMENT = "another environment"
     VARIANT = "an alternative to what was read"
     UNUSED = "nothing that was read deploys it"
+    MOUNTED = "a Compose file mounts it"
     EXCLUDED = "the check file excludes it"
 
 

@@ -118,6 +118,8 @@ def choices(deployed: Deployed) -> Iterator[str]:
     skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
     if variants := skipped[Skipped.VARIANT]:
         yield f"Not read, as they seem to be alternatives: {listed(variants, 2)} (--environment PATH)."
+    if mounted := skipped[Skipped.MOUNTED]:
+        yield f"Not read, because a Compose file mounts them: {listed(mounted, 2)} (-f FOLDER)."
     if excluded := skipped[Skipped.EXCLUDED]:
         yield f"Excluded: {listed(excluded)}."
     if unused := skipped[Skipped.UNUSED]:

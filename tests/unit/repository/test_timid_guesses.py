@@ -209,3 +209,15 @@ def test_applications_of_two_clusters_are_not_merged(environment, expected):
         files[f"agents/{name}/a.yaml"] = workload(f"{name}-agent")
 
     assert replicas(read(files, environment=environment)) == expected
+
+
+@pytest.mark.parametrize("volume", ["./proxy:/config:ro", "{type: bind, source: ./proxy/, target: /config}"])
+def test_settings_that_compose_mounts(volume):
+    """They look like manifests, and reach no cluster. A mounted folder with workloads is still read."""
+    compose = f"services:\n  a:\n    volumes:\n    - {volume}\n    - ./k8s:/manifests\n    - data:/data\n"
+    gateway = custom("gateway.networking.k8s.io/v1", "Gateway", "edge")
+    write({"compose.yaml": compose, "proxy/gateway.yaml": gateway, "k8s/web.yaml": workload("web")})
+    found = deployed()
+
+    assert [each.unit.name for each in found.units] == ["k8s"]
+    assert {unit.name: why.value for unit, why in found.skipped.items()} == {"proxy": "a Compose file mounts it"}

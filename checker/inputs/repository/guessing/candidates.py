@@ -55,6 +55,8 @@ _FIXTURES_AT_THE_TOP = {
 """The names that mark a fixture only at the top level. In deeper folders they may be names of applications."""
 _IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
 _FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"
+_MOUNT = re.compile(r"""^[^#\n]*?(?:- (?=\S+:["']?/)|source: )["']?\./([\w./-]+)""", re.MULTILINE)
+"""Matches a volume of a Compose file that is below its folder, in the short or the long form."""
 _APPLICATION = re.compile(r"^kind: *[\"']?Application(Set)?\b", re.MULTILINE)
 
 
@@ -90,6 +92,11 @@ class Candidates:
         self._add_charts(charts)
         named = {file for each in written for one in each.tree() for file in one.files.values()}
         self._add_files([each for each in free if each.resolve() not in named], {each.folder for each in written})
+        mounted = {e.parent / path for e in files if "compose" in e.name for path in _MOUNT.findall(self._text(e))}
+        for each in [each for each in self.found if each.path in mounted and not self.runs_pods(each)]:
+            self.found.remove(each)  # a proxy may read routes from files; a cluster in a container gets workloads
+            if any("apiVersion" in self._text(file) for file in each.files):
+                self.skipped[each.unit] = Skipped.MOUNTED
         self.found.sort(key=lambda each: (each.path.parent if each.path.is_file() else each.path, each.path))
 
     def is_fixture(self, path: Path) -> bool:
