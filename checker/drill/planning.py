@@ -221,10 +221,11 @@ def _why_nothing(coverage: Coverage) -> str:
     """The message for manifests without a workload to drill. It says why workloads were left out, if any were."""
     if coverage.refused:
         return sentence(coverage.refused[0])
+    where = " in the files that were read" * any(each.skipped for each in coverage.folders)
     if not coverage.omitted:
-        return "there is no workload that runs permanently, such as a Deployment, so there is nothing to drill"
+        return f"there is no workload that runs permanently{where}, such as a Deployment, so there is nothing to drill"
     but = f" but {summary(coverage.omitted)};" if len(coverage.omitted) > 1 and not coverage.missing else ":"
-    return f"there is nothing to drill{but} {sentence((coverage.missing or coverage.omitted)[0])}"
+    return f"there is nothing to drill{where}{but} {sentence((coverage.missing or coverage.omitted)[0])}"
 
 
 def _events_of_place(choice: DrillChoice) -> tuple[str, ...]:

@@ -83,6 +83,8 @@ def refusal(text: str, deployed: Sequence[Deployed]) -> UsageError:
         lines += [f"  and {len(rows) - MAX_LISTED} more (--list-units)"] * (len(rows) > MAX_LISTED)
         for line in ("Found:", *lines) if lines else ("Found no manifests, charts or kustomizations.",):
             error.add_note(shown(line))
+    if left := [unit.name for each in deployed if each.guessed_in for unit in each.skipped if unit.path]:
+        error.add_note(shown(f"The guess left out {listed(left, 2)}; -f FOLDER reads a folder by itself."))
     if guessed is not None:
         error.add_note(shown(f"Next: `{_init(guessed)}` writes a file in which you say what is deployed."))
     return error
@@ -123,7 +125,7 @@ def choices(deployed: Deployed) -> Iterator[str]:
     if excluded := skipped[Skipped.EXCLUDED]:
         yield f"Excluded: {listed(excluded)}."
     if unused := skipped[Skipped.UNUSED]:
-        yield f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (--list-units)."
+        yield f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (-f FOLDER)."
 
 
 def fixtures(deployed: Sequence[Deployed]) -> Iterator[str]:

@@ -221,3 +221,13 @@ def test_settings_that_compose_mounts(volume):
 
     assert [each.unit.name for each in found.units] == ["k8s"]
     assert {unit.name: why.value for unit, why in found.skipped.items()} == {"proxy": "a Compose file mounts it"}
+
+
+def test_nothing_to_drill_is_about_what_was_read(drill):
+    """The workloads that no Application deploys are named, with the option that reads them."""
+    write({".git/config": f'[remote "origin"]\n  url = {URL}\n', "argo/app.yaml": argo("settings", "k8s/settings")})
+    write({"k8s/settings/a.yaml": workload("a").partition("---")[2], "k8s/web/web.yaml": workload("web")})
+    code, text = drill("-f", ".")
+
+    assert (code, "in the files that were read" in text) == (2, True)
+    assert "The guess left out k8s/web; -f FOLDER reads a folder by itself." in text
