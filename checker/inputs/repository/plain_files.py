@@ -42,6 +42,8 @@ class PlainFiles:
     workspace: Workspace
     _skipped: list[str] = Factory(list)
     _templates: list[str] = Factory(list)
+    _at_top: list[str] = Factory(list)
+    """The skipped files of a top folder without manifests. They explain an empty result."""
 
     def render(self, files: Sequence[Path], into: Rendered) -> None:
         """Add the objects of files. Other files are mentioned only if they stand beside manifests."""
@@ -51,12 +53,13 @@ class PlainFiles:
                 into.resources += self._objects(file, into)
             except ManifestError as error:
                 into.errors.append(error)
-        if not into.resources and files[0].parent != self.workspace.folder:
+        if not into.resources:
+            self._at_top += self._skipped[before:] if files[0].parent == self.workspace.folder else ()
             del self._skipped[before:]
 
-    def warnings(self) -> list[str]:
-        """The warnings about skipped files, one line for each reason."""
-        reasons = ((self._templates, _RENDER_IT), (self._skipped, "not a manifest"))
+    def warnings(self, *, is_empty: bool = True) -> list[str]:
+        """The warnings about skipped files, one line for each reason. is_empty: whether no unit was found."""
+        reasons = ((self._templates, _RENDER_IT), (self._at_top * is_empty + self._skipped, "not a manifest"))
         return [f"skipped {listed(files)}: {why}." for files, why in reasons if files]
 
     def _objects(self, file: Path, into: Rendered) -> list[Resource]:

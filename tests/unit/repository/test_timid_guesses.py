@@ -231,3 +231,12 @@ def test_nothing_to_drill_is_about_what_was_read(drill):
 
     assert (code, "in the files that were read" in text) == (2, True)
     assert "The guess left out k8s/web; -f FOLDER reads a folder by itself." in text
+
+
+def test_ordinary_files_at_the_top_get_no_warning():
+    """They are named only beside manifests, or to explain that nothing was found."""
+    write({"package.json": "{}"})
+    assert deployed().warnings == ["skipped package.json: not a manifest."]
+
+    write({"k8s/web.yaml": workload("web")})
+    assert deployed().warnings == []

@@ -300,7 +300,7 @@ class Search:
         is_plain = all(e.unit.path == self.workspace.folder and e.unit.kind in (FILES, KUSTOMIZATION) for e in units)
         return deployed_of(
             tree,
-            (*self.warnings, *self.plain.warnings()),
+            (*self.warnings, *self.plain.warnings(is_empty=not units)),
             environment=environments.chosen if has_choice else "",
             environments=environments.names if has_choice or not environments.chosen else (),
             has_requested_environment=environments.has_requested_environment
