@@ -266,7 +266,7 @@ class Screen:
         for group in rest[:1]:  # a title alone would be about every workload
             rule, names = RULES[group[0].rule], subjects(*with_namespaces(group, self._result.namesakes))
             is_certain = group[0].severity is rule.severity  # otherwise the title claims more than the note
-            text = rule.title + f" ({names})" * bool(names) + "." if is_certain else says(*group)
+            text = f"{rule.title} ({names})." if names and is_certain else says(*group)
             yield from self._more(len(rest), "more warning" if shown else "warning", text)
         yield from (*self._list("remarks"), *self._list("accepted"), *self._list("assumptions"))
         if not self._is_full:

@@ -213,7 +213,7 @@ def test_applications_of_two_clusters_are_not_merged(environment, expected):
 
 @pytest.mark.parametrize("volume", ["./proxy:/config:ro", "{type: bind, source: ./proxy/, target: /config}"])
 def test_settings_that_compose_mounts(volume):
-    """They look like manifests, and reach no cluster. A mounted folder with workloads is still read."""
+    """They look like manifests and reach no cluster, but a mounted folder with workloads is still read."""
     compose = f"services:\n  a:\n    volumes:\n    - {volume}\n    - ./k8s:/manifests\n    - data:/data\n"
     gateway = custom("gateway.networking.k8s.io/v1", "Gateway", "edge")
     write({"compose.yaml": compose, "proxy/gateway.yaml": gateway, "k8s/web.yaml": workload("web")})
@@ -240,3 +240,14 @@ def test_ordinary_files_at_the_top_get_no_warning():
 
     write({"k8s/web.yaml": workload("web")})
     assert deployed().warnings == []
+
+
+@pytest.mark.slow
+def test_a_warning_about_no_object_is_quoted(drill):
+    """On a full screen, the title of its rule would say nothing."""
+    write({f"web{number}.yaml": workload(f"web{number}") for number in range(6)})
+    write({f"again{number}.yaml": workload(f"web{number}", 2) for number in range(6)})
+    _, text = drill("-f", ".", event="container-crash")
+
+    assert "(-v), such as: web" in text
+    assert "Something in the files" not in text
