@@ -9,13 +9,14 @@ from __future__ import annotations
 import copyreg
 import gc
 import sys
+import weakref
 from collections.abc import Callable, Iterable, Iterator
 from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any, TypeVar
 
 from clusterproof.runtime.records import SIMPLE, everything_in
 from clusterproof.runtime.rewriting import names_in
-from clusterproof.runtime.user_code import is_own_module, user_functions
+from clusterproof.runtime.user_code import is_own_module, user_functions, visible_to
 
 T = TypeVar("T")
 
@@ -91,8 +92,13 @@ class Tracer:
             code, names = value.__code__, value.__globals__
             is_own = self._is_own(code, names)
             self.may_meet_unknown |= is_own and _place(code) not in self._known
-            named = map(names.get, names_in(code)) if is_own else ()
+            named = map(visible_to(value).get, names_in(code)) if is_own else ()
             return [value.__closure__, value.__defaults__, value.__kwdefaults__, vars(value), *named]
+        if type(value) in weakref.ProxyTypes:  # nothing tells what it stands for
+            self.may_meet_unknown = True
+            return ()
+        if isinstance(value, weakref.ref):
+            return [value(), *gc.get_referents(value)]
         if isinstance(value, type) and not is_own_module(str(value.__module__), self._package):
             return value.__bases__
         if isinstance(value, ModuleType) and not is_own_module(value.__name__, self._package):

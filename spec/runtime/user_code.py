@@ -102,11 +102,15 @@ def _named_by(value: Any, package: str) -> Iterable[Any]:
 
 
 @lru_cache(maxsize=4096)
+def visible_to(function: FunctionType) -> Mapping[str, Any]:
+    """What the names in a function may mean. It may import a module itself."""
+    return ChainMap(function.__globals__, vars(builtins), sys.modules)
+
+
 def _used_by(function: FunctionType) -> list[Any]:
     """The globals, closure variables, defaults and types of a function, and the attributes that it may ask them for."""
     names = set(names_in(function.__code__))
-    known = ChainMap(function.__globals__, vars(builtins), sys.modules)  # a function may import a module itself
-    found = [known.get(name) for name in sorted(names)]
+    found = [*map(visible_to(function).get, sorted(names))]
     found += _closure(function)
     owners: list[Any] = []
     for each in found:  # it grows, as for `datetime.datetime.now`

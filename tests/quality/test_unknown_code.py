@@ -7,6 +7,7 @@ import copyreg
 import enum
 import functools
 import sys
+import weakref
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
@@ -96,6 +97,11 @@ def by_a_stored_function(s: Office) -> None:
     s.target = s.held(0)
 
 
+def by_a_weak_reference(s: Office) -> None:
+    s.held()(s.source)
+    s.target = s.held()(0)
+
+
 def by_a_late_value(s: Office) -> None:
     if s.held:
         s.held[0][0].swap(s.source)
@@ -139,6 +145,7 @@ def verdict_of(start: Office, *actions: Callable[..., None]) -> Verdict | None:
     [
         (Office(), count_up, by_dispatch),
         (Office(held=exchange), count_up, by_a_stored_function),
+        (Office(held=weakref.ref(exchange)), count_up, by_a_weak_reference),
         (Office(), bring_a_desk, by_a_late_value),
         (Hall(), count_up, by_an_id),
         (Office(), count_up, by_an_argument),
