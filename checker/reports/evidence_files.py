@@ -35,8 +35,6 @@ def write_evidence(result: CheckResult, directory: Path, others: Iterable[Path] 
 
     others: inputs and other results, whose names no trace may take.
     """
-    from clusterproof.checker.render.mermaid import trace_markdown
-
     taken = [each.stem for each in others if os.path.realpath(each.parent) == os.path.realpath(directory)]
     traces: dict[int, Path] = {}
     files: list[Path] = []
@@ -46,8 +44,9 @@ def write_evidence(result: CheckResult, directory: Path, others: Iterable[Path] 
         for trace in result.traces:
             path, shared = traces[id(trace)], as_file(trace, directory)
             files.append(path)
-            write_atomically(path.with_suffix(".md"), trace_markdown(shared))
-            files.append(path.with_suffix(".md"))
+            for ending, text in _texts(shared).items():
+                write_atomically(directory / f"{path.stem}.{ending}", text)
+                files.append(directory / f"{path.stem}.{ending}")
             drawn, problem = _draw(shared, directory, path.stem)
             files += drawn
             message = message or problem
@@ -77,6 +76,13 @@ def trace_names(traces: Iterable[Trace], taken: Iterable[str] = ()) -> Iterator[
         stem = next(each for each in stems if each not in taken)
         taken.add(stem)
         yield trace, f"{stem}.json"
+
+
+def _texts(trace: Trace) -> dict[str, str]:
+    """The text files, by extension. docs/extending.md adds a format here."""
+    from clusterproof.checker.render.mermaid import trace_markdown
+
+    return {"md": trace_markdown(trace)}
 
 
 def _draw(trace: Trace, directory: Path, stem: str) -> tuple[list[Path], str]:
