@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from pathlib import Path
+from shlex import quote
 
 from clusterproof.checker.inputs.repository.isolation.border import remotes_of
 from clusterproof.checker.inputs.repository.units import NotRenderedError
@@ -27,7 +28,7 @@ def checkout(workspace: Workspace, url: str, revision: str, path: str, *, needs_
     if not url:
         raise NotRenderedError(Reason.FAILED, f"there is no folder {path}")
     if not workspace.settings.fetch or url.startswith("oci://"):
-        hint = f" (if that is this repository: git remote add upstream {url})"
+        hint = f" (if that is this repository: git remote add upstream {quote(url)})"
         raise NotRenderedError(Reason.REMOTE, url + hint * bool(not local and _root_with(workspace, path)))
     if (url, revision) not in workspace.downloads:
         git, folder = workspace.command(("git",)), workspace.new_folder()

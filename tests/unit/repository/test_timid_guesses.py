@@ -251,3 +251,12 @@ def test_a_warning_about_no_object_is_quoted(drill):
 
     assert "(-v), such as: web" in text
     assert "Something in the files" not in text
+
+
+@pytest.mark.slow
+def test_a_url_in_a_command_to_paste_is_quoted(drill):
+    """The repository chooses the URL."""
+    write({".git/config": "url = /mirrors/17.git", "apps/web/a.yaml": workload("web"), "db/a.yaml": workload("db")})
+    write({"argo/apps.yaml": argo("db", "db").replace(URL, f"{URL};id")})
+
+    assert f"git remote add upstream '{URL};id')" in drill("-f", ".", "-v")[1]
