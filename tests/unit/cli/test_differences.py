@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from support.kubernetes.builder import as_text, claim, service, thing
+from support.kubernetes.builder import as_text, claim, service, thing, with_metadata
 from support.kubernetes.changes import mounting, workload
 
 QUICK = ("--event", "change", "--placements", "0", "--cores", "1")
@@ -143,7 +143,7 @@ def test_the_image_of_a_job_shares_that_line(change: Callable[..., Any]) -> None
 
 @pytest.mark.slow
 def test_a_finding_names_the_assumed_nodes(change: Callable[..., Any]) -> None:
-    """On a single node, this rollout would not get stuck."""
+    """On a single node, or with local disks, this rollout would not get stuck."""
     disk, pod = (
         claim("a", accessModes=["ReadWriteOnce"]),
         {"volumes": mounting("a")["spec"]["template"]["spec"]["volumes"]},
@@ -153,6 +153,13 @@ def test_a_finding_names_the_assumed_nodes(change: Callable[..., Any]) -> None:
     code, text, _ = change([old, disk], [new, disk])
 
     assert (code, "Assumed: 4 workers" in text) == (1, True)
+    assert text.startswith("The rollout of web may get stuck.")
+
+    marks = {"annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}
+    local = thing("StorageClass", "local", "storage.k8s.io/v1", provisioner="rancher.io/local-path")
+    local = with_metadata(local | {"volumeBindingMode": "WaitForFirstConsumer"}, **marks)
+
+    assert change([old, disk, local], [new, disk, local])[0] == 0
 
 
 def custom(**spec: object) -> Any:
