@@ -153,7 +153,7 @@ def test_a_finding_names_the_assumed_nodes(change: Callable[..., Any]) -> None:
     code, text, _ = change([old, disk], [new, disk])
 
     assert (code, "Assumed: 4 workers" in text) == (1, True)
-    assert text.startswith("The rollout of web may get stuck.")
+    assert text.startswith("The rollout of Deployment/web may get stuck.")
 
     marks = {"annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}
     local = thing("StorageClass", "local", "storage.k8s.io/v1", provisioner="rancher.io/local-path")
