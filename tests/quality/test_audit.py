@@ -155,8 +155,8 @@ def nobody_wins(s: Race) -> Claims:
 
 
 def _unwatched(patch: pytest.MonkeyPatch, **ids: Any) -> System[Any]:
-    patch.setattr(classes, "_obstacle", lambda *_: "")
-    patch.setattr(classes, "_asymmetry", lambda *_: "")
+    patch.setattr(classes, "_is_usable", lambda *_: True)
+    patch.setattr(classes, "_seems_symmetric", lambda *_: True)
     patch.setattr(SymmetryCheck, "check", lambda *_: ())
     return System(Race(), components=[race], properties=[nobody_wins], **ids)
 
