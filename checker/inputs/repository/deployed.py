@@ -12,7 +12,7 @@ from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer
 from clusterproof.checker.inputs.repository.sources import Declaration
 from clusterproof.checker.inputs.repository.units import BASE, CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.omissions import Omission
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.contents import Contents
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.resources import Resource
@@ -112,8 +112,14 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
 
 def _omissions(units: Iterable[Rendered]) -> list[Omission]:
     """What the units lack. A line that names a remote base counts once, however many units include it."""
-    found = enumerate(each for unit in units for each in unit.omitted)
+    found = enumerate(each for unit in units for each in _without_moot_fields(unit.omitted))
     return [*{each if each.kind == BASE else number: each for number, each in found}.values()]
+
+
+def _without_moot_fields(omitted: Sequence[Omission]) -> list[Omission]:
+    """A unit that is missing anyway does not count again for its fields that are not understood."""
+    missing = {(each.kind, each.name) for each in omitted if each.reason is not Reason.FIELD}
+    return [each for each in omitted if each.reason is not Reason.FIELD or (each.kind, each.name) not in missing]
 
 
 def _mask(unit: Rendered, secrets: SecretValues) -> None:

@@ -22,6 +22,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
 
 _KEY = re.compile(r"( *(?:- +)?)([\w./-]+):(?: +(.*))?$")
+_COMMENT = re.compile(r"{{-? ?/\*.*?(?:\*/|\Z)", re.DOTALL)
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
 _WITH = re.compile(r"\s*{{-?\s*with\b")
 _PRINTS = re.compile(r"\s*{{-?+\s*+(?!if\b|else\b|end\b|range\b|with\b|/\*|\$\w+ *:?=)\S")
@@ -134,6 +135,7 @@ def _outlines(text: str) -> list[_Outline]:
     found, above = [_Outline()], list[tuple[int, str]]()
     dot: FieldPath = ()  # the key of the latest `with`
     waiting: FieldPath = ()  # the field whose value has not begun
+    text = _COMMENT.sub(lambda comment: "\n" * comment[0].count("\n"), text)  # a licence has lines that look like keys
     for number, line in enumerate(text.splitlines(), 1):
         named = _VALUE.search(line)
         key = tuple(named[1].split(".")[1:]) if named else dot if _DOT.search(line) else ()

@@ -36,6 +36,15 @@ def test_values_come_from_the_user_the_environment_or_the_chart():
 
 
 @pytest.mark.slow
+def test_a_comment_is_no_part_of_an_object():
+    """Its lines may look like keys."""
+    files = chart(".")
+    files["./templates/web.yaml"] = "{{/*\nLicence: ours\n*/}}\n" + files["./templates/web.yaml"].lstrip()
+
+    assert read(files).deployments[0].source.line == 4
+
+
+@pytest.mark.slow
 def test_fields_without_a_key_belong_to_the_template():
     """A field that is not rendered has its key if the template has one, and other fields have the template's line."""
     files = chart(".")

@@ -260,3 +260,10 @@ def test_a_url_in_a_command_to_paste_is_quoted(drill):
     write({"argo/apps.yaml": argo("db", "db").replace(URL, f"{URL};id")})
 
     assert f"git remote add upstream '{URL};id')" in drill("-f", ".", "-v")[1]
+
+
+def test_a_unit_with_two_problems_counts_once():
+    """Its folder is missing, and it has a field that is not understood."""
+    found = read({"web/a.yaml": workload("web"), "flux/a.yaml": flux("a", "./gone", kubeConfig={"secretRef": {}})})
+
+    assert omitted(found) == [("Kustomization", "a", "rendering failed")]
