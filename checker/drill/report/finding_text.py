@@ -164,9 +164,10 @@ class Wording:
         whose = f"in {who}, " * (who != self.who(finding) and len(finding.row.workloads) > 1)
         text = f"{question_of(fix)} If so, " * bool(question_of(fix)) + f"{whose}{fix.what_to_do}."
         left = [left_by(fix, cell) for cell in finding.cells[:1]]
-        return text + "".join(
-            f" The outage then lasts {duration(seconds)}." for level, seconds, _ in left if level == 1
-        )
+        confirmed = [each for each in finding.steps if not question_of(each)]  # these are measured together
+        is_joint = fix.is_stacked or (fix in confirmed and len(confirmed) > 1)
+        lasts = "With the other fixes, the outage lasts" if is_joint else "The outage then lasts"
+        return text + "".join(f" {lasts} {duration(seconds)}." for level, seconds, _ in left if level == 1)
 
     def _without_fix(self, finding: Finding) -> Iterator[tuple[str, str]]:
         """A heading and a text, if no step ends the outage. With --node, fixes are searched only on request."""

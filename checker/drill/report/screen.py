@@ -210,7 +210,7 @@ class Screen:
         finding, wording, limits = group[0], self._wording, self._limits
         others = wording.others(group, with_places=self._is_full)
         earlier = [each[0] for each in self._shown[: number - 1]]
-        same = f" The same outage hits {some_names(others)}." if others and not self._is_full else ""
+        same = f" The same holds for {some_names(others)}." if others and not self._is_full else ""
         yield from self._paragraph(wording.summary(finding) + same, f"{number}. ", INDENT)
         for cell in finding.cells[:1] if number <= limits["stories"] else ():
             is_new = self._about or all(cell.event != other.event for each in earlier for other in each.cells[:1])

@@ -206,3 +206,12 @@ def test_a_rule_may_select_by_a_label_that_the_controller_adds() -> None:
         return drill_cells("rollout worker-lost", *objects, options="--workers 3").said
 
     assert report("pod-template-hash") == report("app")
+
+
+def test_a_time_that_needs_several_fixes_says_so() -> None:
+    """The early eviction alone would leave the initial delay of the probe."""
+    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 60}}
+    said = drill("container-crash worker-lost", app("web", slow)).said
+
+    assert "after their node fails. With the other fixes, the outage lasts" in said
+    assert "The outage then lasts" in drill("worker-lost", app("web")).said
