@@ -65,10 +65,12 @@ def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str],
     """An event and the rows that it takes down, to follow "when". is_alone: whether the table has no other row."""
     outcomes = [row.outcomes[event.name] for row in down]
     seconds, until = how_long(outcomes)
-    who = [names[row.name] for row in down if not until or row.outcomes[event.name].grade is Grade.NEVER]
+    is_endless = [each.grade is Grade.NEVER for each in outcomes]
+    who = [names[row.name] for row, own in zip(down, is_endless, strict=True) if own == is_endless[0]]
+    first, second = (until, seconds) if is_endless[0] else (seconds, until)
     verb = "can be" if event.strikes != "all" and not is_alone else "are" if len(who) > 1 else "is"
     others = f", and {counted(len(down) - len(who), 'other')}" if seconds and until else ""
-    text = f"{circumstances(event, outcomes)}, {some_names(who)} {verb} down{until}{others}{seconds}"
+    text = f"{circumstances(event, outcomes)}, {some_names(who)} {verb} down{first}{others}{second}"
     if len(down) == 1 and outcomes[0].fails_with:
         text += f", together with {some_names(names[name] for name in outcomes[0].fails_with)}"
     return text

@@ -60,7 +60,7 @@ UNLUCKY = attrs.evolve(SIX_MINUTES, likelihood=Likelihood(7, 20))
         ({"web": FOR_GOOD, "db": FINE}, ", web can be down until you bring the worker back."),
         (
             {"web": SIX_MINUTES, "db": FOR_GOOD, "queue": SIX_MINUTES},
-            ", db can be down until you bring the worker back, and 2 others for up to 6m.",
+            ", web and queue can be down for up to 6m, and 1 other until you bring the worker back.",
         ),
         (
             {"web": FOR_GOOD, "db": attrs.evolve(FOR_GOOD, remedy=Reason(Why.DELETE_NODE))},
