@@ -19,6 +19,7 @@ from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, joined_r
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.statistics import statistics_rows
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
 from clusterproof.wording import counted, listed, with_object
 
 FACTS_COLUMN = 16
@@ -73,9 +74,7 @@ def _stories(outcome: ReportData) -> Iterator[str]:
 
 
 def _verdicts(result: CheckResult, terminal: Terminal) -> Iterator[str]:
-    groups: dict[tuple[str, Verdict | None, str], list[PropertyResult]] = {}
-    for one in result.properties:
-        groups.setdefault((one.name, one.verdict, _explanation(one)), []).append(one)
+    groups = grouped(((one.name, one.verdict, _explanation(one)), one) for one in result.properties)
     checked = [key for key in groups if key[1] is not None]
     column = VERDICT_COLUMN + max((len(name) for name, *_ in groups), default=0) + 3
     for key in checked:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TypeVar
 
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.api.manifests import DOCUMENT_KINDS, DocumentKind, ModelledObject
@@ -73,7 +74,4 @@ def name_of(found: ModelledObject) -> str:
 
 def versions_of(objects: Iterable[_Object]) -> dict[str, list[_Object]]:
     """The manifests of objects of one kind by name, in the order in which they may be applied."""
-    versions: dict[str, list[_Object]] = {}
-    for each in objects:
-        versions.setdefault(name_of(each), []).append(each)
-    return versions
+    return grouped((name_of(each), each) for each in objects)
