@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator
 from fnmatch import fnmatchcase
 from pathlib import Path
 
@@ -37,6 +36,7 @@ from clusterproof.models.kubernetes.manifests.resources import (
     with_metadata,
     with_scalars,
 )
+from clusterproof.wording import listed
 
 APPLICATION = ("argoproj.io", "Application")
 
@@ -116,17 +116,22 @@ class Argo:
         top.capabilities = source.part("kustomize")
         return render_kustomization(workspace, top, into)
 
-    def _files(self, folder: Path, settings: Resource) -> Iterator[str]:
-        """The manifests of a plain folder."""
-        workspace = self.kustomizations.workspace
+    def _files(self, folder: Path, settings: Resource) -> list[str]:
+        """The manifests of a plain folder. If it has only other files, Argo CD may find a plugin by their names."""
+        workspace, found, others = self.kustomizations.workspace, list[str](), list[str]()
         for file in sorted(folder.rglob("*") if settings.value("recurse") is True else folder.iterdir()):
             name = file.relative_to(folder).as_posix()
             if _matches(name, settings.text("include") or "*") and not _matches(name, settings.text("exclude")):
                 if file.suffix == ".jsonnet":
                     raise NotRenderedError(Reason.PLUGIN, "Jsonnet")
+                if file.suffix not in (*SUFFIXES, "", ".md") and file.is_file():
+                    others.append(name)
                 is_wanted = file.suffix in SUFFIXES and _SKIP_FILE not in workspace.text_or_nothing(file)
                 if is_wanted and self.kustomizations.is_manifest(file):
-                    yield name
+                    found.append(name)
+        if others and not found:
+            raise NotRenderedError(Reason.PLUGIN, f"a plugin for {listed(others)}")
+        return found
 
     def _release(self, application: Resource, source: Resource, chart: Path) -> Release:
         helm = source.part("helm")

@@ -40,6 +40,8 @@ class Deployed:
     """The folder as the user typed it, if the units or their values are a guess."""
     assumed_urls: Mapping[str, str] = Factory(dict)
     """The URLs that are taken for this repository, each with the path that suggests it."""
+    roots: Sequence[Rendered] = ()
+    """The guessed units, those with most workloads first. Flux or Argo CD deploy the others from them."""
     essential: Sequence[Rendered] = ()
     """The units whose omissions make the run fail: declared sources, or the main part of a folder."""
     doubtful: Collection[Rendered] = ()

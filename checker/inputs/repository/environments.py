@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path, PurePosixPath
 
 from attrs import Factory, field
@@ -72,6 +72,8 @@ class Environments:
     folder: Path
     clusters: Mapping[Path, Alternative] = Factory(dict)
     """The folders that are known to be one cluster each."""
+    together: Collection[Path] = ()
+    """The folders that are known to be deployed with their neighbours."""
     names: list[str] = field(init=False, factory=list)
     chosen: str = field(init=False, default="")
     """The environment that is read; empty if there is no choice."""
@@ -144,7 +146,7 @@ class Environments:
         return self._alternatives[path]
 
     def _own_alternative(self, path: Path) -> Alternative | None:
-        if self.folder not in path.parents or path.name in _SHARED:
+        if self.folder not in path.parents or path.name in _SHARED or path in self.together:
             return None
         if _holds_environments(path.parent) and path.is_dir():
             return None if _groups_stages(path) else Alternative(path.parent, path.name)

@@ -103,9 +103,8 @@ def choices(deployed: Deployed) -> Iterator[str]:
     others = [each for each in deployed.environments if each != deployed.environment]
     read: list[str] = []  # one text, because a full screen shows only the first
     if deployed.guessed_in is not None:
-        units = listed([*dict.fromkeys(each.unit.name for each in deployed.units)], MAX_UNITS)
         how = f"`{_init(deployed.guessed_in)}` lets you declare it"
-        read.append(f"Guessed what is deployed ({how}): {units} (--list-units).")
+        read.append(f"Guessed what is deployed ({how}): {_guess(deployed)} (--list-units).")
     if deployed.environment:
         rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
         read.append(f"Environment: {deployed.environment}{rest}.")
@@ -126,6 +125,20 @@ def choices(deployed: Deployed) -> Iterator[str]:
         yield f"Excluded: {listed(excluded)}."
     if unused := skipped[Skipped.UNUSED]:
         yield f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (-f FOLDER)."
+
+
+def _guess(deployed: Deployed) -> str:
+    """The units that were guessed to be deployed. What Flux or Argo CD deploy from them is no guess of its own."""
+    names = listed([*dict.fromkeys(_name(each.unit) for each in deployed.roots)], MAX_UNITS)
+    others = (each.unit.applied_by for each in deployed.units if each not in deployed.roots)
+    tools = " or ".join(dict.fromkeys("Argo CD" if each == "argocd" else "Flux" for each in others))
+    return f"{names}, with what {tools} deploys from there" if tools else names
+
+
+def _name(unit: Unit) -> str:
+    if unit.name == ".":
+        return f"the {unit.kind} in this folder"
+    return f"{unit.kind} {unit.name}" if unit.applied_by in ("flux", "argocd") else unit.name
 
 
 def fixtures(deployed: Sequence[Deployed]) -> Iterator[str]:

@@ -267,3 +267,41 @@ def test_a_unit_with_two_problems_counts_once():
     found = read({"web/a.yaml": workload("web"), "flux/a.yaml": flux("a", "./gone", kubeConfig={"secretRef": {}})})
 
     assert omitted(found) == [("Kustomization", "a", "rendering failed")]
+
+
+def _kustomized(folder, name):
+    return {f"{folder}/kustomization.yaml": "resources: [all.yaml]", f"{folder}/all.yaml": workload(name)}
+
+
+def test_a_folder_that_the_list_above_leaves_out(drill):
+    """It is switched off. An overlay of a listed folder is not, and the user can still ask for it."""
+    for name in ("a", "b", "old"):
+        write(_kustomized(f"apps/{name}", name))
+    write({"apps/kustomization.yaml": "resources:\n- a\n- b\n# - old"})
+
+    assert "apps/old not read: nothing that was read deploys it" in drill("-f", ".", "--list-units")[1]
+    assert "old" in replicas(read({}, environment="apps/old"))
+    overlay = {"apps/old/kustomization.yaml": "resources: [all.yaml, ../a]", "apps/a/all.yaml": workload("a")}
+    write(overlay)
+    assert "nothing that was read deploys it" not in drill("-f", ".", "--list-units")[1]
+
+
+def test_stages_that_one_kustomization_lists():
+    """They are deployed together, so they are no environments."""
+    for stage in ("dev", "prod"):
+        write(_kustomized(f"shop/{stage}/app", f"shop-{stage}"))
+        write({f"shop/{stage}/kustomization.yaml": "resources: [ks.yaml]"})
+        write({f"shop/{stage}/ks.yaml": flux(stage, f"shop/{stage}/app")})
+    found = read({"shop/kustomization.yaml": "resources: [dev, prod]"})
+
+    assert ({*replicas(found)}, deployed().environment) == ({"shop-dev", "shop-prod"}, "")
+
+
+def test_the_guess_names_only_what_is_guessed(drill):
+    """The largest unit comes first, and an Application whose files only a plugin can render is not dropped."""
+    write({"root/apps.yaml": argo("web", "apps/web") + argo("shop", "apps/shop"), "apps/web/web.yaml": workload("web")})
+    write({"apps/shop/main.k": "", "apps/shop/README.md": "", "install.yaml": workload("a") + "---\n" + workload("b")})
+    text = drill("-f", ".", event="container-crash")[1]
+
+    assert "the files in this folder, root, with what Argo CD deploys from there" in text
+    assert "Application shop: needs a plugin for main.k, which is not run" in text

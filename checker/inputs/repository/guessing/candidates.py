@@ -30,6 +30,7 @@ from clusterproof.checker.inputs.repository.units import (
 )
 from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.data_classes import define, frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 
 MIN_STAGED = 4
@@ -79,6 +80,10 @@ class Candidates:
     found: list[Candidate] = Factory(list)
     skipped: dict[Unit, Skipped] = Factory(dict)
     """The units that are ruled out before anything is rendered."""
+    switched_off: set[Path] = Factory(set)
+    """The folders that a kustomization above leaves out, although it lists most of their neighbours."""
+    together: set[Path] = Factory(set)
+    """The folders that a kustomization above lists with a neighbour, so that they are no alternatives."""
     _deploys: dict[Path, bool] = Factory(dict)
 
     def search(self, files: Sequence[Path]) -> None:
@@ -89,6 +94,7 @@ class Candidates:
         folders = dict.fromkeys(each.parent for each in (*free, *(each for each in files if each.name in NAMES)))
         written = [self.kustomizations.of(file) for file in map(kustomization_in, folders) if file is not None]
         self._add_kustomizations(written)
+        self._read_lists(written)
         self._add_charts(charts)
         named = {file for each in written for one in each.tree() for file in one.files.values()}
         self._add_files([each for each in free if each.resolve() not in named], {each.folder for each in written})
@@ -124,7 +130,7 @@ class Candidates:
         for each in self.found:
             top = next((above for above in each.path.parents if above.name == "clusters"), None)
             if top is not None and each.kustomization is not None and self._begins_flux(each):
-                cluster = each.path.parent if each.path.name == "flux-system" else each.path
+                cluster = next(path for path in (each.path, *each.path.parents) if path.name != "flux-system")
                 if cluster != top and self.kustomizations.workspace.folder in cluster.parents:
                     found[cluster] = Alternative(top, cluster.relative_to(top).as_posix())
         return found
@@ -161,6 +167,18 @@ class Candidates:
                 continue
             files = [file for one in each.tree() for file in one.manifests]
             self.found.append(Candidate(self._unit(KUSTOMIZATION, each.folder), each.folder, files, each))
+
+    def _read_lists(self, written: list[Kustomization]) -> None:
+        """Learn from the kustomizations that list their own subfolders. An overlay of a listed folder is not off."""
+        subfolders = grouped((each.folder.parent, each) for each in written if not each.is_component)
+        for above in (each for each in written if not self.is_fixture(each.folder)):
+            below = subfolders.get(above.folder, ())
+            listed = [each.folder for each in below if each in above.below.values()]
+            if len(listed) > 1:
+                used = {each for each in above.tree() if above.folder in each.folder.parents}
+                left = [each.folder for each in below if used.isdisjoint(each.tree())]
+                self.together.update(listed)
+                self.switched_off.update(left if len(listed) > len(left) else ())
 
     def _is_chart(self, folder: Path, templates: list[Path]) -> bool:
         """A chart without any braces and dependencies consists of plain manifests."""

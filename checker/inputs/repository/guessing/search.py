@@ -155,7 +155,7 @@ class Search:
     def _chosen(self) -> list[Candidate]:
         """The candidates of one environment, the most likely first. Fixtures count only if nothing else runs pods."""
         candidates, environments, wanted = self.candidates, self.tree.environments, self._wanted
-        environments.clusters = candidates.clusters()
+        environments.clusters, environments.together = candidates.clusters(), candidates.together
         fixtures = {each for each in candidates.found if self._is_fixture(each) and not self._is_wanted(each)}
         real = [each for each in candidates.found if each not in fixtures]
         real = real if any(map(candidates.runs_pods, real)) else candidates.found
@@ -222,7 +222,7 @@ class Search:
         """Why the units that were read so far rule a candidate out, if they do."""
         if self._is_wanted(candidate):
             return None
-        if not self.claimed.isdisjoint((candidate.path, *candidate.path.parents)):
+        if (self.claimed | self.candidates.switched_off) & {candidate.path, *candidate.path.parents}:
             return Skipped.UNUSED
         return Skipped.VARIANT if self.tree.environments.excludes(candidate.path) else None
 
@@ -306,6 +306,7 @@ class Search:
             has_requested_environment=environments.has_requested_environment
             or any(map(self._is_wanted, self.candidates.found)),
             guessed_in=None if units and is_plain and not tree.skipped else self.workspace.given_path,
+            roots=sorted((each for each in units if tree.top(each) is each), key=lambda each: -weights[each]),
             essential=_essential_units(tree, weights) if self.workspace.settings.programs else (),
             doubtful=_doubtful_units(tree, weights),
             is_repository=self.workspace.folder == self.workspace.root,
