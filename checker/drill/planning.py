@@ -26,6 +26,7 @@ from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_names
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.assumed_storage import with_shared_classes
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
@@ -141,6 +142,11 @@ def _cluster(
     return drilled_cluster(bare, manifests, sizes)
 
 
+def as_drilled(read: Manifests) -> Manifests:
+    """Manifests as they were read, with what only a drill assumes about them."""
+    return with_shared_classes(with_leaders(without_namesakes(read)))
+
+
 def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     """Read the manifests and nodes. Assumed nodes are numerous enough for pods that must not share one."""
     complete = _with_default_cluster(request)
@@ -152,7 +158,7 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
         may_be_empty=may_be_empty,
         operator_kinds=table_of(complete.drill.kinds if complete.drill else ()),
     )
-    first, *later = (with_leaders(without_namesakes(each)) for each in inputs.applied)
+    first, *later = map(as_drilled, inputs.applied)
     if request.drill is not None and request.drill.healthy:
         idle = {name: size for name, size in first.status.sizes.items() if not size}
         first = attrs.evolve(first, status=attrs.evolve(first.status, sizes=idle))

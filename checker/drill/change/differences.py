@@ -10,10 +10,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
+from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.checker.drill.plan.comparison import Change, differing, overlaps
-from clusterproof.checker.drill.plan.leaders import with_leaders
-from clusterproof.checker.drill.planning import plan_of
+from clusterproof.checker.drill.planning import as_drilled, plan_of
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs
@@ -140,7 +139,7 @@ class _Trials:
         try:
             read = load_resources((e for e in resources.values() if e.kind), ROLLOUTS, kinds, self.parsed)
             (read,) = with_parameters([attrs.evolve(read, omitted=after.omitted, status=after.status)], request)
-            plan = plan_of(request, attrs.evolve(self.inputs, applied=(with_leaders(without_namesakes(read)),)))
+            plan = plan_of(request, attrs.evolve(self.inputs, applied=(as_drilled(read),)))
         except (ManifestError, UsageError):
             return None
         return _given_to_simulation(plan)

@@ -10,7 +10,7 @@ import attrs
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, HOUR, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
-from clusterproof.checker.drill.model.story import Why
+from clusterproof.checker.drill.model.story import Premise, Why
 from clusterproof.checker.drill.report.findings import UNCHANGED, Cell, Finding, Rank, Ranking, left_by
 from clusterproof.checker.drill.report.needs import NEEDED_FOR
 from clusterproof.checker.drill.report.notes import says
@@ -145,7 +145,10 @@ class Wording:
         """What to do, the most helpful first."""
         changes = [*map(SuggestedChange.of, diagnosis_of(finding.defect).change)] if finding.defect else []
         whose = (f"{each.object_name}: " * (each.object_name not in ("", finding.row.name)) for each in changes)
-        found = [Advice("Fix", e.place, f"{who}{e.text.rstrip('.')}.") for e, who in zip(changes, whose, strict=True)]
+        is_assumed = finding.defect is not None and finding.defect.premise is Premise.DISK
+        heading, asked = ("Question", "is its volume a network disk? If so, ") if is_assumed else ("Fix", "")
+        texts = (f"{asked}{who}{each.text.rstrip('.')}." for each, who in zip(changes, whose, strict=True))
+        found = [Advice(heading, each.place, text) for each, text in zip(changes, texts, strict=True)]
         ending = [fix for fix in finding.steps for cell in finding.cells[:1] if left_by(fix, cell)[0] == 0]
         if finding.cells and not (ending or finding.defect):
             found += (Advice(heading, self.place(finding), text) for heading, text in self._without_fix(finding))

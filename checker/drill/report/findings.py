@@ -85,7 +85,8 @@ class Finding:
         is_likely = outcome.likelihood is None or outcome.likelihood.now
         worst = max((each.outcome.badness for each in self.cells), default=outcome.badness)
         harm = is_likely, addresses, services, *worst, len(self.guessed)
-        return bool(self.expected), self.rank, *(-each for each in harm)
+        defect = self.row.broken is None, bool(self.defect and self.defect.premise)  # as in the headline
+        return bool(self.expected), self.rank, *defect, *(-each for each in harm)
 
     def topic(self, *, by_advice: bool) -> object:
         """Equal for findings with the same outages, remedies and victims, and if `by_advice` the same fixes."""

@@ -32,7 +32,7 @@ MAX_LINES = 40
 SMALL = 4
 """Up to this number of Services, the default report tells stories and shows YAML."""
 INDENT = 3
-ALWAYS_SHOWN = ("defaults", "network-disk", "date", "memory-headroom")
+ALWAYS_SHOWN = ("defaults", "network-disk", "shared-file-system", "date", "memory-headroom")
 """The rules whose assumptions the default report has, too."""
 RISKS = ("near-memory-limit", "drain-pace")
 """The warnings that have a place of their own, so that no others crowd them out."""

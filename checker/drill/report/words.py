@@ -1,8 +1,10 @@
 """The words for names, for durations, for the cells of the table, and for outages."""
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
+from functools import partial
 from math import ceil, inf
 from textwrap import wrap
 
@@ -157,17 +159,24 @@ def pods_text(row: ServiceResult) -> str:
 
 
 def paragraph(text: str, width: int, first: str, indent: int, last: str = "", limit: int | None = None) -> list[str]:
-    """A text in at most `limit` lines, between `first` and `last`. A word stays whole, because it may be a path."""
-    return wrap(
-        printable(text) + last,
-        max(width, 40),
+    """A text in at most `limit` lines, between `first` and `last`. A word stays whole, because it may be a path.
+
+    Half a sentence may say something false, so a long text loses whole ones, unless the first is too long by itself.
+    """
+    lines = partial(
+        wrap,
+        width=max(width, 40),
         initial_indent=first,
         subsequent_indent=" " * indent,
         break_on_hyphens=False,
         break_long_words=False,
-        max_lines=limit,
-        placeholder=f" ...{last}",
     )
+    text = printable(text)
+    if limit is None or len(lines(text + last)) <= limit:
+        return lines(text + last)
+    shorter = (lines(f"{text[: end.end()]}(-v has more.)") for end in reversed([*re.finditer(r"[.?] ", text)]))
+    whole = next((each for each in shorter if len(each) <= limit), None)
+    return whole or lines(text + last, max_lines=limit, placeholder=f" ...{last}")
 
 
 def some_names(names: Iterable[str]) -> str:

@@ -11,12 +11,13 @@ from clusterproof.checker.drill.plan.invented import missing_claims
 from clusterproof.checker.drill.plan.selecting import services_of_members, services_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
 from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
+from clusterproof.checker.inputs.clusters.assumed_storage import assumed_classes, missing_classes, used_classes
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.setup.constants.storage import kind_made_by
+from clusterproof.models.kubernetes.setup.constants.storage import NODE_DISK_CLASSES, kind_made_by
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, waits_for_deletion, workloads_of
 
 PUBLIC_PORTS = {80, 443}
@@ -64,14 +65,24 @@ def network_disk(facts: Facts) -> Iterator[Note]:
         return any(why and why.premise is Premise.DISK for why in (row.broken, row.lacks, *found))
 
     names = dict.fromkeys(name for row in facts.services if rests_on_it(row) for name in row.workloads)
-    templates = (each for one in facts.manifests.stateful_sets for each in one.volume_claim_templates)
-    used = {each.storage_class for each in (*facts.manifests.persistent_volume_claims, *templates)}
+    used = used_classes(facts.manifests)
     unknown = tuple(
         f"the provisioner {each.provisioner} of StorageClass/{each.metadata.name}"
         for each in facts.manifests.storage_classes
         if (each.metadata.name in used or (each.is_default and None in used)) and not kind_made_by(each.provisioner)
     )
+    unknown += tuple(
+        f"StorageClass/{name}" for name in missing_classes(facts.manifests) if name not in NODE_DISK_CLASSES
+    )
     return (note_on(name, origin=Basis.ASSUMED, unknown=unknown) for name in names)
+
+
+@assumption("The kind of a StorageClass", "{0:kind} {0:is a shared file system|are shared file systems}, by the name.")
+def shared_file_system(facts: Facts) -> Iterator[Note]:
+    """No manifest has the class."""
+    return (
+        note_on(Ref("StorageClass", e.metadata.name), origin=Basis.ASSUMED) for e in assumed_classes(facts.manifests)
+    )
 
 
 @assumption("A claim is in no manifest", "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.")

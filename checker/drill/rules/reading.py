@@ -27,7 +27,10 @@ def _remarks(facts: Facts, flaw: Flaw, origin: Basis = Basis.READ) -> Iterator[N
             yield Note(objects=about, source=each.source, data={"text": each.text}, origin=origin)
 
 
-@mistake("A route leads to a missing Service or port", _QUOTED)
+@mistake(
+    "A route leads to a missing Service or port",
+    {"": _QUOTED, "unread": "{0:kind} sends requests to Service/{1}. Is that among what was not read?"},
+)
 def missing_backend(facts: Facts) -> Iterator[Note]:
     """Ingresses and routes whose requests reach no pod."""
     yield from _remarks(facts, Flaw.MISSING_PORT)
@@ -35,7 +38,8 @@ def missing_backend(facts: Facts) -> Iterator[Note]:
         route, name = note.objects[0], note.objects[1].name
         spaces = {each.metadata.namespace for each in facts.manifests.services if each.metadata.name == name}
         is_open = spaces and "default" in (route.namespace, *spaces)  # which stands for any that is not written down
-        yield evolve(note, origin=Basis.ASSUMED) if is_open else note
+        case = "unread" if note.origin is Basis.ASSUMED and not spaces else ""
+        yield evolve(note, origin=Basis.ASSUMED) if is_open else evolve(note, case=case)
 
 
 @mistake("Kubernetes drops a field", _QUOTED)

@@ -215,3 +215,18 @@ def test_a_time_that_needs_several_fixes_says_so() -> None:
 
     assert "after their node fails. With the other fixes, the outage lasts" in said
     assert "The outage then lasts" in drill("worker-lost", app("web")).said
+
+
+@pytest.mark.parametrize(
+    ("name", "remedy", "assumed"),
+    [
+        ("nas-nfs", None, "StorageClass/nas-nfs is a shared file system, by the name."),
+        ("fast", "delete the Node", "are network disks, each in one zone (the drill does not know StorageClass/fast)."),
+    ],
+)
+def test_a_class_that_no_manifest_has(name: str, remedy: str | None, assumed: str) -> None:
+    """Its name may tell that no volume is ever attached. Either way, the report says what it assumed."""
+    data = claim("data", accessModes=ONE_NODE, storageClassName=name)
+    found = drill_cells("worker-lost", app("web", pod=mounts("data")), data)
+
+    assert (found.cell()["action"] or None, assumed in found.said) == (remedy, True)

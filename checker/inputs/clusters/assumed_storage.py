@@ -1,0 +1,40 @@
+"""Assumes the StorageClasses that claims name and no manifest has, where the name tells the kind of volume."""
+
+import re
+
+import attrs
+
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.storage import StorageClass
+
+_SHARED = {"azurefile", "cephfs", "cifs", "efs", "nfs", "smb"}
+"""The protocols and products of file systems that any number of nodes can mount."""
+_ASSUMED = api.Source(file="", line=0)
+
+
+def used_classes(manifests: api.Manifests) -> list[str | None]:
+    """The classes that claims name. None stands for the default class."""
+    templates = (each for one in manifests.stateful_sets for each in one.volume_claim_templates)
+    return [*dict.fromkeys(each.storage_class for each in (*manifests.persistent_volume_claims, *templates))]
+
+
+def missing_classes(manifests: api.Manifests) -> list[str]:
+    """The used classes about which neither a StorageClass nor a PersistentVolume says anything."""
+    known = {each.metadata.name for each in manifests.storage_classes}
+    known |= {each.storage_class for each in manifests.persistent_volumes}
+    return [name for name in used_classes(manifests) if name and name not in known]
+
+
+def with_shared_classes(manifests: api.Manifests) -> api.Manifests:
+    """Add the missing classes that are named after a shared file system. Charts often create them."""
+    assumed = tuple(
+        StorageClass(metadata=api.ObjectMeta(name=name), provisioner="nfs.csi.k8s.io", waits=True, source=_ASSUMED)
+        for name in missing_classes(manifests)
+        if not _SHARED.isdisjoint(re.findall("[a-z]+", name))
+    )
+    return attrs.evolve(manifests, storage_classes=manifests.storage_classes + assumed)
+
+
+def assumed_classes(manifests: api.Manifests) -> list[StorageClass]:
+    """The classes that `with_shared_classes` has added."""
+    return [each for each in manifests.storage_classes if each.source == _ASSUMED]
