@@ -33,6 +33,10 @@ MAX_BYTES = 32 * 1024 * 1024  # it can be read within seconds, and needs less th
 MAX_STEPS = 100_000
 SPECIFICATION = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 META = "#meta"
+KEYS = {"object_name": "object", "arguments": "args"}
+"""The fields of records whose keys have other names."""
+OPTIONAL = ("final", "place", "process", "line", "trial")
+"""The fields that are left out if they are empty."""
 
 # Other readers of JSON lose digits of larger numbers.
 MAX_PLAIN_INTEGER = 2**53
@@ -48,7 +52,7 @@ def to_json(trace: Trace) -> dict[str, Any]:
         raise ValueError(f"a trace of {len(trace.steps)} steps has {len(trace.states)} states, expected one more")
     states: list[dict[str, Any]] = []
     for index in range(len(trace.steps) + 1):
-        meta = {"index": index, **(_step_to_json(trace.steps[index - 1]) if index else {})}
+        meta = {"index": index, **(_plain(trace.steps[index - 1]) if index else {})}
         states.append({META: meta, **(_state_to_json(trace.states[index]) if trace.states else {})})
     data: dict[str, Any] = {
         META: _meta_to_json(trace),
@@ -74,22 +78,16 @@ def from_json(data: Any) -> Trace:
     names = set(top.texts("vars"))
     why = meta.optional_inner("why")
     listed = meta.inners("messages") if "messages" in meta else []
-    return Trace(
+    return meta.record(
+        Trace,
+        OPTIONAL,
         property_name=meta.text("property"),
         object_name=meta.text("object"),
-        kind=meta.text("kind"),
         says=meta.text("claim"),
-        doc=meta.text("doc"),
-        timing=meta.text("timing"),
-        states_seen=meta.count("states_seen"),
-        shortest=meta.flag("shortest"),
-        initial=meta.texts("initial"),
-        final=meta.texts("final") if "final" in meta else (),
         steps=tuple(_step_from_json(state.inner(META), index) for index, state in enumerate(states) if index),
         states=tuple(_state_from_json(state, names) for state in states) if meta.flag("full_states") else (),
         loop_from=loop_from,
-        stutters=meta.flag("stutters"),
-        starved=tuple(_starved_from_json(item) for item in meta.inners("starved")),
+        starved=tuple(item.record(Starved) for item in meta.inners("starved")),
         why=_why_from_json(why) if why else None,
         messages=tuple(_message_from_json(item, len(states)) for item in listed),
         run=meta.mapping("run"),
@@ -188,52 +186,29 @@ def _meta_to_json(trace: Trace) -> dict[str, Any]:
         **({"final": list(trace.final)} if trace.final else {}),
         "full_states": bool(trace.states),
         "stutters": trace.stutters,
-        "starved": [*map(attrs.asdict, trace.starved)],
-        "why": _why_to_json(trace.why) if trace.why else None,
+        "starved": _plain(trace.starved),
+        "why": _plain(trace.why),
         "run": dict(trace.run),
-        **({"messages": [attrs.asdict(message) for message in trace.messages]} if trace.messages else {}),
+        **({"messages": _plain(trace.messages)} if trace.messages else {}),
     }
 
 
-def _step_to_json(step: TraceStep) -> dict[str, Any]:
-    return {
-        "action": step.action,
-        "args": list(step.arguments),
-        "lane": step.lane,
-        "component": step.component,
-        "choices": step.choices,
-        "fault": step.fault,
-        "at_seconds": step.at_seconds,
-        "changes": [
-            {"object": change.object_name, "path": change.path, "before": change.before, "after": change.after}
-            for change in step.changes
-        ],
-        "doc": step.doc,
-        "source": list(step.source) if step.source else None,
-        **({"place": step.place} if step.place else {}),
-        **({"process": step.process} if step.process else {}),
-        **({"line": step.line} if step.line else {}),
-    }
+def _plain(value: Any) -> Any:
+    """A record of a trace, or the value of one of its fields, as data for JSON."""
+    if attrs.has(type(value)):
+        fields = attrs.asdict(value, recurse=False).items()
+        return {KEYS.get(name, name): _plain(inner) for name, inner in fields if inner or name not in OPTIONAL}
+    if isinstance(value, tuple):
+        return [*map(_plain, value)]
+    return value.value if isinstance(value, Enum) else value
 
 
 def _step_from_json(meta: Reader, index: int) -> TraceStep:
     if meta.count("index") != index:
         raise TraceFileError(f"{meta.place}: 'index' is {meta.count('index')}, expected {index}")
-    return TraceStep(
-        lane=meta.text("lane"),
-        component=meta.text("component"),
-        action=meta.text("action"),
-        arguments=meta.texts("args"),
-        choices=meta.text("choices"),
-        fault=meta.flag("fault"),
-        at_seconds=meta.optional_integer("at_seconds"),
-        changes=tuple(_change_from_json(item) for item in meta.inners("changes")),
-        doc=meta.text("doc"),
-        source=meta.optional_source("source"),
-        place=meta.text("place") if "place" in meta else "",
-        process=meta.text("process") if "process" in meta else "",
-        line=meta.text("line") if "line" in meta else "",
-    )
+    changes = tuple(item.record(Change, object_name=item.text("object")) for item in meta.inners("changes"))
+    source = meta.optional_source("source")
+    return meta.record(TraceStep, OPTIONAL, arguments=meta.texts("args"), changes=changes, source=source)
 
 
 def _message_from_json(item: Reader, states: int) -> Message:
@@ -242,59 +217,20 @@ def _message_from_json(item: Reader, states: int) -> Message:
         raise TraceFileError(f"{item.place}: 'fate' should be one of {', '.join(get_args(Fate))}")
     if not sent <= (sent if ended is None else ended) < states:
         raise TraceFileError(f"{item.place}: 'sent' and 'ended' should be steps from 0 to {states - 1}, in this order")
-    texts = {key: item.text(key) for key in ("text", "sender", "to", "field")}
-    return Message(**texts, sent=sent, ended=ended, fate=fate, is_copy=item.flag("is_copy"))
-
-
-def _change_from_json(item: Reader) -> Change:
-    return Change(
-        object_name=item.text("object"),
-        path=item.text("path"),
-        before=item.optional_text("before"),
-        after=item.optional_text("after"),
-    )
-
-
-def _starved_from_json(item: Reader) -> Starved:
-    return Starved(step=item.text("step"), enabled_in=item.count("enabled_in"), loop_states=item.count("loop_states"))
-
-
-def _why_to_json(why: Why) -> dict[str, Any]:
-    witnesses = [*map(attrs.asdict, why.witnesses)]
-    explanation: dict[str, Any] = {"happened": list(why.happened), "change": list(why.change)}
-    explanation |= {"trial": _trial_to_json(why.trial)} if why.trial else {}
-    return {"says": why.says, "witnesses": witnesses, "notes": list(why.notes), **explanation}
+    return item.record(Message, fate=fate)
 
 
 def _why_from_json(why: Reader) -> Why:
-    witnesses = tuple(
-        Witness(text=item.text("text"), since_step=item.count("since_step"), note=item.text("note"))
-        for item in why.inners("witnesses")
-    )
-    # Traces of earlier releases lack these two.
-    happened, change = (why.texts(key) if key in why else () for key in ("happened", "change"))
+    """An explanation. Those of earlier releases lack `happened` and `change`."""
+    witnesses = tuple(item.record(Witness) for item in why.inners("witnesses"))
     trial = _trial_from_json(why.inner("trial")) if "trial" in why else None
-    return Why(
-        says=why.text("says"),
-        witnesses=witnesses,
-        notes=why.texts("notes"),
-        happened=happened,
-        change=change,
-        trial=trial,
-    )
-
-
-def _trial_to_json(trial: Trial) -> dict[str, Any]:
-    lists = {"changes": list(trial.changes), "untried": list(trial.untried), "properties": list(trial.properties)}
-    return {"effect": trial.effect.value, **lists, "reason": trial.reason}
+    return why.record(Why, ("happened", "change"), witnesses=witnesses, trial=trial)
 
 
 def _trial_from_json(trial: Reader) -> Trial | None:
     """A trial; None if its effect is unknown to this version."""
     effect = next((each for each in Effect if each.value == trial.text("effect")), None)
-    changes, untried, properties = map(trial.texts, ("changes", "untried", "properties"))
-    reason = trial.text("reason")
-    return effect and Trial(effect=effect, changes=changes, untried=untried, properties=properties, reason=reason)
+    return effect and trial.record(Trial, effect=effect)
 
 
 def _state_to_json(state: Mapping[str, Any]) -> dict[str, Any]:

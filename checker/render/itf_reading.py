@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
+
+import attrs
 
 from clusterproof.checker.render.escape import printable
+
+T = TypeVar("T")
 
 MAX_SHOWN = 40
 MAX_MESSAGE = 1000
@@ -110,6 +114,26 @@ class Reader:
         if isinstance(value, list) and [type(part) for part in value] == [str, int]:
             return str(value[0]), int(value[1])
         raise TraceFileError(f"{self.place}: {key!r} should be [file, line], not {_shown(value)}")
+
+    def record(self, cls: type[T], optional: Collection[str] = (), /, **given: Any) -> T:
+        """Read a record, each field under its name and by its type.
+
+        optional: the fields that keep their defaults if they are missing or null.
+        given: the fields that the caller has read.
+        """
+        readers: dict[str, Callable[[str], Any]] = {
+            "str": self.text,
+            "str | None": self.optional_text,
+            "int": self.count,
+            "int | None": self.optional_integer,
+            "bool": self.flag,
+            "tuple[str, ...]": self.texts,
+            "tuple[int, ...]": self.counts,
+        }
+        for each in attrs.fields(cls):  # type: ignore[arg-type]  # mypy cannot know that it is a record
+            if each.name not in given and (each.name not in optional or self.get(each.name) is not None):
+                given[each.name] = readers[each.type](each.name)
+        return cls(**given)
 
     def _needed(self, key: str) -> Any:
         if key not in self._data:

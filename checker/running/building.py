@@ -27,7 +27,7 @@ _WITHOUT_STARTUP: WeakKeyDictionary[System[Any], tuple[Mapping[str, Any], float,
 def build_system(words: Mapping[str, Any], seconds: float, beside: str) -> System[Any]:
     """The system for a request.
 
-    words: the request as JSON.
+    words: the keys of the request, as JSON; the others have their defaults.
     seconds: the time limit for finding the initial states.
     beside: the file that paths are relative to; empty for the current directory.
 
@@ -36,7 +36,7 @@ def build_system(words: Mapping[str, Any], seconds: float, beside: str) -> Syste
     __tracebackhide__ = True
     directory = Path(beside).resolve().parent if beside else Path()
     try:
-        request = _with_paths(Request.from_json(_with_defaults(words)), directory)
+        request = _with_paths(Request.from_json({**Request().to_json(), **words}), directory)
         preparation = Preparation(bounds=Bounds(seconds=seconds / SHARE_OF_SECONDS))
         subject = resolve(request, preparation)
     except Exception as error:  # noqa: BLE001  (a test reports any error in one line)
@@ -63,18 +63,6 @@ def as_pinned(system: System[Any], steps: Sequence[str] = ()) -> System[Any]:
         asked, seconds, beside = words
         system = build_system({**asked, "settings": {**asked["settings"], "startup": WHEN_READY}}, seconds, beside)
     return with_every_place_of(system, PodId, (word for step in steps for word in re.findall(r"[^\s(),]+", step)))
-
-
-def _with_defaults(words: Mapping[str, Any]) -> dict[str, Any]:
-    """A request as JSON, completed with its defaults."""
-    action = {"sizes": [], "only_if_down": False, "budget": 1, "place": ""}
-    return {
-        **Request().to_json(),
-        "group": [],
-        **words,
-        "faults": {name: {"heals": True, **each} for name, each in words.get("faults", {}).items()},
-        "actions": [{**action, **each} for each in words.get("actions", ())],
-    }
 
 
 def _with_paths(request: Request, directory: Path) -> Request:

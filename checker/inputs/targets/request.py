@@ -239,19 +239,14 @@ class Request:
             symmetry=None if top.get("symmetry") is None else top.flag("symmetry"),
             reductions=top.get("reductions") is None or top.flag("reductions"),
             allow_undetermined=top.flag("allow_undetermined"),
-            needs=() if top.get("needs") is None else tuple(map(_need_from_json, top.inners("needs"))),
+            needs=() if top.get("needs") is None else tuple(each.record(DeclaredNeed) for each in top.inners("needs")),
             older=top.get("older") is None or top.flag("older"),
         )
 
 
 def _fault_from_json(item: Reader) -> FaultChoice:
     budget: Budget = "unbounded" if item.get("budget") == "unbounded" else item.count("budget")
-    return FaultChoice(budget=budget, heals=item.flag("heals"))
-
-
-def _need_from_json(item: Reader) -> DeclaredNeed:
-    texts = {key: item.text(key) for key in ("workload", "service", "purposes", "file")}
-    return DeclaredNeed(**texts, line=item.count("line"))
+    return item.record(FaultChoice, ["heals"], budget=budget)
 
 
 def _action_from_json(item: Reader) -> ActionChoice:
@@ -261,10 +256,7 @@ def _action_from_json(item: Reader) -> ActionChoice:
     name = item.text("action")
     if name not in COMMANDS:
         raise TraceFileError(f"{item.place}: {name!r} is not an action; write one of {', '.join(COMMANDS)}")
-    readers: dict[type, Callable[[str], Any]] = {str: item.text, tuple: item.counts, int: item.count, bool: item.flag}
-    fields = {each.name: each.default for each in attrs.fields(ActionChoice) if each.default is not attrs.NOTHING}
-    given = {key: readers[type(default)](key) for key, default in fields.items() if item.get(key) is not None}
-    return ActionChoice(action=name, object_name=item.text("object_name"), **given)
+    return item.record(ActionChoice, attrs.fields_dict(ActionChoice).keys() - {"object_name"})
 
 
 def _bound_from_json(name: str, bounds: Reader) -> float | None:
