@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 
-from clusterproof.checker.cli.from_option import add_from_option
 from clusterproof.checker.cli.input_options import add_input_options
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
@@ -50,7 +49,12 @@ def add_drill_options(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_what_to_drill(drill: argparse._ArgumentGroup) -> None:
-    add_from_option(drill)
+    drill.add_argument(
+        "--from",
+        dest="earlier",
+        metavar="REVISION|PATH|live",
+        help="drill the change from this git revision, folder, file, dump or cluster; only what is new fails",
+    )
     drill.add_argument(
         "--startup", metavar="DURATION", default=None, help="how long after its start a container listens (10s)"
     )

@@ -9,16 +9,17 @@ import tempfile
 from collections.abc import Callable, Generator
 from contextlib import chdir, contextmanager
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from clusterproof.checker.inputs.repository.environments import named
+from clusterproof.checker.inputs.repository.isolation.border import repository_of
+from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
+from clusterproof.checker.inputs.repository.revisions import Repository
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, STANDARD_INPUT
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
-
-if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.revisions import Repository
-    from clusterproof.checker.inputs.targets.request import Request
 
 CLUSTER = "live"
 
@@ -33,16 +34,6 @@ class Earlier:
     """The options that read it; None if the input did not exist then."""
     is_revision: bool = False
     is_path: bool = False
-
-
-def add_from_option(parser: argparse._ActionsContainer) -> None:
-    """Add the option."""
-    parser.add_argument(
-        "--from",
-        dest="earlier",
-        metavar="REVISION|PATH|live",
-        help="drill the change from this git revision, folder, file, dump or cluster; only what is new fails",
-    )
 
 
 def for_new_version(options: argparse.Namespace) -> argparse.Namespace:
@@ -62,9 +53,6 @@ def for_new_version(options: argparse.Namespace) -> argparse.Namespace:
 @contextmanager
 def earlier_version(options: argparse.Namespace, request: Request) -> Generator[Earlier]:
     """Make the earlier version readable inside the block, which may run in another directory. Raises UsageError."""
-    from clusterproof.checker.inputs.repository.isolation.border import repository_of
-    from clusterproof.checker.inputs.repository.revisions import Repository
-
     name: str = options.earlier
     alone = _with(options, target="", filename=[], kustomize=[], nodes="", cluster="", workers=None, zones=None)
     if name == CLUSTER:  # the nodes of the new version count, so none are read
@@ -87,8 +75,6 @@ def in_environment_of(
 
     Each version has its own default. If the old default is gone, it is taken to be renamed.
     """
-    from clusterproof.checker.inputs.repository.environments import named
-
     old = read(options)
     ours, theirs = (next((e for e in side.rendered.values() if e.environment), None) for side in (new, old))
     if ours is None or theirs is None or ours.environment == theirs.environment:
@@ -104,8 +90,6 @@ def in_environment_of(
 @contextmanager
 def _revision(options: argparse.Namespace, request: Request) -> Generator[Earlier]:
     """Copy a revision to a scratch folder that mirrors the whole path, so that relative paths mean the same there."""
-    from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
-
     repository = _repository(options.earlier, request)
     if options.earlier == "HEAD" and repository.is_unborn():
         yield Earlier(options.earlier, None, is_revision=True)
@@ -137,9 +121,6 @@ def _revision(options: argparse.Namespace, request: Request) -> Generator[Earlie
 
 def _repository(revision: str, request: Request) -> Repository:
     """The repository that has all inputs. Raises UsageError."""
-    from clusterproof.checker.inputs.repository.isolation.border import repository_of
-    from clusterproof.checker.inputs.repository.revisions import Repository
-
     instead = "render the earlier version yourself, and name its file"
     if request.target or not request.manifests:
         raise UsageError(f"--from {revision}: which manifests have changed? add -f FOLDER")

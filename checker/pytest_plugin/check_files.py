@@ -15,7 +15,8 @@ from attrs import evolve
 from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.repository.workspace import Settings
-from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
+from clusterproof.checker.inputs.targets.check_file import read_check_file
+from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal
+from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
 from clusterproof.checker.render.escape import printable
-
-if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal
-    from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 
 MAX_COMMENTED = 20
 MAX_RECIPES = 6
@@ -160,8 +158,6 @@ def _item(entry: Entry) -> list[str]:
 
 def _yaml(key: str, value: object) -> str:
     """A key with its value, always on one line, so that a file's name cannot add keys or leave a comment."""
-    from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
-
     return yaml_line({key: value})[1:-1]
 
 

@@ -19,8 +19,6 @@ from clusterproof.checker.render.phrases import (
     starved_text,
 )
 from clusterproof.checker.render.sequence import diagram_of, drawing
-from clusterproof.checker.reports.cluster_run import ClusterRun
-from clusterproof.checker.reports.picture_state import picture_state
 from clusterproof.checker.results.trace import Trace, TraceStep
 from clusterproof.checker.search.replay.differences import HIDDEN
 from clusterproof.checker.search.replay.replay import ReplayError
@@ -116,7 +114,7 @@ def _serials(trace: Trace, whole: Compiled) -> list[Serials]:
 
 def _pictures(trace: Trace, whole: Compiled) -> States | None:
     """The pictures of a cluster, or None for other systems."""
-    from clusterproof.models.kubernetes.explain.picture import picture
+    from clusterproof.checker.reports.cluster_run import ClusterRun  # loads the model
 
     if not is_cluster(whole.system):
         return None
@@ -124,4 +122,4 @@ def _pictures(trace: Trace, whole: Compiled) -> States | None:
         run = ClusterRun(run_of(whole, trace.run))
     except ReplayError:
         return None
-    return [picture_state(picture(run.instant(number))) for number in range(len(trace.steps) + 1)]
+    return [run.picture(number) for number in range(len(trace.steps) + 1)]

@@ -37,7 +37,12 @@ MAY_IMPORT_LAZILY = {
 ABOUT_CLUSTERS = (
     "checker/inputs/clusters/",
     "checker/inputs/repository/",
+    "checker/inputs/targets/check_file.py",
     "checker/inputs/targets/check_file_sources.py",
+    "checker/cli/clusters/",
+    "checker/cli/commands/listing.py",
+    "checker/reports/cluster_run.py",
+    "checker/reports/starter_file.py",
     "checker/search/cluster_simulator/",
     "checker/drill/",
 )

@@ -18,6 +18,10 @@ from clusterproof.checker.reports.cluster_run import ClusterRun
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.running.reexecution import execute_again, request_of
 from clusterproof.checker.search.replay.whole_run import run_of
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.setup.initial.deployed import first_deployed_state
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.system import System
 from clusterproof.wording import counted
 
@@ -106,10 +110,8 @@ def step_number(path: Path, step: str, last: int) -> int:
 # ---------------------------------------------------------------- clusters
 
 
-def instant_of_target(request: Request, title: str) -> Any:
+def instant_of_target(request: Request, title: str) -> Instant:
     """The first deployed state of a cluster. Raises UsageError if it is no cluster, or is not deployed in time."""
-    from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-
     request = expanded(request)
     settings = {key: value for key, value in request.settings.items() if key != "start"}
     preparation = Preparation(bounds=request.all_bounds(), first_only=True)
@@ -124,9 +126,6 @@ def instant_of_target(request: Request, title: str) -> Any:
 
 def _settled(system: System[Any], preparation: Preparation) -> Any:
     """The first stable state of a user's own cluster, without faults and actions of users."""
-    from clusterproof.checker.search.shared.memo import remember
-    from clusterproof.models.kubernetes.setup.initial.deployed import first_deployed_state
-
     faults = [action for component in system.components for action in component.actions if action.fault]
     calm = attrs.evolve(system, budgets=dict.fromkeys((*system.budgets, *faults), 0), properties=())
     found = first_deployed_state(calm, keep_going=preparation.keep_going, remember=remember)
@@ -135,7 +134,5 @@ def _settled(system: System[Any], preparation: Preparation) -> Any:
 
 def require_cluster(title: str, state: Any) -> None:
     """Raises UsageError if the state is not one of a Kubernetes cluster."""
-    from clusterproof.models.kubernetes.state import Cluster
-
     if not isinstance(state, Cluster):
         raise UsageError(f"{title} is not a Kubernetes cluster, so kubectl does not work here; try clusterproof replay")

@@ -8,13 +8,17 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Callable, Sequence
-from typing import Any
 
 from clusterproof.checker.cli.arguments import Parser, request_of
 from clusterproof.checker.cli.clusters.instants import instant_of_target, run_of_trace, step_number, trace_at
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
+from clusterproof.models.kubernetes.kubectl.client.get import get
+from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, request
+from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status, rollout_undo
 
 VERBS = ("get", "rollout")
 MAX_VERBOSE = 10
@@ -22,8 +26,6 @@ MAX_VERBOSE = 10
 
 def run(options: argparse.Namespace) -> int:
     """Answer as kubectl does."""
-    from clusterproof.models.kubernetes.kubectl.client.request import KubectlError
-
     target, words = _split(options.words)
     try:
         asked = _parse(words)
@@ -38,15 +40,11 @@ def run(options: argparse.Namespace) -> int:
     sys.stderr.write(_escaped(answer.err))
     sys.stderr.flush()
     sys.stdout.write(_escaped(answer.out))
-    code: int = answer.code
-    return code
+    return answer.code
 
 
-def _get(asked: argparse.Namespace) -> Callable[[Any], Any]:
+def _get(asked: argparse.Namespace) -> Callable[[Instant], KubectlOutput]:
     """The answer to a `get`. Raises KubectlError for requests that kubectl refuses without asking the server."""
-    from clusterproof.models.kubernetes.kubectl.client.get import get
-    from clusterproof.models.kubernetes.kubectl.client.request import request
-
     wanted = request(
         asked.words,
         namespace=None if asked.all_namespaces else asked.namespace,
@@ -57,10 +55,8 @@ def _get(asked: argparse.Namespace) -> Callable[[Any], Any]:
     return lambda instant: get(instant, wanted)
 
 
-def _rollout(asked: argparse.Namespace) -> Callable[[Any], Any]:
+def _rollout(asked: argparse.Namespace) -> Callable[[Instant], KubectlOutput]:
     """The answer to `rollout status`, or to `rollout undo` with a dry run."""
-    from clusterproof.models.kubernetes.kubectl.client.rollout import rollout_status, rollout_undo
-
     verb, words = asked.words[:1], asked.words[1:]
     if verb == ["undo"] and asked.dry_run == "server":
         return lambda instant: rollout_undo(
@@ -75,7 +71,7 @@ def _rollout(asked: argparse.Namespace) -> Callable[[Any], Any]:
     return lambda instant: rollout_status(instant, words, namespace=asked.namespace, verbosity=asked.verbosity)
 
 
-def _instant(options: argparse.Namespace, target: str) -> Any:
+def _instant(options: argparse.Namespace, target: str) -> Instant:
     """The moment after a step of a trace, or after the deployment of a cluster."""
     if target and (found := trace_at(target)):
         trace, whole = run_of_trace(found[0], options.python)

@@ -8,6 +8,15 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
+from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
+from clusterproof.models.kubernetes.kubectl.api_server.resources import BY_NAME
+from clusterproof.models.kubernetes.kubectl.client.client import Client
+from clusterproof.models.kubernetes.kubectl.printers.kinds import POD
+from clusterproof.models.kubernetes.kubectl.printers.table import Options, lay_out
+from clusterproof.models.kubernetes.state import Cluster
+
 
 def apply_lines(kind: str, qualified_name: str) -> list[str]:
     """The requests of `kubectl apply` for a new object: GET, then POST."""
@@ -18,8 +27,6 @@ def apply_lines(kind: str, qualified_name: str) -> list[str]:
 
 def _collection(kind: str, namespace: str) -> str:
     """The path for all objects of a kind. Webhooks have no namespace; their kind takes its place."""
-    from clusterproof.models.kubernetes.kubectl.api_server.resources import BY_NAME
-
     if kind == "WebhookConfiguration":
         return f"/apis/admissionregistration.k8s.io/v1/{namespace.lower()}s"
     if kind == "ResourceQuota":
@@ -27,48 +34,38 @@ def _collection(kind: str, namespace: str) -> str:
     return BY_NAME[kind.lower()].path(namespace or "default")
 
 
-def get_pods_lines(c: Any, *, namespace: str = "default") -> Iterator[str]:
+def get_pods_lines(c: Cluster, *, namespace: str = "default") -> Iterator[str]:
     """`kubectl get pods`: the request and the table with the nodes, or the error."""
-    from clusterproof.models.kubernetes.kubectl.api_objects.pods import pods
-
     yield "$ kubectl get pods" + (f" -n {namespace}" if namespace != "default" else "")
     yield from _pods_answer(c, namespace, pods, ("NAME", "READY", "STATUS", "RESTARTS", "NODE"))
 
 
-def get_control_plane_lines(c: Any) -> Iterator[str]:
+def get_control_plane_lines(c: Cluster) -> Iterator[str]:
     """`kubectl get pods -n kube-system`: the static pods of the control plane."""
-    from clusterproof.models.kubernetes.kubectl.api_objects.static_pods import static_pods
-
     yield "$ kubectl get pods -n kube-system"
     yield from _pods_answer(c, "kube-system", static_pods, ("NAME", "READY", "STATUS", "RESTARTS"))
 
 
-def refusal(c: Any) -> str:
+def refusal(c: Cluster) -> str:
     """The error of kubectl if no API server answers, else empty."""
-    from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-    from clusterproof.models.kubernetes.kubectl.client.client import Client
-
     return Client(instant=Instant(cluster=c), namespace=None).refusal()
 
 
-def _pods_answer(c: Any, namespace: str, listed: Callable[[Any], Iterator[Any]], shown: Sequence[str]) -> Iterator[str]:
+def _pods_answer(
+    c: Cluster, namespace: str, listed: Callable[[Any], Iterator[Any]], shown: Sequence[str]
+) -> Iterator[str]:
     """The pods of a namespace, with the columns that fit into a story."""
-    from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-    from clusterproof.models.kubernetes.kubectl.printers.kinds import POD
-    from clusterproof.models.kubernetes.kubectl.printers.table import Options, lay_out
-
-    instant = Instant(cluster=c)
     if refused := refusal(c):
         yield refused
         return
     yield f"GET /api/v1/namespaces/{namespace}/pods?limit=500 200"
     wide = Options(wide=True)
-    rows = [POD.cells(pod, wide) for pod in listed(instant) if pod["metadata"]["namespace"] == namespace]
+    rows = [POD.cells(pod, wide) for pod in listed(Instant(cluster=c)) if pod["metadata"]["namespace"] == namespace]
     columns = [POD.headings(wide).index(name) for name in shown]
     yield from lay_out([shown, *([row[column] for column in columns] for row in rows)])
 
 
-def curl_lines(c: Any) -> Iterator[str]:
+def curl_lines(c: Cluster) -> Iterator[str]:
     """The answers of the host's mapped ports."""
     for mapping in c.scope.port_mappings:
         services = [s for s, service in c.scope.services.items() if _has_port(service, mapping)]
@@ -82,7 +79,7 @@ def _has_port(service: Any, mapping: Any) -> bool:
     return any(port.node_port == mapping.container_port for port in service.ports)
 
 
-def _answer(c: Any, node: str, service: str) -> str:
+def _answer(c: Cluster, node: str, service: str) -> str:
     if not c.machines[node].up:
         return f"no answer: {node}, where the port leads, is down"
     endpoints = list(c.proxies[node].rules[service])

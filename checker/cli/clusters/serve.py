@@ -26,6 +26,17 @@ from clusterproof.checker.cli.local_server import HOST, LocalHandler, LocalServe
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
+from clusterproof.models.kubernetes.api.rest.errors import (
+    StatusError,
+    bad_request,
+    method_not_allowed,
+    no_such_path,
+    unauthorized,
+)
+from clusterproof.models.kubernetes.kubectl.api_server.reviews import REVIEWS, review
+from clusterproof.models.kubernetes.kubectl.api_server.server import ApiServer, Request
+from clusterproof.models.kubernetes.kubectl.api_server.store import RunStore
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.wording import counted
 
 AS_TABLE = "as=Table"
@@ -36,9 +47,6 @@ USERS_OWN = Path(".kube", "config")
 
 def run(options: argparse.Namespace) -> int:
     """Serve until Ctrl-C."""
-    from clusterproof.models.kubernetes.kubectl.api_server.server import ApiServer
-    from clusterproof.models.kubernetes.kubectl.api_server.store import RunStore
-
     port = port_of(options.port)
     path, step = _trace(options.trace)
     trace, found = run_of_trace(path, options.python)
@@ -69,9 +77,9 @@ def _trace(word: str) -> tuple[Path, str]:
 # ---------------------------------------------------------------- HTTP
 # The token is in the path because kubectl sends no credentials without TLS.
 class TraceServer(LocalServer):
-    """Serves every step of a trace. api: an ApiServer. port: 0 for any free one. Raises UsageError if it is in use."""
+    """Serves every step of a trace. port: 0 for any free one. Raises UsageError if it is in use."""
 
-    def __init__(self, api: Any, port: int) -> None:
+    def __init__(self, api: ApiServer, port: int) -> None:
         super().__init__(port, _Handler)
         self.api = api
         self.refusing = socket(AF_INET, SOCK_STREAM)
@@ -95,8 +103,6 @@ class _Handler(LocalHandler):
 
     def answer(self) -> None:
         """Read objects, watch them, or refuse to change anything."""
-        from clusterproof.models.kubernetes.api.rest.errors import StatusError, bad_request
-
         try:
             body = self.body()  # always read it, because the next request follows it on the connection
             step, path = self._cluster()
@@ -111,8 +117,6 @@ class _Handler(LocalHandler):
 
     def _cluster(self) -> tuple[int, str]:
         """The step that the address names, and the path in its cluster. Raises StatusError."""
-        from clusterproof.models.kubernetes.api.rest.errors import no_such_path, unauthorized
-
         _, token, step, *path = [*urlsplit(self.path).path.split("/"), "", ""]
         if not self.is_ours() or not self.knows(token):
             raise unauthorized()
@@ -121,8 +125,6 @@ class _Handler(LocalHandler):
         return int(step), "/" + "/".join(path).strip("/")
 
     def _read(self, step: int, path: str) -> None:
-        from clusterproof.models.kubernetes.kubectl.api_server.server import Request
-
         options = dict(parse_qsl(urlsplit(self.path).query, keep_blank_values=True))
         asked = Request(path=path, options=options, as_table=AS_TABLE in self.headers.get("Accept", ""))
         if asked.is_watch:
@@ -132,9 +134,6 @@ class _Handler(LocalHandler):
 
     def _review(self, path: str, body: bytes) -> Any:
         """Answer an access review, which is the only POST that is served. Raises StatusError."""
-        from clusterproof.models.kubernetes.api.rest.errors import method_not_allowed
-        from clusterproof.models.kubernetes.kubectl.api_server.reviews import REVIEWS, review
-
         if (self.command, path) != ("POST", REVIEWS):
             raise method_not_allowed()
         return review(body, self.server.api.resources)
@@ -164,8 +163,6 @@ class _Handler(LocalHandler):
 # ---------------------------------------------------------------- the kubeconfig file
 def kubeconfig(addresses: Sequence[str], steps: Sequence[str], current: int) -> str:
     """The text of the file. Each state has the address of its cluster and the step that led to it."""
-    from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
-
     names = [printable(f"{number} {step}") for number, step in enumerate(steps)]
     contexts = [_named(f"step-{number}", context={"cluster": name, "user": ""}) for number, name in enumerate(names)]
     clusters = [_named(name, cluster={"server": address}) for name, address in zip(names, addresses, strict=True)]

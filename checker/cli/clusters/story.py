@@ -32,11 +32,15 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.render.dot import trace_graph
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import change_cells
+from clusterproof.checker.render.picture import write_graph
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
+from clusterproof.models.kubernetes.explain.narration import explain
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import text_of
 from clusterproof.wording import dashed
@@ -76,8 +80,6 @@ def run(options: argparse.Namespace) -> int:
 
 def _scope(request: Request) -> Request:
     """The same cluster, from apply, with a clock, and only with the faults that were requested."""
-    from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
-
     faults = {name: FaultChoice(budget=0) for name in DEFAULT_FAULTS}
     faults |= {dashed(name): attrs.evolve(choice, budget=choice.budget or 1) for name, choice in request.faults.items()}
     settings = {**request.settings, "start": "apply", "timing": "timed"}
@@ -174,8 +176,6 @@ class _Narrator:
         yield from (f"     {line}" for line in curl_lines(c))
 
     def _pending(self) -> Iterator[str]:
-        from clusterproof.models.kubernetes.explain.narration import explain
-
         yield from (f"     {line}" for line in explain(self.story.state, ""))
 
     # ---------------------------------------------------------------- the autoscalers
@@ -258,9 +258,6 @@ def _step_text(step: StoryStep) -> str:
 
 
 def _write(story: StoryRun, deployed: int, lines: Sequence[str], diagram: str, directory: Path) -> Iterator[str]:
-    from clusterproof.checker.render.dot import trace_graph
-    from clusterproof.checker.render.picture import write_graph
-
     directory.mkdir(parents=True, exist_ok=True)
     markdown = directory / "story.md"
     text = "\n".join(lines)

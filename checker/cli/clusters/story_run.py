@@ -17,6 +17,8 @@ from clusterproof.checker.search.simulator import LimitError, Simulator
 from clusterproof.checker.search.simulator.traces import Rows
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.check_scope import HEALS
+from clusterproof.models.kubernetes.components.scheduler import bind, feasible_nodes, scheduler
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance
 from clusterproof.wording import dashed
@@ -57,9 +59,6 @@ class StoryRun:
     """A run of a cluster in one fixed order of steps; pods are spread over the nodes. max_seconds: the time limit."""
 
     def __init__(self, compiled: Compiled, max_seconds: float | None = None) -> None:
-        from clusterproof.models.kubernetes.check_scope import HEALS
-        from clusterproof.models.kubernetes.components.scheduler import scheduler
-
         self.compiled = compiled
         self.steps: list[StoryStep] = []
         self._actions = [action for component in compiled.system.components for action in component.actions]
@@ -110,8 +109,6 @@ class StoryRun:
 
     def _spread(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
         """Choose the feasible node that has got the fewest pods so far; for everything else, the first option."""
-        from clusterproof.models.kubernetes.components.scheduler import bind, feasible_nodes
-
         self._check_time_limit()
         if action is not bind:
             return options[0]

@@ -9,11 +9,14 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.targets.check_file import OWN_FILES
+from clusterproof.checker.inputs.repository.environments import named
+from clusterproof.checker.inputs.repository.guessing.proposal import Proposal, proposal_for
+from clusterproof.checker.inputs.repository.isolation.border import repository_of
+from clusterproof.checker.inputs.repository.workspace import Settings
+from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
@@ -21,9 +24,6 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.starter_file import check_file_text, workflow_text
 from clusterproof.checker.stages import stage
 from clusterproof.wording import counted, listed
-
-if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.guessing.proposal import Proposal
 
 WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
 MAX_ENVIRONMENTS = 4
@@ -63,10 +63,6 @@ def run(options: argparse.Namespace) -> int:
 
 def _proposals(folder: Path, options: argparse.Namespace) -> list[Proposal]:
     """The proposal for the default environment, and for the next few."""
-    from clusterproof.checker.inputs.repository.environments import named
-    from clusterproof.checker.inputs.repository.guessing.proposal import proposal_for
-    from clusterproof.checker.inputs.repository.workspace import Settings
-
     wanted = options.environment
     settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
     with closing(ProgressLine()) as progress, progress.stages():
@@ -140,8 +136,6 @@ def _command(name: str, folder: Path) -> str:
 
 
 def _root(folder: Path) -> Path:
-    from clusterproof.checker.inputs.repository.isolation.border import repository_of
-
     return Path(os.path.relpath(repository_of(folder.resolve()) or folder))
 
 

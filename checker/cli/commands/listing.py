@@ -7,6 +7,9 @@ import sys
 
 from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FAULTS, HEALS
+from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
+from clusterproof.properties.catalogue import CATALOGUE, OPT_IN
 
 MAX_NAME_WIDTH = 30
 """Up to this width, a description stands beside its name, else below it."""
@@ -36,8 +39,6 @@ def run(_options: argparse.Namespace) -> int:
 
 
 def _properties() -> list[tuple[str, str]]:
-    from clusterproof.properties.catalogue import CATALOGUE, OPT_IN
-
     rows = []
     for name, parts in CATALOGUE.items():
         needs = ", ".join(dict.fromkeys(need for part in parts for need in part.needs))
@@ -49,8 +50,6 @@ def _properties() -> list[tuple[str, str]]:
 
 
 def _faults() -> list[tuple[str, str]]:
-    from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FAULTS, HEALS
-
     rows = []
     for name, action in FAULTS.items():
         default = f" (default: {DEFAULT_FAULTS[name]})" if name in DEFAULT_FAULTS else ""
@@ -60,6 +59,4 @@ def _faults() -> list[tuple[str, str]]:
 
 
 def _commands() -> list[tuple[str, str]]:
-    from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
-
     return [(command.name, f"{command.example} {command.does}") for command in USER_COMMANDS]

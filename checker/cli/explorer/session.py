@@ -61,7 +61,7 @@ class Session:
         return {
             "choices": choices,
             "at": at,
-            "starts": self.visits.starts,
+            "starts": len(self.visits.starts),
             "frames": [*story_frames(tuple(frames))],
             "steps": [self._offered(number, step) for number, step in enumerate(steps.steps)],
             "exhausted": steps.exhausted,

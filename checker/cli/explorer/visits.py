@@ -9,7 +9,6 @@ from attrs import field
 
 from clusterproof.checker.render.html.document import Frame
 from clusterproof.checker.reports.cluster_run import ClusterRun
-from clusterproof.checker.reports.picture_state import picture_state
 from clusterproof.checker.reports.trace_story import BEFORE, frame_of, is_cluster, visible_fields
 from clusterproof.checker.search.replay.building import seconds_of, trace_step
 from clusterproof.checker.search.replay.differences import Differences, state_values
@@ -50,20 +49,14 @@ class Visits:
     memo: Memo = field(init=False)
     """Caches the results of the system's functions."""
     _known: dict[Choices, Visit] = field(init=False, factory=dict)
-    _starts: list[str] = field(init=False)
+    starts: list[str] = field(init=False)
+    """The initial rows."""
     _differences: Differences = field(init=False)
-    _is_cluster: bool = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         self.memo = remember(self.compiled)
-        self._starts = self.compiled.initial_rows()
+        self.starts = self.compiled.initial_rows()
         self._differences = Differences(self.compiled)
-        self._is_cluster = is_cluster(self.compiled.system)
-
-    @property
-    def starts(self) -> int:
-        """The number of initial states."""
-        return len(self._starts)
 
     def along(self, choices: Choices) -> list[Visit]:
         """The visited states, from the initial one. Raises NoSuchStep."""
@@ -73,7 +66,7 @@ class Visits:
         known = self._known.get(choices)
         if known is None:
             *before, last = choices
-            possible = self._known[tuple(before)].steps.steps if before else self._starts
+            possible = self._known[tuple(before)].steps.steps if before else self.starts
             if not 0 <= last < len(possible):
                 raise NoSuchStep(f"step {len(before)}: there is no choice {last}")
             found = possible[last]
@@ -87,7 +80,7 @@ class Visits:
         if any(visit.frame is None for visit in visits):
             path = path_of(visits)
             serials = serial_names(self.compiled, path.steps, path.rows)
-            states = self._states(visits, serials)
+            states = self._states(visits, path, serials)
             seconds = 0 if self.compiled.system.timing == "timed" and self.compiled.timer_slots else None
             for number, visit in enumerate(visits):
                 step = visit.step
@@ -107,19 +100,14 @@ class Visits:
         said = narrated(self.compiled, visits[number - 1].row, stepped)
         return frame_of(with_line(trace_step(stepped, changes, seconds), said), state)
 
-    def _states(self, visits: Sequence[Visit], serials: Sequence[Serials]) -> list[Any]:
+    def _states(self, visits: Sequence[Visit], path: Path, serials: Sequence[Serials]) -> list[Any]:
         """The picture of a cluster, or the fields of any other system. A picture that is cached is None."""
-        if not self._is_cluster:
+        if not is_cluster(self.compiled.system):
             return [
                 *visible_fields([state_values(self.compiled, visit.row) for visit in visits], self.compiled, serials)
             ]
-        from clusterproof.models.kubernetes.explain.picture import picture
-
-        path = path_of(visits)
         run = ClusterRun(Run(compiled=self.compiled, steps=path.steps, rows=path.rows, shown=range(len(visits))))
-        return [
-            None if visit.frame else picture_state(picture(run.instant(number))) for number, visit in enumerate(visits)
-        ]
+        return [None if visit.frame else run.picture(number) for number, visit in enumerate(visits)]
 
 
 def path_of(visits: Sequence[Visit]) -> Path:

@@ -24,7 +24,7 @@ from clusterproof.checker.render.html.document import Card, Cell, Document, Fram
 from clusterproof.checker.render.html.document import Grade as Colour
 from clusterproof.checker.render.maps.service_map import Level, ServiceMap
 from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.picture_state import picture_state
+from clusterproof.checker.reports.cluster_run import picture_state
 from clusterproof.checker.reports.words import command_of
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text

@@ -19,10 +19,13 @@ from __future__ import annotations
 import os
 from collections.abc import Collection
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from attrs import evolve, field
 
+from clusterproof.checker.inputs.repository.environments import named
+from clusterproof.checker.inputs.repository.isolation.border import Border, repository_of
+from clusterproof.checker.inputs.repository.sources import Declaration
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
 from clusterproof.checker.inputs.targets.check_file_keys import (
     DRILL,
@@ -30,10 +33,11 @@ from clusterproof.checker.inputs.targets.check_file_keys import (
     FAIL_ON,
     FAULT,
     KEYS,
+    OWN_FILES,
     SWITCH,
     UNDETERMINED,
-    refuse_unknown,
 )
+from clusterproof.checker.inputs.targets.check_file_sources import one_or_more, read_sources, refuse_unknown
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.request import (
     ActionChoice,
@@ -46,13 +50,13 @@ from clusterproof.checker.inputs.targets.request import (
     parse_budget,
 )
 from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, ScalarNode
+from clusterproof.models.kubernetes.manifests.document import Document
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.files import read_text
+from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 from clusterproof.wording import dashed
-
-if TYPE_CHECKING:
-    from clusterproof.checker.inputs.repository.isolation.border import Border
-
-OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
-"""The names of the check file that speaks for its folder. It is never a manifest."""
 
 
 def read_check_file(path: Path, environment: str = "") -> Request | None:
@@ -60,14 +64,6 @@ def read_check_file(path: Path, environment: str = "") -> Request | None:
 
     environment: which of its environments to read; default: the first. Raises UsageError if it has only others.
     """
-    from clusterproof.checker.inputs.repository.isolation.border import Border, repository_of
-    from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
-    from clusterproof.models.kubernetes.manifests.document import Document
-    from clusterproof.models.kubernetes.manifests.errors import ManifestError
-    from clusterproof.models.kubernetes.manifests.fields import Fields
-    from clusterproof.models.kubernetes.manifests.files import read_text
-    from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
-
     folder = path.parent.resolve()
     border = Border(repository_of(folder) or folder)
     if path.name in OWN_FILES:
@@ -88,10 +84,6 @@ def read_check_file(path: Path, environment: str = "") -> Request | None:
 
 def _with_environment(reader: _Reader, wanted: str) -> Request:
     """The request of a whole file, merged with that of one environment. Mistakes in the others are errors, too."""
-    from clusterproof.checker.inputs.repository.environments import named
-    from clusterproof.checker.inputs.repository.sources import Declaration
-    from clusterproof.checker.inputs.targets.check_file_sources import one_or_more, read_sources
-
     top, request = reader.top, reader.request(KEYS, "a check file")
     environments = top.fields_or_empty("environments")
     parts = {name: environments.fields_or_empty(name) for name in environments.node.entries}
@@ -121,7 +113,7 @@ def _with_environment(reader: _Reader, wanted: str) -> Request:
 class _Reader:
     """Reads the keys of a check file, or of one of its environments."""
 
-    top: Any
+    top: Fields
     directory: Path
     border: Border | None
     """The files that it may name; None for all."""
@@ -139,7 +131,7 @@ class _Reader:
             namespace=top.text("namespace", ""),
             nodes=self._path(top.text("nodes", ""), top, "nodes"),
             cluster=self._path(top.text("cluster", ""), top, "cluster"),
-            manifests=tuple(self._path(each, top, "manifests") for each in self._texts("manifests")),
+            manifests=tuple(self._path(each, top, "manifests") for each in one_or_more(top, "manifests")),
             actions=tuple(map(self._action, top.items("actions"))),
             faults=self._faults(),
             properties=self._properties(),
@@ -147,7 +139,7 @@ class _Reader:
             settings=self._settings(),
             reductions=self._is_on("reductions"),
             allow_undetermined=allowed == "allow",
-            accept=self._texts("accept"),
+            accept=one_or_more(top, "accept"),
             drill=self._drill(),
             needs=self._needs(),
             places=self.places,
@@ -156,18 +148,16 @@ class _Reader:
     def _refuse_empty_paths(self) -> None:
         """Refuse a key whose paths are missing or commented out. Otherwise the built-in example would be checked."""
         for name in ("target", "manifests", "nodes", "cluster"):
-            is_empty = name in self.top.node.entries and not all(self._texts(name) or [""])
+            is_empty = name in self.top.node.entries and not all(one_or_more(self.top, name) or [""])
             if is_empty and not self.top.has("target"):
                 self.top.fail(name, "is empty; write what to check, or remove the line")
 
     def _is_on(self, name: str) -> bool:
         """`on` or `off`, which YAML reads as booleans unless they are quoted. Default: on."""
-        from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
-
         entry = self.top.node.entries.get(name)
         if entry is not None and isinstance(entry.node, ScalarNode) and isinstance(entry.node.value, bool):
             return entry.node.value
-        return bool(self.top.choice(name, SWITCH, "on") == "on")
+        return self.top.choice(name, SWITCH, "on") == "on"
 
     def _drill(self) -> DrillChoice | None:
         fields = self.top.fields("drill")
@@ -176,11 +166,11 @@ class _Reader:
         refuse_unknown(fields, DRILL, "a drill")
         for name in DRILL:
             self._record_place(f"drill.{name}", fields, name)
-        lists: dict[str, Any] = {name: self._texts(name, fields) for name in DRILL if name != "fail_on"}
+        lists: dict[str, Any] = {name: one_or_more(fields, name) for name in DRILL if name != "fail_on"}
         lists["kinds"] = tuple(self._kinds(each, fields) for each in lists["kinds"])
         return DrillChoice(**lists, fail_on=fields.choice("fail_on", FAIL_ON, ""))
 
-    def _kinds(self, text: str, fields: Any) -> str:
+    def _kinds(self, text: str, fields: Fields) -> str:
         """The path of a file of kinds. Earlier releases read it from the working folder, so it is also found there."""
         path = self._path(text, fields, "kinds")
         return text if self.border is None and not os.path.exists(path) and os.path.exists(text) else path  # noqa: PTH110 (never raises)
@@ -191,7 +181,7 @@ class _Reader:
             DeclaredNeed(
                 workload=workload,
                 service=service,
-                purposes=", ".join(self._texts(service, services)),
+                purposes=", ".join(one_or_more(services, service)),
                 file=services.document.file,
                 line=services.line_of(service),
             )
@@ -200,11 +190,11 @@ class _Reader:
             for service in services.node.entries
         )
 
-    def _record_place(self, key: str, fields: Any, name: str) -> None:
+    def _record_place(self, key: str, fields: Fields, name: str) -> None:
         if fields.has(name):
             self.places[key] = Place.of(fields.document.file, fields.line_of(name), fields.place(name))
 
-    def _path(self, text: str, fields: Any, name: str) -> str:
+    def _path(self, text: str, fields: Fields, name: str) -> str:
         """A path as the user would type it. fields and name: where it is written."""
         path = self.directory / text
         if text and self.border is not None and not self.border.holds(path):
@@ -222,22 +212,14 @@ class _Reader:
             return self._path(text, self.top, "target")
         return text
 
-    def _texts(self, name: str, within: Any = None) -> tuple[str, ...]:
-        """A list of strings, or one string. within: the mapping that has the key; default: the whole file."""
-        from clusterproof.checker.inputs.targets.check_file_sources import one_or_more
-
-        return one_or_more(self.top if within is None else within, name)
-
     def _properties(self) -> tuple[str, ...]:
-        names = self._texts("properties")
+        names = one_or_more(self.top, "properties")
         for name in names:
             self._record_place(f"properties.{dashed(name)}", self.top, "properties")
         return names
 
     def _scalars(self, name: str) -> dict[str, str]:
         """The values of a mapping, as they would be typed after an option."""
-        from clusterproof.models.kubernetes.api.yaml_nodes import ScalarNode
-
         fields = self.top.fields_or_empty(name)
         texts: dict[str, str] = {}
         for key in fields.names():
@@ -250,7 +232,7 @@ class _Reader:
 
     def _settings(self) -> dict[str, str]:
         texts = self._scalars("scope")
-        fields = self.top.fields("scope")
+        fields = self.top.fields_or_empty("scope")
         for key in texts:
             if key in ("true", "false"):
                 fields.fail(key, 'was written as y, n, yes, no, on or off, a boolean; quote it, for example "n"')
@@ -277,25 +259,23 @@ class _Reader:
             found[dashed(name)] = self._fault(fields, name)
         return found
 
-    def _fault(self, fields: Any, name: str) -> FaultChoice:
-        from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
-
+    def _fault(self, fields: Fields, name: str) -> FaultChoice:
         if not isinstance(fields.node.entries[name].node, MapNode):
             return FaultChoice(budget=self._budget(fields, name))
-        nested = fields.fields(name)
+        nested = fields.fields_or_empty(name)
         refuse_unknown(nested, FAULT, "a fault")
         budget = self._budget(nested, "budget") if nested.has("budget") else 1
         return FaultChoice(budget=budget, heals=nested.boolean("heals", default=True))
 
-    def _budget(self, fields: Any, name: str) -> Any:
+    def _budget(self, fields: Fields, name: str) -> Any:
         given = fields.integer_or_text(name)
         try:
             return parse_budget(str(given), name)
         except UsageError as error:
             fields.fail(name, error.problem)
 
-    def _action(self, fields: Any) -> ActionChoice:
-        from clusterproof.models.kubernetes.components.user_commands import COMMANDS, PARAMETERS
+    def _action(self, fields: Fields) -> ActionChoice:
+        from clusterproof.models.kubernetes.components.user_commands import COMMANDS, PARAMETERS  # slow to import
 
         refuse_unknown(fields, (*COMMANDS, *PARAMETERS, "budget"), "an action")
         named = [name for name in fields.node.entries if name in COMMANDS]

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS, Schema
 from clusterproof.data_classes import frozen
+
+OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
+"""The names of the check file that speaks for its folder. It is never a manifest."""
 
 NOTHING: Schema = {"type": "null"}
 TEXT: Schema = {"type": "string"}
@@ -199,13 +202,3 @@ def check_file_schema(events: Iterable[str]) -> Schema:
         "properties": properties,
         "additionalProperties": False,
     }
-
-
-def refuse_unknown(fields: Any, known: Collection[str], whose: str) -> None:
-    """Raise ManifestError if the Fields of a mapping have another key than the known ones."""
-    from clusterproof.models.kubernetes.manifests.fields import did_you_mean
-
-    for name in fields.node.entries:
-        if name not in known:
-            hint = did_you_mean(name, known) or f"; write one of {', '.join(known)}"
-            fields.fail(name, f"{whose} has no such key{hint}")

@@ -1,13 +1,14 @@
-"""Reads the entries under `sources` in a check file."""
+"""Reads the entries under `sources` in a check file, and the forms that all its keys share."""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 
 from clusterproof.checker.inputs.repository.sources import DeclaredSource
-from clusterproof.checker.inputs.targets.check_file_keys import SOURCES, refuse_unknown
+from clusterproof.checker.inputs.targets.check_file_keys import SOURCES
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode
-from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 MAX_DOTS = 50
@@ -30,6 +31,14 @@ def one_or_more(fields: Fields, name: str) -> tuple[str, ...]:
     if entry is not None and isinstance(entry.node, ScalarNode) and entry.node.value is not None:
         return (fields.text(name, ""),)
     return fields.texts(name)
+
+
+def refuse_unknown(fields: Fields, known: Collection[str], whose: str) -> None:
+    """Raise ManifestError if a mapping has another key than the known ones."""
+    for name in fields.node.entries:
+        if name not in known:
+            hint = did_you_mean(name, known) or f"; write one of {', '.join(known)}"
+            fields.fail(name, f"{whose} has no such key{hint}")
 
 
 def _source(fields: Fields) -> DeclaredSource:

@@ -14,7 +14,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.inputs.targets import builtins, startup
-from clusterproof.checker.inputs.targets.check_file import OWN_FILES, read_check_file
+from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, refuse_unused_options, render, texts_of
 from clusterproof.checker.inputs.targets.python_targets import loaded_subject, python_subject
@@ -76,12 +76,14 @@ def _own_request(name: str, request: Request) -> Request | None:
     """The request in the clusterproof.yaml that a path names, or that is in this folder; None if it has a target."""
     files = [Path(name)] if Path(name).name in OWN_FILES else [Path(name, each) for each in OWN_FILES]
     file = next(filter(os.path.isfile, files), None)
-    found = file and read_check_file(file, _environment(request))
+    found = file and _read(file, request)
     return found if found and not found.target else None
 
 
-def _environment(request: Request) -> str:
-    return request.rendering.environment if request.rendering else ""
+def _read(check_file: Path, request: Request) -> Request | None:
+    from clusterproof.checker.inputs.targets.check_file import read_check_file  # loads the model's reader of YAML
+
+    return read_check_file(check_file, request.rendering.environment if request.rendering else "")
 
 
 def _rendered(request: Request, typed: Sequence[str]) -> Request:
@@ -120,7 +122,7 @@ def _with_target(request: Request) -> Request:
     if path.suffix == ".py" and path.is_file():
         raise UsageError(f"{target}: which attribute is the system? write {target}:system")
     if path.is_file():
-        found = read_check_file(path, _environment(request))
+        found = _read(path, request)
         if found is None:
             return attrs.evolve(request, target="", manifests=(target, *request.manifests))
         return _merged(found, attrs.evolve(request, target=""))
@@ -131,7 +133,7 @@ def _with_target(request: Request) -> Request:
 
 def _with_check_file(request: Request, path: Path) -> Request:
     """Merge a check file into a request whose target was given with --target."""
-    found = read_check_file(path, _environment(request)) if path.is_file() else None
+    found = _read(path, request) if path.is_file() else None
     if found is None:
         raise UsageError(f"--target {request.target}: works only with a check file or a trace, and {path} is neither")
     return _merged(found, request)
