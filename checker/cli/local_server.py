@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import secrets
-import signal
 import sys
 from collections.abc import Mapping
 from contextlib import suppress
@@ -16,6 +15,7 @@ from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
+from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import is_number
 
@@ -42,18 +42,11 @@ class LocalServer(ThreadingHTTPServer):
         """The address without a path."""
         return f"http://{HOST}:{self.server_port}"
 
-    @property
-    def hosts(self) -> tuple[str, ...]:
-        """The values of the Host header that are accepted."""
-        return f"{HOST}:{self.server_port}", f"localhost:{self.server_port}"
-
     def serve_until_interrupted(self, announcement: str) -> None:
         """Print how to use the server, and answer requests until Ctrl-C or `kill`, which are no errors."""
-        before = signal.signal(signal.SIGTERM, signal.default_int_handler)
-        with suppress(KeyboardInterrupt):
+        with interrupted_by_signals(), suppress(KeyboardInterrupt):
             print(announcement, flush=True)
             self.serve_forever()
-        signal.signal(signal.SIGTERM, before)
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         """Ignore clients that disconnect before they have read the response."""
@@ -81,7 +74,7 @@ class LocalHandler(BaseHTTPRequestHandler):
 
     def is_ours(self) -> bool:
         """Whether the Host header names this server."""
-        return self.headers.get("Host", "") in self.server.hosts
+        return self.headers.get("Host", "") in (f"{name}:{self.server.server_port}" for name in (HOST, "localhost"))
 
     def knows(self, token: str) -> bool:
         """Whether this is the token of the server."""

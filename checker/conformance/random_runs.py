@@ -14,6 +14,7 @@ from clusterproof.checker.conformance.moves import Move
 from clusterproof.checker.conformance.reports import Failure
 from clusterproof.checker.conformance.runs import Run, Tester
 from clusterproof.data_classes import define
+from clusterproof.groups import grouped
 
 LENGTH = 100
 """The number of calls that are drawn for a run."""
@@ -70,20 +71,16 @@ class _Search:
     error: Exception | None = field(init=False, default=None)
 
     def __attrs_post_init__(self) -> None:
-        by_method: dict[str, list[Move]] = {}
-        for move in self.tester.moves:
-            by_method.setdefault(move.method, []).append(move)
-        self.methods = list(by_method.values())
+        self.methods = [*grouped((move.method, move) for move in self.tester.moves).values()]
         self.width = _FORBIDDEN * max([3, *map(len, self.methods)])
 
     def fails(self, draws: Sequence[Draw]) -> bool:
         """Whether a run fails. Raises _Stop when enough was tried."""
         try:
-            fails = self._try(draws)
+            return self._try(draws)
         except Exception as error:
             self.error = error
             raise _Stop from error
-        return fails
 
     def _try(self, draws: Sequence[Draw]) -> bool:
         reached, best = self.tester.reached, self.best

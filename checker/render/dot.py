@@ -30,6 +30,7 @@ from clusterproof.checker.render.phrases import (
 )
 from clusterproof.checker.render.sequence import LETTER, Line, Point, Text, diagram_of, drawing
 from clusterproof.checker.results.trace import Trace
+from clusterproof.groups import grouped
 from clusterproof.wording import limited
 
 MAX_NODES = 500
@@ -157,11 +158,7 @@ def state_space_graph(
         rows = [_row(font(escaped(" ".join(head)), line if line != LINE else GREY, 9))]
         rows += [_row(font(escaped(text), INK, 11)) for text in limited(lines, MAX_ROWS)]
         graph.node(f"s{index}", label=_table(rows, line, fill, border=2 if line != LINE else 1))
-    merged: dict[tuple[int, int, bool], list[str]] = {}
-    for source, target, text, fault in edges:
-        if not (0 <= source < len(nodes) and 0 <= target < len(nodes)):
-            raise ValueError(f"an edge leads from state {source} to {target}, but there are {len(nodes)} states")
-        merged.setdefault((source, target, fault), []).append(text)
+    merged = grouped(((source, target, fault), text) for source, target, text, fault in edges)
     for (source, target, fault), texts in merged.items():
         colour = RED if fault else INK
         label = _edge_label(limited(texts, MAX_ROWS), colour, size=10)

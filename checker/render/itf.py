@@ -47,13 +47,12 @@ NONE = {"tag": "None", "value": {"#tup": []}}
 
 
 def to_json(trace: Trace) -> dict[str, Any]:
-    """Write a trace as data for JSON. Raises ValueError if its states do not fit its steps."""
-    if trace.states and len(trace.states) != len(trace.steps) + 1:
-        raise ValueError(f"a trace of {len(trace.steps)} steps has {len(trace.states)} states, expected one more")
+    """Write a trace as data for JSON."""
     states: list[dict[str, Any]] = []
     for index in range(len(trace.steps) + 1):
         meta = {"index": index, **(_plain(trace.steps[index - 1]) if index else {})}
-        states.append({META: meta, **(_state_to_json(trace.states[index]) if trace.states else {})})
+        values = trace.states[index] if trace.states else {}
+        states.append({META: meta, **{path: value_to_json(value) for path, value in values.items()}})
     data: dict[str, Any] = {
         META: _meta_to_json(trace),
         "vars": list(dict.fromkeys(path for state in trace.states for path in state)),
@@ -231,12 +230,6 @@ def _trial_from_json(trial: Reader) -> Trial | None:
     """A trial; None if its effect is unknown to this version."""
     effect = next((each for each in Effect if each.value == trial.text("effect")), None)
     return effect and trial.record(Trial, effect=effect)
-
-
-def _state_to_json(state: Mapping[str, Any]) -> dict[str, Any]:
-    if META in state:
-        raise ValueError(f"a slot cannot be named {META!r}: the trace format keeps that name for itself")
-    return {path: value_to_json(value) for path, value in state.items()}
 
 
 def _state_from_json(state: Reader, names: set[str]) -> dict[str, Any]:

@@ -84,13 +84,9 @@ def sequence_diagram(trace: Trace) -> str:
     """Draw a trace as a Mermaid sequence diagram.
 
     The messages of a network are arrows between processes. Without any, a step that changes an API object is a message
-    to the API server, any other one a note over its own lane. A trace with more than 25 steps becomes a single note;
-    `step_table` shows it.
+    to the API server, any other one a note over its own lane.
     """
     diagram = SequenceDiagram()
-    if len(trace.steps) > MAX_MESSAGES:
-        diagram.note("system", [title(trace), f"{len(trace.steps)} steps are too many for a diagram, see the table"])
-        return str(diagram)
     network = diagram_of(trace) if trace.messages else None
     for lane in network.lanes if network else [step.lane for step in trace.steps]:
         diagram.lane(lane)

@@ -15,30 +15,13 @@ MAX_RAREST, MAX_NEVER_CHARACTERS = 3, 80
 
 def coverage_rows(result: CheckResult, coverage: Coverage) -> Iterator[tuple[str, str]]:
     """Rows of (heading, text)."""
-    rate = f"{coverage.steps_per_second:,.0f} a second"
-    yield (
-        "walked",
-        ", ".join(
-            [
-                counted(coverage.walks, "walk"),
-                f"{coverage.examples:,} {'mix' if coverage.examples == 1 else 'mixes'}",
-                f"{counted(coverage.steps, 'step')} in {coverage.seconds:.1f} s ({rate})",
-                f"{result.seconds:.1f} s in all",
-                f"{result.peak_mib:.0f} MiB",
-            ]
-        ),
-    )
+    walks = f"{counted(coverage.walks, 'walk')}, {coverage.examples:,} {'mix' if coverage.examples == 1 else 'mixes'}"
+    steps = f"{counted(coverage.steps, 'step')} in {coverage.seconds:.1f} s ({coverage.steps_per_second:,.0f} a second)"
+    yield "walked", f"{walks}, {steps}, {result.seconds:.1f} s in all, {result.peak_mib:.0f} MiB"
     yield "states", _states(coverage)
-    yield (
-        "covered",
-        ", ".join(
-            [
-                f"{coverage.actions_taken} of {counted(coverage.actions, 'action')} taken",
-                f"{coverage.faults_struck} of {counted(coverage.faults, 'fault')} struck",
-                f"{counted(coverage.claims, 'claim')} judged",
-            ]
-        ),
-    )
+    actions = f"{coverage.actions_taken} of {counted(coverage.actions, 'action')} taken"
+    faults = f"{coverage.faults_struck} of {counted(coverage.faults, 'fault')} struck"
+    yield "covered", f"{actions}, {faults}, {counted(coverage.claims, 'claim')} judged"
     yield from frequency_rows(coverage)
     pools = dict.fromkeys(pool for one in result.explorations for pool in one.exhausted)
     yield from (("", f"not followed: {pool}") for pool in pools if isinstance(pool, UnsupportedStep))

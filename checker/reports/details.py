@@ -179,8 +179,5 @@ def _explanation(one: PropertyResult) -> str:
 
 def _by_component(names: Iterable[str]) -> str:
     """Actions by component; the component is the part before the last dot."""
-    actions: dict[str, list[str]] = {}
-    for name in names:
-        component, _, action = name.rpartition(".")
-        actions.setdefault(component, []).append(action)
-    return "; ".join(f"{component}: {', '.join(listed)}" for component, listed in actions.items())
+    actions = grouped(name.rpartition(".")[::2] for name in names)
+    return "; ".join(f"{component}: {', '.join(own)}" for component, own in actions.items())

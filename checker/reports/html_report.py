@@ -26,6 +26,7 @@ from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
 from clusterproof.wording import listed
@@ -83,10 +84,7 @@ def check_document(outcome: ReportData) -> Document:
 
 def _shown_traces(finding: Finding) -> Sequence[Trace]:
     """The traces to show for a finding: the first one of each object."""
-    by_object: dict[str, Trace] = {}
-    for trace in finding.traces:
-        by_object.setdefault(trace.object_name, trace)
-    return [*by_object.values()][:MAX_STORIES]
+    return [first for first, *_ in grouped((each.object_name, each) for each in finding.traces).values()][:MAX_STORIES]
 
 
 def _headline(outcome: ReportData) -> str:
@@ -110,10 +108,7 @@ def _headline(outcome: ReportData) -> str:
 
 def _table(result: CheckResult, stories: Mapping[int, Story]) -> Table:
     """A row for each property and verdict, the worst first. Properties that were not checked have no row."""
-    groups: dict[tuple[Verdict, str], list[PropertyResult]] = {}
-    for one in result.properties:
-        if one.verdict is not None:
-            groups.setdefault((one.verdict, one.name), []).append(one)
+    groups = grouped(((one.verdict, one.name), one) for one in result.properties if one.verdict is not None)
     ordered = sorted(groups.items(), key=lambda group: list(_GRADES).index(group[0][0]))
     return Table(
         headings=("Answer", "Property", "Objects", "Meaning"),
@@ -160,9 +155,7 @@ def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Audit", tuple(audit_lines(result))
     yield "Assumed", tuple(line for line in result.assumptions if not isinstance(line, BudgetAssumption))
     yield "Warnings", tuple(outcome.warnings)
-    reasons_of: dict[str, list[str]] = {}
-    for one in result.not_checked:
-        reasons_of.setdefault(one.reason, []).append(one.name)
+    reasons_of = grouped((one.reason, one.name) for one in result.not_checked)
     yield "Not checked", tuple(f"{', '.join(dict.fromkeys(names))}: {why}" for why, names in reasons_of.items())
 
 

@@ -15,7 +15,7 @@ from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.variety import FieldVariety
-from clusterproof.checker.results.verdict import FailOn, Verdict, combined, exit_code, text_of_verdict
+from clusterproof.checker.results.verdict import FailOn, Verdict, combined, exit_code
 from clusterproof.data_classes import frozen
 from clusterproof.wording import with_object
 
@@ -50,7 +50,8 @@ class PropertyResult:
     """The reductions of the search that gave the verdict."""
 
     def __str__(self) -> str:
-        return f"{with_object(*self.key)}: {text_of_verdict(self.verdict, self.reason)}"
+        word = "not checked" if self.verdict is None else self.verdict.value
+        return ": ".join([with_object(*self.key), word, *filter(None, [self.reason])])
 
     @property
     def key(self) -> tuple[str, str]:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from attrs import evolve
 
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 
 
 @frozen(kw_only=True)
@@ -23,19 +24,11 @@ class FunctionStatistics:
 
 def joined_statistics(parts: Iterable[FunctionStatistics]) -> tuple[FunctionStatistics, ...]:
     """The statistics of several searches, one for each name, the most frequent calls first."""
-    known: dict[tuple[str, bool], FunctionStatistics] = {}
-    for part in parts:
-        before = known.get((part.name, part.in_statements))
-        known[part.name, part.in_statements] = (
-            part
-            if before is None
-            else evolve(
-                part,
-                calls=part.calls + before.calls,
-                ways_to_read=max(part.ways_to_read, before.ways_to_read),
-            )
-        )
-    return tuple(sorted(known.values(), key=lambda one: -one.calls))
+    joined = (
+        evolve(same[0], calls=sum(one.calls for one in same), ways_to_read=max(one.ways_to_read for one in same))
+        for same in grouped(((one.name, one.in_statements), one) for one in parts).values()
+    )
+    return tuple(sorted(joined, key=lambda one: -one.calls))
 
 
 def statistics_rows(statistics: Sequence[FunctionStatistics], limit: int = 12) -> list[str]:

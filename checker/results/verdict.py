@@ -6,8 +6,6 @@ from collections.abc import Iterable
 from enum import Enum
 from typing import Literal
 
-from clusterproof.errors import ImpureError, SpecError
-
 FailOn = Literal["undetermined", "refuted"]
 
 NOTHING_CHECKED = 2
@@ -68,22 +66,3 @@ def exit_code(verdicts: Iterable[Verdict | None], fail_on: FailOn = "undetermine
     if worst is Verdict.UNDETERMINED and fail_on == "refuted":
         return 0
     return worst.exit_code
-
-
-def exit_code_of_error(error: BaseException) -> int:
-    """The exit code for an exception: 2 for a wrong specification or usage, else 4.
-
-    >>> [exit_code_of_error(error) for error in (SpecError("a typo"), ImpureError("a global"), KeyError())]
-    [2, 4, 4]
-    """
-    return 2 if isinstance(error, SpecError) and not isinstance(error, ImpureError) else 4
-
-
-def text_of_verdict(verdict: Verdict | None, reason: str) -> str:
-    """The verdict in words.
-
-    >>> text_of_verdict(Verdict.UNDETERMINED, "the bound of 100 states"), text_of_verdict(None, "needs drain")
-    ('UNDETERMINED: the bound of 100 states', 'not checked: needs drain')
-    """
-    word = "not checked" if verdict is None else verdict.value
-    return f"{word}: {reason}" if reason else word

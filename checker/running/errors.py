@@ -7,7 +7,6 @@ import sys
 import traceback
 
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_line
-from clusterproof.checker.results.verdict import exit_code_of_error
 from clusterproof.checker.search.shared.memory import address_limit, no_memory
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
 
@@ -36,9 +35,10 @@ class UnbuiltSystemError(Exception):
 def message_and_code(error: BaseException) -> tuple[str, int]:
     """The message for an exception, in one line with its notes below, and the exit code."""
     error = _to_report(error)
+    if isinstance(error, ImpureError):
+        return f"impure: {error}", INTERNAL_ERROR
     if isinstance(error, (SpecError, UserCodeError)):
-        kind = "impure" if isinstance(error, ImpureError) else "specification"
-        return f"{kind}: {error}", exit_code_of_error(error)
+        return f"specification: {error}", USAGE_ERROR if isinstance(error, SpecError) else INTERNAL_ERROR
     if isinstance(error, (UsageError, *_file_errors())):
         return "\n".join([one_line(error), *getattr(error, "__notes__", ())]), USAGE_ERROR
     if isinstance(error, UnbuiltSystemError):

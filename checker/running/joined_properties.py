@@ -10,13 +10,12 @@ from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import with_bound
 from clusterproof.checker.results.verdict import combined
+from clusterproof.groups import grouped
 
 
 def joined(result: CheckResult) -> CheckResult:
     """The result with one verdict for each property name and object: the most serious one of its parts."""
-    groups: dict[tuple[str, str], list[PropertyResult]] = {}
-    for one in result.properties:
-        groups.setdefault(one.key, []).append(one)
+    groups = grouped((one.key, one) for one in result.properties)
     return attrs.evolve(result, properties=tuple(_join(parts) for parts in groups.values()))
 
 

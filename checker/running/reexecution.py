@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.targets.request import Request, paths_in, with_
 from clusterproof.checker.inputs.targets.resolving import is_python, python_refusal, resolve, with_startup
 from clusterproof.checker.inputs.targets.startup import WHEN_READY
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.render.itf import TraceFileError, read_trace
+from clusterproof.checker.render.itf import TraceFileError
 from clusterproof.checker.render.phrases import RUN_KIND
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.results.trace import DRILL, Trace, Why
@@ -50,18 +50,13 @@ class Reexecuted:
     """How the manifests have changed since, in one line; empty if they have not."""
 
 
-def reexecute(path: Path, target: str = "") -> Reexecuted:
-    """Execute a trace file again and compare every state.
+def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
+    """Execute the trace in a file again and compare every state.
 
     target: the system to use, as it was typed; default: that of the trace, unless it is Python.
 
     Raises UsageError, TraceFileError or ReplayError if the file is damaged, does not replay, or breaks nothing now.
     """
-    return execute_again(read_trace(path), path, target)
-
-
-def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
-    """Like `reexecute`, for a trace that has been read. path: its file, for messages."""
     run = recorded.run
     if DRILL in run:
         raise UsageError(f"{path}: is a trace of a drill, which only replay, kubectl and serve can run again")

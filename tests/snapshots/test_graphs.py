@@ -92,12 +92,6 @@ def test_state_space_reads_as_intended(snapshot):
     snapshot("state-space.dot", state_space_graph(nodes, edges, initial={0}, bad={3}, title="counter").source)
 
 
-def test_edges_to_nowhere_are_refused():
-    """An edge to a state that does not exist is an error, not a new state."""
-    with pytest.raises(ValueError, match="from state 0 to 1, but there are 1 states"):
-        state_space_graph([["x"]], [(0, 1, "go", False)])
-
-
 @pytest.mark.slow
 def test_pictures_show_names_as_they_are(examples, renderer, tmp_path):
     """A picture shows names with special characters letter by letter."""

@@ -224,15 +224,6 @@ def test_missing_and_huge_files(tmp_path, monkeypatch):
         read_trace(path)
 
 
-def test_impossible_traces_are_not_written(examples):
-    """States that do not fit the steps, and a slot named like a field of the format, are errors of the caller."""
-    trace = examples["untimed"]
-    with pytest.raises(ValueError, match="a trace of 4 steps has 2 states"):
-        to_json(attrs.evolve(trace, states=trace.states[:2]))
-    with pytest.raises(ValueError, match="a slot cannot be named '#meta'"):
-        to_json(attrs.evolve(trace, states=({"#meta": 1},) * 5))
-
-
 def without(data: dict, key: str) -> dict:
     """Drop a key."""
     return {name: value for name, value in data.items() if name != key}

@@ -46,8 +46,6 @@ def test_long_trace_becomes_a_table(examples):
     trace = evolve(examples["lasso"], steps=examples["lasso"].steps * 7)
     assert len(trace.steps) > MAX_MESSAGES
 
-    assert sequence_diagram(trace).count("->>") == 0
-    assert "see the table" in sequence_diagram(trace)
     assert "mermaid" not in trace_markdown(trace)
     assert step_table(trace).count("\n") == len(trace.steps) + 3
 

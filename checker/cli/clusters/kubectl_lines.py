@@ -68,15 +68,11 @@ def _pods_answer(
 def curl_lines(c: Cluster) -> Iterator[str]:
     """The answers of the host's mapped ports."""
     for mapping in c.scope.port_mappings:
-        services = [s for s, service in c.scope.services.items() if _has_port(service, mapping)]
-        for s in services:
-            address = mapping.listen_address if mapping.listen_address not in ("", "0.0.0.0") else "127.0.0.1"  # noqa: S104
-            yield f"$ curl http://{address}:{mapping.host_port}/"
-            yield _answer(c, mapping.node, s)
-
-
-def _has_port(service: Any, mapping: Any) -> bool:
-    return any(port.node_port == mapping.container_port for port in service.ports)
+        for s, service in c.scope.services.items():
+            if any(port.node_port == mapping.container_port for port in service.ports):
+                address = mapping.listen_address if mapping.listen_address not in ("", "0.0.0.0") else "127.0.0.1"  # noqa: S104
+                yield f"$ curl http://{address}:{mapping.host_port}/"
+                yield _answer(c, mapping.node, s)
 
 
 def _answer(c: Cluster, node: str, service: str) -> str:

@@ -39,6 +39,7 @@ from clusterproof.checker.render.picture import write_graph
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.data_classes import define
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
 from clusterproof.models.kubernetes.explain.narration import explain
 from clusterproof.runtime.compiled import Compiled
@@ -138,15 +139,13 @@ class _Narrator:
         yield from self._steps([step for step in steps if step.name == "scheduler.bind"])
         starts = [step for step in steps if step.name == "kubelet.start_container"]
         yield from ("", "3  the kubelet of that node notices: that is mine")
-        mine: dict[str, list[str]] = {}
-        for step in starts:
-            mine.setdefault(step.instance.lane, []).append(text_of(step.instance.arguments[1]))
+        mine = grouped((step.instance.lane, text_of(step.instance.arguments[1])) for step in starts)
         yield from (f"     {lane}: {', '.join(pods)}" for lane, pods in mine.items())
         yield from ("", "4  it asks the container runtime to start the containers")
         yield from self._steps([step for step in steps if step.name in CONTAINERS_START])
         yield from ("", f"Running, after {self.story.seconds} s and {len(steps)} steps")
         yield from self._terminal_session()
-        yield from self._pending()
+        yield from (f"     {line}" for line in explain(self.story.state, ""))
 
     @staticmethod
     def _applied(step: StoryStep, document: Any) -> Iterator[str]:
@@ -174,9 +173,6 @@ class _Narrator:
         for namespace in sorted(namespaces):
             yield from (f"     {line}" for line in get_pods_lines(c, namespace=namespace))
         yield from (f"     {line}" for line in curl_lines(c))
-
-    def _pending(self) -> Iterator[str]:
-        yield from (f"     {line}" for line in explain(self.story.state, ""))
 
     # ---------------------------------------------------------------- the autoscalers
     def _load(self) -> Iterator[str]:

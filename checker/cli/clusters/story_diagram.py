@@ -101,10 +101,7 @@ def story_trace(story: StoryRun, deployed: int) -> Trace:
     """The run as a trace, without steps that only pass on information."""
     steps = story.steps[:deployed]
     about: Property[Any] = Property(kind="reachable", function=_everything_runs, called="from-apply-to-running")
-    path = Execution(
-        steps=tuple((step.instance, step.label) for step in steps),
-        rows=(steps[0].before, *(step.after for step in steps)),
-    )
+    path = Execution(steps=tuple(story.rows.steps[:deployed]), rows=tuple(story.rows.rows[: deployed + 1]))
     found = Counterexample(instance=PropertyInstance(prop=about), says="every pod has come up", path=path)
     trace = build_trace(story.compiled, found)
     changes_of_steps = [step.changes for step in steps if step.instance is not story.compiled.clock]

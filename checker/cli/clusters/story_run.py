@@ -36,10 +36,6 @@ class StoryStep:
     """The choices of the step."""
     at_seconds: int
     changes: tuple[Change, ...]
-    before: str
-    """The row before the step."""
-    after: str
-    """The row after the step."""
 
     @property
     def name(self) -> str:
@@ -71,7 +67,7 @@ class StoryRun:
         )
         self._simulator.max_steps = STEPS + STEPS_PER_POD * len(self._simulator.state.pods.ids)
         self._simulator.recording, self._simulator.prefer = True, self._spread
-        self._rows, self._differences = Rows(compiled), Differences(compiled)
+        self.rows, self._differences = Rows(compiled), Differences(compiled)
         self._followed, self._max_seconds, self._started = 0, max_seconds, time.monotonic()
 
     @property
@@ -125,20 +121,15 @@ class StoryRun:
             )
 
     def _new_steps(self) -> list[StoryStep]:
-        rows, begun, history = self._rows, len(self.steps), self._simulator.history
+        rows, begun, history = self.rows, len(self.steps), self._simulator.history
         for taken in history[self._followed :]:
             self._check_time_limit()
             rows.follow([taken], taken.time)
         rows.follow([], self.seconds)
         self._followed = len(history)
         for number, (instance, label) in enumerate(rows.steps[begun:], start=begun):
-            before, after, seconds = rows.rows[number], rows.rows[number + 1], rows.times[number]
-            changes = tuple(_shown_changes(self._differences.between(before, after)))
-            self.steps.append(
-                StoryStep(
-                    instance=instance, label=label, at_seconds=seconds, changes=changes, before=before, after=after
-                )
-            )
+            changes = tuple(_shown_changes(self._differences.between(rows.rows[number], rows.rows[number + 1])))
+            self.steps.append(StoryStep(instance=instance, label=label, at_seconds=rows.times[number], changes=changes))
         return self.steps[begun:]
 
 

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import argparse
-import signal
 import sys
-import threading
 from collections.abc import Sequence
 from contextlib import chdir
 from functools import partial
@@ -37,6 +35,7 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.traces import refuse_large, write_traces
 from clusterproof.checker.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
 from clusterproof.checker.inputs.repository.isolation.border import repository_of
+from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import unit_rows
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number, parse_settings
@@ -178,20 +177,14 @@ def _drilled(
             return None
         return Screen(result=result, terminal=Terminal(), about=explained).needs_fixes()
 
-    is_main = threading.current_thread() is threading.main_thread()
-    before = signal.signal(signal.SIGTERM, signal.default_int_handler) if is_main else None
-    try:
-        with machines_at(ray_address_of(options, is_cluster=True), progress.say) as machines:
-            runner = Runner(cores=workers, machines=machines, progress=progress.tasks)
-            if isinstance(plan, ChangePlan):
-                is_asked = bool(options.verbose or options.explain or options.write_fixes or options.html)
-                scenes = options.html is not None
-                return plan.run(runner, has_scenes=scenes, needs_fixes=is_asked, is_whole=bool(options.explain))
-            has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
-            return plan.run(runner, has_scenes=options.html is not None, has_fixes=has_fixes, before_fixes=before_fixes)
-    finally:
-        if before is not None:
-            signal.signal(signal.SIGTERM, before)
+    address = ray_address_of(options, is_cluster=True)
+    with interrupted_by_signals(), machines_at(address, progress.say) as machines:
+        runner, has_scenes = Runner(cores=workers, machines=machines, progress=progress.tasks), options.html is not None
+        if isinstance(plan, ChangePlan):
+            is_asked = bool(options.verbose or options.explain or options.write_fixes or options.html)
+            return plan.run(runner, has_scenes=has_scenes, needs_fixes=is_asked, is_whole=bool(options.explain))
+        has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
+        return plan.run(runner, has_scenes=has_scenes, has_fixes=has_fixes, before_fixes=before_fixes)
 
 
 def _number(text: str | None, option: str, maximum: int) -> int | None:

@@ -16,7 +16,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.render.picture import write_graph
-from clusterproof.checker.running.reexecution import reexecute
+from clusterproof.checker.running.reexecution import Reexecuted, execute_again
 from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.replay.replay import ReplayError
@@ -41,7 +41,7 @@ def run(options: argparse.Namespace) -> int:
     elif path.is_file() and path.suffix == ".json":
         trace, siblings, note = read_trace(path), {}, ""
         try:
-            siblings = {} if trace.messages else _siblings(path, options.python)
+            siblings = {} if trace.messages else _siblings(execute_again(trace, path, options.python))
         except (UsageError, ReplayError) as error:
             note = f"without the steps that were not taken: {one_line(error)}"
         graph, stem = trace_graph(trace, siblings), path.stem
@@ -60,20 +60,15 @@ def run(options: argparse.Namespace) -> int:
     return 0
 
 
-def _siblings(path: Path, target: str) -> dict[int, list[str]]:
+def _siblings(done: Reexecuted) -> dict[int, list[str]]:
     """For each state of a trace, the steps that were possible there but not taken."""
-    done = reexecute(path, target)
-    compiled = done.compiled
-    taken = [*done.trace.run["steps"]]
     siblings: dict[int, list[str]] = {}
-    shown = 0
-    for row, (name, label) in zip(done.rows, taken, strict=False):
-        others = [
-            _step_text(step) for step in compiled.steps(row).steps if (str(step.instance), step.label) != (name, label)
-        ]
+    for row, (name, label) in zip(done.rows, done.trace.run["steps"], strict=False):
         if not name.startswith("clock."):
-            siblings[shown] = list(dict.fromkeys(others))
-            shown += 1
+            others = (
+                step for step in done.compiled.steps(row).steps if (str(step.instance), step.label) != (name, label)
+            )
+            siblings[len(siblings)] = list(dict.fromkeys(map(_step_text, others)))
     return siblings
 
 

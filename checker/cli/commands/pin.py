@@ -18,9 +18,10 @@ from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import ActionChoice, with_paths
 from clusterproof.checker.render.escape import file_stem, numbered, printable
+from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.phrases import RUN_KIND, claim_of, witness_text
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.running.reexecution import Reexecuted, reexecute
+from clusterproof.checker.running.reexecution import Reexecuted, execute_again
 from clusterproof.checker.search.replay.pinned import broken_along, properties_named
 from clusterproof.checker.search.replay.replay import START_SEED, step_text
 from clusterproof.runtime.compiled import Compiled
@@ -33,7 +34,7 @@ def run(options: argparse.Namespace) -> int:
     directory = Path(options.directory)
     if directory.exists() and not directory.is_dir():
         raise UsageError(f"{directory} is not a folder")
-    done = reexecute(Path(options.trace), options.python)
+    done = execute_again(read_trace(Path(options.trace)), Path(options.trace), options.python)
     if done.recorded.kind == "reachable":
         raise UsageError(f"{options.trace}: shows that something is possible, so there is nothing to fix")
     if done.recorded.kind == RUN_KIND:

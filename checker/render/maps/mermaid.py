@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.render.maps.service_map import Box, Level, ServiceMap
+from clusterproof.groups import grouped
 
 MAX_BOXES = 20
 """More boxes are unreadable at the width of a summary."""
@@ -42,9 +43,7 @@ def map_markdown(drawn: ServiceMap) -> str:
 def _by_importance(drawn: ServiceMap) -> list[Box]:
     """The worst addresses first, each followed by its dependencies; then the same for Services."""
     known, shared = {box.name: box for box in drawn.boxes}, drawn.shared()
-    needs: dict[str, list[str]] = {}
-    for link in drawn.links:
-        needs.setdefault(link.caller, []).append(link.needed)
+    needs = grouped((link.caller, link.needed) for link in drawn.links)
 
     def weight(box: Box) -> tuple[object, ...]:
         return box.role == "address", box.name in needs or box.name in shared, box.worst.badness

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Literal, get_args
 
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 
 Level = Literal["ok", "some", "maybe", "accepted", "stuck", "unknown", "down"]
 """The levels from good to bad. `maybe` means that a guessed dependency is down."""
@@ -107,9 +108,7 @@ class ServiceMap:
 
     def fates(self) -> dict[str, dict[str, Fate]]:
         """For each box, what happens to the others while it is down."""
-        into: dict[str, list[Link]] = {}
-        for link in self.links:
-            into.setdefault(link.needed, []).append(link)
+        into = grouped((link.needed, link) for link in self.links)
         return {box.name: _fates(box.name, into) for box in self.boxes}
 
     def detail_lines(self, box: Box, shared: Mapping[str, int]) -> list[str]:
