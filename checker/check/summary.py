@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from clusterproof.checker.results.result import Exploration
+import attrs
+
+from clusterproof.checker.results.result import Exploration, SearchCounts
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.variety import most_varied
 from clusterproof.checker.search.shared.answers import EngineRun
@@ -21,20 +23,7 @@ def explorations_of(compiled: Compiled, run: EngineRun) -> list[Exploration]:
     return [
         Exploration(
             properties=tuple(dict.fromkeys(answer.instance.prop.name for answer in one.answers)),
-            symmetry=one.symmetry,
-            full_states=one.full_states,
-            states=one.states,
-            transitions=one.transitions,
-            stuttering=one.stuttering,
-            depth=one.depth,
-            seconds=one.seconds,
-            cut=one.cut,
-            exhausted=one.exhausted,
-            first_look=one.first_look,
-            chance_missed=one.chance_missed,
-            resumed=one.resumed,
-            beyond=one.beyond,
-            disk_bytes=one.disk_bytes,
+            **{name: getattr(one, name) for name in attrs.fields_dict(SearchCounts)},
             merged=one.postponed,
             varied=most_varied(compiled.schema) if _is_too_large(one) and not compiled.system.opaque else (),
         )

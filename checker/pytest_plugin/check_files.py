@@ -24,8 +24,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.text import trace_text
-from clusterproof.checker.reports.acceptance import with_accepted
-from clusterproof.checker.reports.accepted import Accepted
+from clusterproof.checker.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.evidence_files import trace_files
 from clusterproof.checker.reports.expected import accepted_of

@@ -17,8 +17,57 @@ from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknow
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
-from clusterproof.checker.reports.accepted import ANNOTATION, ANY, FOR_GOOD, Accepted, DrillNames
 from clusterproof.checker.reports.answers import Answer, name_of
+from clusterproof.data_classes import frozen
+
+ANNOTATION = "clusterproof/accept"
+ANY = "any"
+"""Stands for every event of a drill, and for no property."""
+FOR_GOOD = "for good"
+
+
+@frozen(kw_only=True)
+class DrillNames:
+    """What an entry may name besides properties."""
+
+    events: Collection[str]
+    rules: Collection[str]
+
+
+@frozen(kw_only=True)
+class Accepted:
+    """An entry that accepts findings."""
+
+    name: str
+    """The event or the property."""
+    about: str = ""
+    """The object or the Service; empty for all."""
+    seconds: float = inf
+    """How long an outage may last."""
+    until: date | None = None
+    """The last day on which the entry is valid."""
+    reason: str = ""
+
+    def covers(self, answer: Answer) -> bool:
+        """Whether this entry accepts the finding, apart from its date."""
+        is_named = bool(answer.event) if self.name == ANY else self.name == answer.name
+        return is_named and (not self.about or self.about in _names(answer.objects)) and answer.seconds <= self.seconds
+
+    def __str__(self) -> str:
+        """The note that reports show beside the finding."""
+        until = f" until {self.until}" if self.until else ""
+        return f"accepted{until}{f': {self.reason}' if self.reason else ''}"
+
+
+def _names(objects: Collection[str]) -> set[str]:
+    """The names of some objects, with and without kind and namespace. The path of an address is not a name."""
+    return {*objects, *(each.rpartition("/")[2] for each in objects if each[:1].isupper())}
+
+
+def unknown_objects(accepted: Iterable[Accepted], objects: Collection[str]) -> list[str]:
+    """The names in accepted findings that mean none of some objects."""
+    known = _names(objects)
+    return [*dict.fromkeys(each.about for each in accepted if each.about and each.about not in known)]
 
 
 def accepted_by(

@@ -6,8 +6,7 @@ import argparse
 from collections.abc import Callable, Iterable, Sequence
 
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.acceptance import accepted_by, with_accepted
-from clusterproof.checker.reports.accepted import Accepted, DrillNames
+from clusterproof.checker.reports.acceptance import Accepted, DrillNames, accepted_by, with_accepted
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.baseline import EarlierFindings, differences, read_baseline, with_known
 from clusterproof.checker.reports.terminal import Terminal

@@ -32,7 +32,7 @@ def write_explained_prefix(result: LogResult, subject: Subject, directory: Path)
     path, html = directory / f"{STEM}.json", directory / f"{STEM}.html"
     replay = file_command("replay", path, subject.request.target) if trace.run else ""
     if trace.run:
-        trace = trace_with_request(trace, subject.request, {})
+        trace = trace_with_request(trace, subject.request, subject)
     (answer, where), *rows = rows_of(attrs.evolve(result, failures=((part, found),)))
     facts = tuple((heading.capitalize(), (text,)) for heading, text in rows)
     story = attrs.evolve(trace_story(trace, replay, compiled), title=f"Before {where}", facts=facts)

@@ -41,26 +41,24 @@ class Finding:
     def lines(self, terminal: Terminal, *, with_steps: bool) -> Iterator[str]:
         """The headline, the rows `expected`, `happened` and `fix`, and optionally the steps."""
         yield from headline(terminal, Verdict.REFUTED, self.property_name, self.objects)
+        yield from terminal.rows(self._rows(terminal.width - COLUMN, with_steps=with_steps), COLUMN)
+
+    def _rows(self, space: int, *, with_steps: bool) -> Iterator[tuple[str, Sequence[str]]]:
         if not self.traces:
-            yield from _row(terminal, "expected", [printable(self.says)])
+            yield "expected", [self.says]
             return
-        first = self.traces[0]
-        for heading, lines in reasons(first, brief=True, with_fixes=False):
-            yield from _row(terminal, heading, limited(lines, MAX_REASONS, MORE_LINES))
+        for heading, lines in reasons(self.traces[0], brief=True, with_fixes=False):
+            yield heading, limited(lines, MAX_REASONS, MORE_LINES)
         for heading, changes in fix_rows(self.traces):
-            merged = [*map(printable, _merged_changes(changes))]
-            yield from _row(terminal, heading, limited(merged, MAX_CHANGES, MORE_LINES))
-        if with_steps:
-            yield from _row(terminal, "steps", _steps(first, terminal.width - COLUMN))
+            yield heading, limited([*_merged_changes(changes)], MAX_CHANGES, MORE_LINES)
+        yield "steps", _steps(self.traces[0], space) if with_steps else []
 
     def whole_lines(self, terminal: Terminal, printed: Printed) -> Iterator[str]:
         """The headline, all reasons, and the first trace with nothing left out."""
         first = self.traces[0]
         yield from headline(terminal, Verdict.REFUTED, self.property_name, self.objects)
-        for heading, lines in reasons(first):
-            yield from _row(terminal, heading, lines)
-        if len(self.objects) > 1:
-            yield from _row(terminal, "shown", [f"the steps for {printable(first.object_name)}; -v shows the others"])
+        shown = [f"the steps for {first.object_name}; -v shows the others"] if len(self.objects) > 1 else []
+        yield from terminal.rows([*reasons(first), ("shown", shown)], COLUMN)
         yield from execution_lines(first, terminal.width, printed)
 
 
@@ -127,12 +125,6 @@ def headline(terminal: Terminal, verdict: Verdict, name: str, objects: Iterable[
     first, *others = terminal.row(word, text, max(COLUMN, len(word) + 2))
     yield terminal.paint(word, word) + first[len(word) :]
     yield from others
-
-
-def _row(terminal: Terminal, heading: str, lines: Sequence[str]) -> Iterator[str]:
-    for number, line in enumerate(lines):
-        inner = len(line) - len(line.lstrip())
-        yield from terminal.row("" if number else heading, line.strip(), COLUMN + inner, indent=2)
 
 
 def _steps(trace: Trace, space: int) -> list[str]:

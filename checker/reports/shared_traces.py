@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -23,19 +22,17 @@ def with_origin(result: CheckResult, request: Request, subject: Subject) -> Chec
 
     Traces that have a request keep it.
     """
-    fields: dict[str, Any] = {}
-    if result.traces and subject.applied:
-        fields["manifests"] = recorded_fields(subject.applied, request.rendered.values())
 
     def with_requests(one: PropertyResult) -> PropertyResult:
-        traces = (each if "request" in each.run else trace_with_request(each, request, fields) for each in one.traces)
+        traces = (each if "request" in each.run else trace_with_request(each, request, subject) for each in one.traces)
         return attrs.evolve(one, traces=tuple(traces))
 
     return attrs.evolve(result, properties=tuple(map(with_requests, result.properties)))
 
 
-def trace_with_request(trace: Trace, request: Request, fields: Mapping[str, Any]) -> Trace:
-    """The trace with the request that builds its system again. fields: what else to record."""
+def trace_with_request(trace: Trace, request: Request, subject: Subject) -> Trace:
+    """The trace with the request that builds its system again, and with the fields of the subject's manifests."""
+    fields = {"manifests": recorded_fields(subject.applied, request.rendered.values())} if subject.applied else {}
     drawn = attrs.evolve(request, settings={**request.settings, **trace.run.get("drawn", {})})
     asked = with_relative_paths(with_startup(drawn))
     return attrs.evolve(trace, run={**trace.run, "request": asked.to_json(), **fields})

@@ -47,4 +47,5 @@ class Terminal:
         """Indented headings, each with its lines beside it. Empty lines are left out, and the others made printable."""
         for heading, lines in parts:
             for number, line in enumerate(filter(None, lines)):
-                yield from self.row("" if number else heading, printable(line), column, indent=2)
+                inner = len(line) - len(line.lstrip(" "))  # an indented line keeps its indentation when it is wrapped
+                yield from self.row("" if number else heading, printable(line[inner:]), column + inner, indent=2)

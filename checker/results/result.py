@@ -82,14 +82,9 @@ class PropertyResult:
 
 
 @frozen(kw_only=True)
-class Exploration:
-    """The counts of one search."""
+class SearchCounts:
+    """The counts of one search, and how it ended."""
 
-    part: str = "whole"
-    """Always "whole". Like `cut_away`, it is kept for programs that read it."""
-    properties: tuple[str, ...] = ()
-    """The names of the properties that were checked."""
-    cut_away: tuple[str, ...] = ()
     symmetry: str = "none"
     """The ids by which states were merged, or "none"."""
     full_states: int = 0
@@ -97,6 +92,7 @@ class Exploration:
     states: int
     transitions: int
     stuttering: int
+    """The number of outcomes that changed nothing."""
     depth: int
     seconds: float
     cut: StopReason | None = None
@@ -109,19 +105,30 @@ class Exploration:
     """The probability of a fingerprint collision."""
     resumed: bool = False
     """Whether the result comes from a checkpoint."""
-    merged: bool = False
-    """Whether partial-order reduction was used. The counts are then those of the kept states."""
     beyond: int = 0
     """The number of states that violate the constraint. The search did not expand them."""
     disk_bytes: int = 0
     """The size of the temporary files that the search used for lack of memory."""
-    varied: tuple[FieldVariety, ...] = ()
-    """The fields with the most values, if a bound on time, memory or states has stopped it."""
 
     @property
     def exhaustive(self) -> bool:
         """Whether it saw every state of the scope."""
         return self.cut is None and not self.exhausted
+
+
+@frozen(kw_only=True)
+class Exploration(SearchCounts):
+    """One search of a check."""
+
+    part: str = "whole"
+    """Always "whole". Like `cut_away`, it is kept for programs that read it."""
+    properties: tuple[str, ...] = ()
+    """The names of the properties that were checked."""
+    cut_away: tuple[str, ...] = ()
+    merged: bool = False
+    """Whether partial-order reduction was used. The counts are then those of the kept states."""
+    varied: tuple[FieldVariety, ...] = ()
+    """The fields with the most values, if a bound on time, memory or states has stopped it."""
 
 
 @frozen(kw_only=True)

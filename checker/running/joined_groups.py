@@ -16,8 +16,8 @@ from clusterproof.checker.results.result import CheckResult, Exploration
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, quoting, stopped_by, with_bound
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.incomplete import without_proofs
 from clusterproof.checker.running.joined_properties import joined
+from clusterproof.checker.running.one_check import without_proofs
 from clusterproof.data_classes import frozen
 
 NOT_INDEPENDENT = (

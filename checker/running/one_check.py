@@ -1,4 +1,7 @@
-"""Checks one system: a whole subject, or one of its independent groups of objects."""
+"""Checks one system: a whole subject, or one of its independent groups of objects.
+
+A check that misses some initial states proves nothing.
+"""
 
 from __future__ import annotations
 
@@ -6,16 +9,19 @@ from collections.abc import Callable
 
 import attrs
 
+from clusterproof.checker.check.assumptions import assumptions_of
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
-from clusterproof.checker.check.selection import OnRefuted
+from clusterproof.checker.check.obligations import Obligations
+from clusterproof.checker.check.selection import OnRefuted, result_for
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.shared_traces import with_origin
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import INTERRUPTED
-from clusterproof.checker.running.incomplete import unexplored, without_proofs
+from clusterproof.checker.results.stop_reason import INTERRUPTED, quoting
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import frozen
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
 
 
@@ -69,3 +75,28 @@ def with_time_left(subject: Subject, whole: Bounds, preparation: Preparation) ->
     unstarted = subject.unstarted or (preparation.cut is INTERRUPTED and bool(subject.incomplete))
     system = attrs.evolve(subject.system, bounds=left)
     return attrs.evolve(subject, system=system, max_seconds=whole.seconds, unstarted=unstarted)
+
+
+def without_proofs(result: CheckResult, why: str) -> CheckResult:
+    """Make every verdict UNDETERMINED that needs all states. Counterexamples remain."""
+    return attrs.evolve(
+        result,
+        properties=tuple(
+            attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=why) if one.rests_on_every_state else one
+            for one in result.properties
+        ),
+        explorations=tuple(attrs.evolve(one, cut=one.cut or quoting("", why)) for one in result.explorations),
+    )
+
+
+def unexplored(subject: Subject) -> CheckResult:
+    """The result if no initial state was found in time: every property in scope is UNDETERMINED."""
+    compiled = Compiled(subject.system)
+    obligations = Obligations.of(compiled, subject.named or None)
+    results = obligations.results(lambda each: result_for(each, Verdict.UNDETERMINED, subject.incomplete))
+    return CheckResult(
+        engine=subject.request.engine,
+        timing=subject.system.timing,
+        properties=tuple(results.values()),
+        assumptions=assumptions_of(compiled),
+    )

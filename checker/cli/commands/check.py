@@ -16,8 +16,7 @@ from clusterproof.checker.inputs.targets.request import Request, is_number
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster
 from clusterproof.checker.inputs.targets.subject import Part
 from clusterproof.checker.reports.check_report import check_report
-from clusterproof.checker.reports.delivery import deliver
-from clusterproof.checker.reports.destinations import check_destinations
+from clusterproof.checker.reports.destinations import check_destinations, deliver
 from clusterproof.checker.reports.expected import expected_findings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.verdict import FailOn

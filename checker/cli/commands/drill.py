@@ -44,8 +44,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
 from clusterproof.checker.reports.baseline import read_baseline
 from clusterproof.checker.reports.comment import Summary
-from clusterproof.checker.reports.delivery import deliver
-from clusterproof.checker.reports.destinations import check_destinations, destinations_of, inputs_of
+from clusterproof.checker.reports.destinations import check_destinations, deliver, destinations_of, inputs_of
 from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.report_files import Report

@@ -22,13 +22,12 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.check_report import check_report
-from clusterproof.checker.reports.delivery import deliver
-from clusterproof.checker.reports.destinations import check_destinations
+from clusterproof.checker.reports.destinations import check_destinations, deliver
 from clusterproof.checker.reports.expected import expected_findings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin
-from clusterproof.checker.running.incomplete import unexplored
 from clusterproof.checker.running.joined_properties import joined, with_whole_bound
+from clusterproof.checker.running.one_check import unexplored
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.system import Bounds, System
 

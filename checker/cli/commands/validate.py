@@ -11,9 +11,9 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.python_targets import load_object
-from clusterproof.checker.inputs.targets.request import Request, bound_value, parse_settings
+from clusterproof.checker.inputs.targets.request import Request, parse_bounds, parse_settings
 from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.logs.reading import Parse, name_of, records_of
@@ -61,13 +61,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _limits(words: Sequence[str]) -> Limits:
-    given: dict[str, float] = {}
-    for word in words:
-        name, _, text = word.partition("=")
-        if name not in ("states", "steps"):
-            raise unknown("bound", name, ("states", "steps"), f"--bound {word}")
-        given[name] = bound_value(name, text, f"--bound {word}") or math.inf
-    return Limits(**given)
+    return Limits(**{name: bound or math.inf for name, bound in parse_bounds(words, ("states", "steps")).items()})
 
 
 def _parser(name: str | None) -> Parse | None:

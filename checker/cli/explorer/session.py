@@ -10,7 +10,6 @@ from attrs import field
 
 from clusterproof.checker.cli.explorer.property_status import PropertyStatus, StatusMonitor
 from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits, path_of
-from clusterproof.checker.inputs.targets.manifest_changes import recorded_fields
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.render.html.page import story_frames
@@ -126,8 +125,7 @@ class Session:
             trace = build_run(compiled, path_of(visits))
         else:
             trace = build_trace(compiled, status.found)
-        fields = {"manifests": recorded_fields(self.subject.applied)} if self.subject.applied else {}
-        trace = trace_with_request(trace, self.subject.request, fields)
+        trace = trace_with_request(trace, self.subject.request, self.subject)
         self.directory.mkdir(parents=True, exist_ok=True)
         stems = numbered(file_stem(f"{trace.property_name} {trace.object_name}"))
         path = next(each for each in (self.directory / f"{stem}.json" for stem in stems) if not each.exists())

@@ -20,7 +20,7 @@ from clusterproof.checker.drill.report.words import duration, length, outage_tex
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.assumptions import failover
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
-from clusterproof.checker.reports.accepted import FOR_GOOD
+from clusterproof.checker.reports.acceptance import FOR_GOOD
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.models.kubernetes.setup.workloads import bare_name

@@ -9,7 +9,7 @@ from attrs import evolve
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.drill.rules.rule import Facts, mistake, warning
-from clusterproof.checker.reports.accepted import unknown_objects
+from clusterproof.checker.reports.acceptance import unknown_objects
 from clusterproof.models.kubernetes.api.operators import LEADER
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw

@@ -19,7 +19,7 @@ from clusterproof.checker.drill.plan.lost_names import LostName
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
-from clusterproof.checker.reports.accepted import Accepted
+from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, NodeSpec
 from clusterproof.models.kubernetes.setup.workloads import Workload

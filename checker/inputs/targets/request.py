@@ -6,7 +6,7 @@ A request is plain data. Every trace contains it, so that `replay` can build the
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Literal
 
 import attrs
@@ -267,17 +267,13 @@ def _bound_from_json(name: str, bounds: Reader) -> float | None:
 
 
 def merged(first: Request, over: Request) -> Request:
-    """Merge two requests. The second one wins, as the command line does over a check file."""
-    return Request(
+    """Merge the request of a check file with another one, which wins, as the command line does."""
+    return attrs.evolve(
+        over,
         target=over.target or first.target,
         manifests=(*first.manifests, *over.manifests),
         namespace=over.namespace or first.namespace,
-        texts={**first.texts, **over.texts},
-        rendered={**first.rendered, **over.rendered},
-        rendering=over.rendering or first.rendering,
         declarations=(*first.declarations, *over.declarations),
-        omitted=(*first.omitted, *over.omitted),
-        warnings=(*first.warnings, *over.warnings),
         nodes=over.nodes or ("" if over.cluster else first.nodes),
         cluster=over.cluster or ("" if over.nodes else first.cluster),
         faults={**first.faults, **over.faults},
@@ -285,9 +281,6 @@ def merged(first: Request, over: Request) -> Request:
         settings={**first.settings, **over.settings},
         properties=over.properties or first.properties,
         bounds={**first.bounds, **over.bounds},
-        engine=over.engine,
-        sliced=first.sliced if over.sliced is None else over.sliced,
-        symmetry=first.symmetry if over.symmetry is None else over.symmetry,
         reductions=first.reductions and over.reductions,
         allow_undetermined=first.allow_undetermined or over.allow_undetermined,
         accept=(*first.accept, *over.accept),
@@ -310,8 +303,6 @@ def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> Drill
         twice=(*first.twice, *over.twice),
         kinds=(*first.kinds, *over.kinds),
         fail_on=over.fail_on or first.fail_on,
-        seed=first.seed if over.seed is None else over.seed,
-        placements=first.placements if over.placements is None else over.placements,
     )
 
 
@@ -397,13 +388,13 @@ def parse_settings(words: Iterable[str]) -> dict[str, str]:
     return found
 
 
-def parse_bounds(words: Iterable[str]) -> dict[str, float | None]:
+def parse_bounds(words: Iterable[str], known: Collection[str] = BOUNDS) -> dict[str, float | None]:
     """`states=N`, `seconds=N`, `depth=N` or `memory=8GiB`; `unbounded` removes a bound."""
     found: dict[str, float | None] = {}
     for word in words:
         name, equals, value = word.partition("=")
-        if name not in BOUNDS:
-            raise unknown("bound", name, BOUNDS, f"--bound {word}")
+        if name not in known:
+            raise unknown("bound", name, known, f"--bound {word}")
         if not equals:
             raise UsageError(f"--bound {word}: write {name}=N")
         found[name] = bound_value(name, value, f"--bound {word}")

@@ -10,6 +10,7 @@ from attrs import evolve, field
 
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction
+from clusterproof.checker.results.result import SearchCounts
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
 from clusterproof.checker.results.verdict import Verdict
@@ -68,48 +69,29 @@ class EngineAnswer:
 
 
 @frozen(kw_only=True)
-class EngineRun:
+class EngineRun(SearchCounts):
     """The result of an engine: an answer for each property instance, in the given order, and facts about the search."""
 
     engine: str
     answers: tuple[EngineAnswer, ...]
-    states: int
-    transitions: int
-    stuttering: int
-    """The number of outcomes that changed nothing."""
-    depth: int
-    seconds: float
-    cut: StopReason | None
-    """The reason why the search stopped early; None if it did not."""
-    exhausted: tuple[str, ...]
-    """The pools that ran out of ids."""
+    cut: StopReason | None = field()
+    """Without the default, so that no engine can forget to say that it stopped early; the same for `exhausted`."""
+    exhausted: tuple[str, ...] = field()
     fired: frozenset[Instance]
     """The instances that changed a state."""
     marks: frozenset[str]
     diagnostics: tuple[str, ...] = ()
     rows: Rows = field(default=ListedRows(), repr=False)
     levels: Sequence[LevelCounts] = field(default=(), repr=False)
-    chance_missed: float = 0.0
-    """The probability of a fingerprint collision."""
     statistics: Sequence[FunctionStatistics] = field(default=(), repr=False)
-    symmetry: str = "none"
-    """The ids by which states were merged, or "none"."""
-    full_states: int = 0
-    """An upper bound on the states without merging; 0 if unknown. docs/adr/symmetry.md says when it is exact."""
     merged: frozenset[Any] = frozenset()
     """The id types by which states were merged. Every function was checked for symmetry in them."""
     earlier: Sequence[EngineRun] = field(default=(), repr=False)
     """Other searches that were needed, with their own counts."""
     answered_first: frozenset[PropertyInstance] = field(default=frozenset(), repr=False)
     """The properties whose answers come from the first of all searches."""
-    resumed: bool = False
-    """Whether the result comes from a checkpoint."""
     error: str = ""
     """The exception of an action, and the steps before it."""
-    beyond: int = 0
-    """The number of states that violate the constraint."""
-    disk_bytes: int = 0
-    """The size of the temporary files that the search used for lack of memory."""
     ends: Rows | None = field(default=None, repr=False)
     """The states in which runs may end, if they were requested and all runs end."""
     pauses: Rows | None = field(default=None, repr=False)
@@ -118,19 +100,12 @@ class EngineRun:
     """The states in which an action with last=True runs."""
     postponed: bool = False
     """Whether some actions ran last: see engines/partial_order."""
-    first_look: bool = False
-    """Whether it stopped at a limit, and another search took over."""
     possible_marks: frozenset[str] = frozenset()
     """The `cover` marks in the source of the postponed actions."""
     symmetry_classes: Collection[tuple[Any, frozenset[Any]]] = ()
     """Each class of interchangeable ids that symmetry reduction used, with its type."""
     unmerged: tuple[str, ...] = ()
     """The obstacles to partial-order reduction."""
-
-    @property
-    def exhaustive(self) -> bool:
-        """Whether the search saw all states of the scope."""
-        return self.cut is None and not self.exhausted
 
     def states_behind(self, answer: EngineAnswer) -> int:
         """The number of states of the search that gave an answer."""

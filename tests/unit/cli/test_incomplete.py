@@ -15,8 +15,7 @@ from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.incomplete import without_proofs
-from clusterproof.checker.running.one_check import OneCheck, with_time_left
+from clusterproof.checker.running.one_check import OneCheck, with_time_left, without_proofs
 
 PROVED, REFUTED, UNDETERMINED, ERROR = Verdict.PROVED, Verdict.REFUTED, Verdict.UNDETERMINED, Verdict.ERROR
 
