@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.kubectl.client.client import Client
 from clusterproof.models.kubernetes.kubectl.printers.kinds import POD
 from clusterproof.models.kubernetes.kubectl.printers.table import Options, lay_out
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import NodeId, ServiceId
 
 
 def apply_lines(kind: str, qualified_name: str) -> list[str]:
@@ -75,7 +76,7 @@ def curl_lines(c: Cluster) -> Iterator[str]:
                 yield _answer(c, mapping.node, s)
 
 
-def _answer(c: Cluster, node: str, service: str) -> str:
+def _answer(c: Cluster, node: NodeId, service: ServiceId) -> str:
     if not c.machines[node].up:
         return f"no answer: {node}, where the port leads, is down"
     endpoints = list(c.proxies[node].rules[service])

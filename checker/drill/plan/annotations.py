@@ -7,7 +7,7 @@ from clusterproof.checker.drill.plan import second_pods
 from clusterproof.checker.inputs.clusters.dependencies import declarations
 from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
-from clusterproof.checker.reports import accepted
+from clusterproof.checker.reports import acceptance
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.written import WrittenObject
@@ -24,7 +24,7 @@ KINDS = {
     second_pods.ANNOTATION: _WORKLOADS,
     declarations.ANNOTATION: _WORKLOADS,
     SENDER: (),
-    accepted.ANNOTATION: (),
+    acceptance.ANNOTATION: (),
 }
 """The kinds on which each annotation is read; empty for any."""
 ALSO_OF_PODS = (second_pods.ANNOTATION, declarations.ANNOTATION)
