@@ -73,7 +73,7 @@ def curl_lines(c: Cluster) -> Iterator[str]:
             if any(port.node_port == mapping.container_port for port in service.ports):
                 address = mapping.listen_address if mapping.listen_address not in ("", "0.0.0.0") else "127.0.0.1"  # noqa: S104
                 yield f"$ curl http://{address}:{mapping.host_port}/"
-                yield _answer(c, mapping.node, s)
+                yield _answer(c, NodeId(mapping.node), s)
 
 
 def _answer(c: Cluster, node: NodeId, service: ServiceId) -> str:
