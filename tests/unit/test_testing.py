@@ -197,6 +197,15 @@ def test_a_cluster_from_words(tmp_path: Path) -> None:
     assert "replicas-converge" in [prop.name for prop in system.properties]
 
 
+def test_a_group_limits_a_check_file(tmp_path: Path) -> None:
+    """`group` chooses the objects also if a check file names the manifests."""
+    (tmp_path / "both.yaml").write_text(f"{DEPLOYMENT}\n---\n{DEPLOYMENT.replace('web', 'api')}")
+    (tmp_path / "check.yaml").write_text("manifests: both.yaml")
+    system = system_from("check.yaml", group=["Deployment/web"], beside=tmp_path / "test_web.py")
+
+    assert [*system.initial_states[0].deployments] == ["web"]
+
+
 @pytest.mark.parametrize(
     ("words", "expected"),
     [

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+import time
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,9 @@ from unit.repository.repositories import (
 )
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.cli.arguments import parse
+from clusterproof.checker.cli.explorer.session import Session
+from clusterproof.checker.cli.explorer.start import start_of
 
 pytestmark = pytest.mark.slow
 
@@ -136,3 +140,13 @@ def test_traces_have_no_values_and_can_be_replayed(capsys, monkeypatch, words):
 
     assert main(["replay", str(next(Path("../out").glob("*.json")))]) in (0, 1)
     assert "have changed" not in "".join(capsys.readouterr())
+
+
+def test_the_explorer_masks_secrets_outside_the_checked_namespace():
+    """A trace of the explorer masks the value of a Secret that is in the folder, but not among the checked objects."""
+    write({"a.yaml": secret(PIN=MARKER), "web.yaml": with_variable(f'"{MARKER}"')})
+    options = parse(["explorer", "-f", ".", "-n", "default"])
+    options.began = time.monotonic()
+    saved = Session(subject=start_of(options).subject, directory=Path("../out")).save((0,), None)
+
+    assert MARKER not in Path(saved["path"]).read_text()
