@@ -31,18 +31,14 @@ def for_all_initial_states(
     differing = {_orbit_key(whole, instance): result for instance, result in results.items() if _may_differ(result)}
 
     def checked(instance: PropertyInstance, result: PropertyResult) -> PropertyResult:
-        who, other = (
-            acting or ("" if is_all_built_in(instance.prop) else "it"),
-            differing.get(_orbit_key(whole, instance)),
-        )
-        if not (who or other):
-            return result
-        if other is None:
+        if other := differing.get(_orbit_key(whole, instance)):
+            why = f"see {other.object_name}: initial states that only exchange the two were left out"
+        elif who := acting or ("" if is_all_built_in(instance.prop) else "it"):
             why = (
                 f"{who} may tell equal objects apart, which have over {MAX_STATES:,} initial states; use fewer objects"
             )
         else:
-            why = f"see {other.object_name}: initial states that only exchange the two were left out"
+            return result
         return _undetermined(result, why)
 
     return {instance: checked(instance, result) for instance, result in results.items()}

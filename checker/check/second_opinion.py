@@ -15,8 +15,8 @@ from clusterproof.checker.check.mistakes import STOPPED_CLOCK
 from clusterproof.checker.kernel.graph import Graph, Move, Node, Obligation, text_of
 from clusterproof.checker.kernel.steps import Call, Semantics
 from clusterproof.checker.kernel.verdicts import Verdicts, Violation
+from clusterproof.checker.results.audit import SecondOpinion
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.second_opinion import SecondOpinion
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict

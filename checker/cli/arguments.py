@@ -6,19 +6,8 @@ import argparse
 from collections.abc import Callable, Sequence
 from typing import Any, NoReturn
 
+from clusterproof.checker.cli import help_texts
 from clusterproof.checker.cli.drill_options import add_drill_options, drill_help
-from clusterproof.checker.cli.help_texts import (
-    CHECK_HELP,
-    COMPLETION_HELP,
-    DESCRIPTION,
-    EXIT_CODES,
-    EXPLORE_HELP,
-    EXPLORER_HELP,
-    KUBECTL_HELP,
-    NEEDS_HELP,
-    SERVE_HELP,
-    VALIDATE_HELP,
-)
 from clusterproof.checker.cli.input_options import add_input_options, input_fields
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
@@ -85,7 +74,7 @@ def parse(argv: Sequence[str]) -> argparse.Namespace:
 
 def command_parser() -> argparse.ArgumentParser:
     """The parser of the whole command line."""
-    parser = Parser("clusterproof", description=DESCRIPTION, epilog=EXIT_CODES)
+    parser = Parser("clusterproof", description=help_texts.DESCRIPTION, epilog=help_texts.EXIT_CODES)
     parser.add_argument("--version", action=_Version, nargs=0, help="print the version")
     parser.set_defaults(debug=False)
     commands = parser.add_subparsers(dest="command", metavar="COMMAND", parser_class=Parser)
@@ -105,23 +94,29 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     drill.make_epilog = drill_help
     add_drill_options(drill)
     _add_init(commands)
-    needs = commands.add_parser("needs", help="print the guessed dependencies, for you to confirm", epilog=NEEDS_HELP)
+    needs = commands.add_parser(
+        "needs", help="print the guessed dependencies, for you to confirm", epilog=help_texts.NEEDS
+    )
     needs.add_argument("target", metavar="TARGET", nargs="?", default="", help="a check file or a folder of manifests")
     add_input_options(needs)
     needs.add_argument("--traces", metavar="FILE", default="", help="read the dependencies from a service graph")
-    check = commands.add_parser("check", help="prove or refute properties, for any order of events", epilog=CHECK_HELP)
+    check = commands.add_parser(
+        "check", help="prove or refute properties, for any order of events", epilog=help_texts.CHECK
+    )
     _add_target(check)
     _add_drain(check)
     _add_search_options(check)
     _add_result_options(check)
     explore = commands.add_parser(
-        "explore", help="search for counterexamples at random, where a check takes too long", epilog=EXPLORE_HELP
+        "explore", help="search for counterexamples at random, where a check takes too long", epilog=help_texts.EXPLORE
     )
     _add_target(explore, seconds=45)
     _add_drain(explore)
     _add_explore_options(explore)
     _add_result_options(explore)
-    validate = commands.add_parser("validate", help="find out whether a log fits a specification", epilog=VALIDATE_HELP)
+    validate = commands.add_parser(
+        "validate", help="find out whether a log fits a specification", epilog=help_texts.VALIDATE
+    )
     _add_validate_options(validate)
 
 
@@ -139,7 +134,7 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
     explorer = commands.add_parser(
         "explorer",
         help="choose the steps and faults of a system in the browser, and see what follows",
-        epilog=EXPLORER_HELP,
+        epilog=help_texts.EXPLORER,
     )
     _add_target(explorer)
     _add_drain(explorer)
@@ -154,12 +149,16 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
     graph.add_argument("--map", action="store_true", help="drill a cluster, and draw its addresses and Services")
     add_list(graph, "--event", "NAME", "with --map: only this event")
     graph.add_argument("--out", metavar="DIR", default=".", help="the folder for the picture; default: the current one")
-    kubectl = commands.add_parser("kubectl", help="show what kubectl prints in a state of a trace", epilog=KUBECTL_HELP)
+    kubectl = commands.add_parser(
+        "kubectl", help="show what kubectl prints in a state of a trace", epilog=help_texts.KUBECTL
+    )
     _add_scope(kubectl)
     kubectl.add_argument(
         "words", metavar="TRACE[@STEP]|TARGET get ...", nargs=argparse.REMAINDER, help=f"a trace file, or {TARGET_HELP}"
     )
-    serve = commands.add_parser("serve", help="let the real kubectl look at every step of a trace", epilog=SERVE_HELP)
+    serve = commands.add_parser(
+        "serve", help="let the real kubectl look at every step of a trace", epilog=help_texts.SERVE
+    )
     serve.add_argument(
         "trace", metavar="TRACE[@STEP]", help="a file that check --out has written; STEP becomes the current context"
     )
@@ -191,7 +190,7 @@ def _add_editor_commands(commands: argparse._SubParsersAction[Parser]) -> None:
     """The commands for editors and shells."""
     commands.add_parser("schema", help="print the JSON Schema of check files, for your editor")
     completion = commands.add_parser(
-        "completion", help="print the script that completes commands in your shell", epilog=COMPLETION_HELP
+        "completion", help="print the script that completes commands in your shell", epilog=help_texts.COMPLETION
     )
     completion.add_argument("shell", choices=("bash", "zsh", "fish"), help="your shell")
 

@@ -19,7 +19,7 @@ exit codes:
   4  an internal error, or your own code raised an exception or is impure
 """
 
-CHECK_HELP = f"""\
+CHECK = f"""\
 examples:
   clusterproof check                               the built-in example, hello-server
   clusterproof check -f k8s/                       your own manifests, on two workers
@@ -32,7 +32,7 @@ examples:
 
 {EXIT_CODES}"""
 
-NEEDS_HELP = """\
+NEEDS = """\
 examples:
   clusterproof needs -f k8s/ > needs.yaml         the guesses from variables, arguments and ConfigMaps
   clusterproof needs -f k8s/ --traces graph.json  the calls that Jaeger or OpenTelemetry has seen
@@ -42,7 +42,7 @@ examples:
 traces_service_graph_request_total as text or as the answer of a Prometheus query.
 """
 
-EXPLORE_HELP = """\
+EXPLORE = """\
 examples:
   clusterproof explore                             the built-in example, for 45 s
   clusterproof explore -f k8s/ --set workers=1..3  your own manifests, on one to three workers
@@ -64,7 +64,7 @@ exit codes:
   4  an internal error, or your own code raised an exception or is impure
 """
 
-EXPLORER_HELP = """\
+EXPLORER = """\
 examples:
   clusterproof explorer -f k8s/              your own manifests: what if this worker fails now?
   clusterproof explorer bridge.py:system     any specification
@@ -73,7 +73,7 @@ examples:
 The page is served on this machine only. Ctrl-C ends it.
 """
 
-KUBECTL_HELP = """\
+KUBECTL = """\
 examples:
   clusterproof kubectl get pods -o wide            the built-in example, deployed
   clusterproof kubectl k8s/ get all -A             your own manifests, deployed
@@ -85,7 +85,7 @@ examples:
 The exit codes are those of kubectl, 0 or 1, and 2 for wrong arguments.
 """
 
-SERVE_HELP = """\
+SERVE = """\
 example:
   clusterproof serve trace.json
   kubectl --context step-3 get pods -o wide        after step 3, in another terminal
@@ -95,7 +95,7 @@ serve prints how kubectl finds these contexts. They are read-only, and served on
 machine only. Ctrl-C ends it.
 """
 
-COMPLETION_HELP = """\
+COMPLETION = """\
 Save the script where your shell looks for it, and open a new shell:
   clusterproof completion bash > ~/.local/share/bash-completion/completions/clusterproof
   clusterproof completion zsh > "${fpath[1]}/_clusterproof"
@@ -103,7 +103,7 @@ Save the script where your shell looks for it, and open a new shell:
 """
 
 
-VALIDATE_HELP = """\
+VALIDATE = """\
 A line of the log is a JSON object, in which every key is optional:
   {"action": "acquire", "args": {"c": "ann"}, "result": 7, "after": {"holder": "ann"}, "start": 12.0, "end": 12.3}
 "ok": false is a refusal, and "ok": null a call without an answer.

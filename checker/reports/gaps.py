@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterable
 from typing import TYPE_CHECKING, Literal
 
 from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.reports.answers import Answer, State
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.data_classes import frozen
 
@@ -33,6 +34,12 @@ class Gap:
     def name(self) -> str:
         """Its kind as the name of a test or a rule."""
         return self.kind.replace(" ", "-")
+
+    def as_answer(self) -> Answer:
+        """The gap as a test case or a finding, so that a file of answers does not look complete."""
+        state: State = "no answer" if self.fails else "not checked"
+        cause = self.kind.capitalize()
+        return Answer(name=self.name, about=self.about, state=state, text=self.text, rule=self.name, cause=cause)
 
 
 def omission_gaps(

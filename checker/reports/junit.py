@@ -7,7 +7,7 @@ from xml.etree.ElementTree import Element, SubElement, indent, tostring
 from attrs import evolve
 
 from clusterproof.checker.render.escape import printable
-from clusterproof.checker.reports.answers import Answer, State
+from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_files import Report
 
@@ -23,7 +23,7 @@ _ELEMENTS = {
 def junit_text(report: Report) -> str:
     """The whole file."""
     name = f"clusterproof.{report.command}"
-    answers = [*map(_as_answer, report.gaps), *map(_skipping_weakness, report.answers)]
+    answers = [*map(Gap.as_answer, report.gaps), *map(_skipping_weakness, report.answers)]
     states = [answer.state for answer in answers]
     counts = {f"{_ELEMENTS[state]}s": states.count(state) for state in ("finding", "no answer")}
     numbers = {"tests": len(states), **counts, "skipped": sum(_ELEMENTS.get(state) == "skipped" for state in states)}
@@ -37,12 +37,6 @@ def junit_text(report: Report) -> str:
             found.text = "\n".join(map(printable, _lines(answer)))
     indent(root)
     return '<?xml version="1.0" encoding="utf-8"?>\n' + tostring(root, encoding="unicode") + "\n"
-
-
-def _as_answer(gap: Gap) -> Answer:
-    """A gap as a test case, so that the file does not look complete."""
-    state: State = "no answer" if gap.fails else "not checked"
-    return Answer(name=gap.name, about=gap.about, state=state, text=gap.text)
 
 
 def _skipping_weakness(answer: Answer) -> Answer:

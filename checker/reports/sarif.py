@@ -12,6 +12,8 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 from typing import Any
 
+from attrs import evolve
+
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Alert, Answer, alerts
 from clusterproof.checker.reports.gaps import Gap
@@ -68,17 +70,7 @@ def _results(report: Report) -> Iterator[tuple[Answer, str, str]]:
             yield each, Alert(findings=(each,)).text, _LEVELS[each.state]
     for gap in report.gaps:
         if gap.file:
-            finding = Answer(
-                name=gap.name,
-                about=gap.about,
-                state="no answer",
-                rule=gap.name,
-                cause=gap.kind.capitalize(),
-                help=_GAP_HELP[gap.kind],
-                file=gap.file,
-                line=gap.line,
-            )
-            yield finding, gap.text, _level(gap)
+            yield evolve(gap.as_answer(), help=_GAP_HELP[gap.kind], file=gap.file, line=gap.line), gap.text, _level(gap)
 
 
 def _level(gap: Gap) -> str:

@@ -7,10 +7,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.results.audit import Audit
+from clusterproof.checker.results.audit import Audit, SecondOpinion
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
-from clusterproof.checker.results.second_opinion import SecondOpinion
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.trace import Trace

@@ -45,8 +45,8 @@ def run(options: argparse.Namespace) -> int:
 class Footprint:
     """The paths that an action reads and writes, for all ids together."""
 
-    reads: dict[str, None] = field(factory=dict)
-    writes: dict[str, None] = field(factory=dict)
+    reads: set[str] = field(factory=set)
+    writes: set[str] = field(factory=set)
     fired: bool = False
     """Whether the action ever changed the state."""
 
@@ -89,7 +89,6 @@ def walked(compiled: Compiled, states: int, *, seconds: float | None = None) -> 
     _search(compiled, record, states // 2)
     if not record.complete:
         _walk(compiled, record, states, random.Random(SEED))  # noqa: S311  (a sample, not a secret)
-    compiled.evaluate_with = compiled.evaluate
     return record
 
 
@@ -128,10 +127,10 @@ def _footprint(record: Record, instance: Instance) -> Footprint:
 
 def _add_evaluation(compiled: Compiled, record: Record, instance: Instance, evaluation: Evaluation) -> None:
     footprint = _footprint(record, instance)
-    footprint.reads.update(dict.fromkeys(_paths(compiled, evaluation.reads)))
+    footprint.reads.update(_paths(compiled, evaluation.reads))
     for outcome in evaluation.outcomes:
         written = [*(slot for slot, _ in outcome.writes), *outcome.fresh_slots]
-        footprint.writes.update(dict.fromkeys(_paths(compiled, written)))
+        footprint.writes.update(_paths(compiled, written))
 
 
 def _paths(compiled: Compiled, slots: list[int] | tuple[int, ...]) -> list[str]:
@@ -156,7 +155,7 @@ def _lines(compiled: Compiled, record: Record, terminal: Terminal) -> list[str]:
     return lines
 
 
-def _grouped(paths: dict[str, None]) -> str:
+def _grouped(paths: set[str]) -> str:
     """The paths by object: `pods[*] .node .phase`. A bare `pods[*]` means whether the pod exists."""
     groups: dict[str, list[str]] = {}
     for path in sorted(paths):
