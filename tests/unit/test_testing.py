@@ -197,6 +197,7 @@ def test_a_cluster_from_words(tmp_path: Path) -> None:
     assert "replicas-converge" in [prop.name for prop in system.properties]
 
 
+@pytest.mark.slow
 def test_a_group_limits_a_check_file(tmp_path: Path) -> None:
     """`group` chooses the objects also if a check file names the manifests."""
     (tmp_path / "both.yaml").write_text(f"{DEPLOYMENT}\n---\n{DEPLOYMENT.replace('web', 'api')}")
