@@ -4,9 +4,8 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.cuts import Cut
-from clusterproof.checker.drill.model.events import EVENTS, Event, with_place, with_zone_count
-from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.events import EVENTS, Event, with_place
+from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too_large, with_dead_ends
 from clusterproof.checker.drill.plan.annotations import check_annotations
@@ -33,6 +32,7 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, rea
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
+from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.live import is_live
@@ -109,7 +109,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
             accepted=accepted_by(request, written, drill_names),
             blocks=blocks,
         ),
-        events=with_place(with_zone_count(inputs.topology.nodes, events), choice.node, choice.zone),
+        events=with_place(events, choice.node, choice.zone, len(zones_of(inputs.topology.nodes))),
     )
     return plan.with_cuts(_expired(plan, [each.name for each in addresses]))
 
@@ -130,13 +130,12 @@ def _cluster(
     manifests, topology = inputs.applied[0], inputs.topology
     text, is_given = request.settings.get("startup", DEFAULT_STARTUP), "startup" in request.settings
     startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
-    present = present_of(request, manifests, applications, topology, startup if is_given else 0)
     bare = DrilledCluster(
         applications=tuple(applications),
         topology=topology,
         startup_seconds=startup,
         startup_given=is_given,
-        present=present,
+        present=present_of(request, manifests, applications, topology),
         labels_known=bool(request.nodes or request.cluster),
     )
     return drilled_cluster(bare, manifests, sizes)

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.present import Drain
-from clusterproof.checker.drill.model.proposals import ApplicationResult, Effect, MissingPause, ProposedFix
+from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
 
 OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3
 """The exit codes."""
@@ -30,12 +31,23 @@ OUTAGE, WRONG_INPUT, NO_ANSWER = 1, 2, 3
 class DrillResult:
     """The answers of a drill."""
 
-    drilled: Sequence[ApplicationResult]
-    """The result for each application."""
+    drilled: Sequence[ServiceResult]
+    """The rows of all Services, workloads and addresses, with a cell for each of `events`."""
     events: Sequence[Event]
     """The events that the report shows."""
     answers: Sequence[Answer]
     """One answer for each Service and each event, for acceptance, baselines and report files."""
+    fixes: Sequence[ProposedFix] = ()
+    questions: Sequence[ProposedFix] = ()
+    """Fixes that help but may do harm, so the user has to decide."""
+    fixed_rows: Mapping[str, ServiceResult] = Factory(dict)
+    """The simulated rows with all `fixes`, by name."""
+    sources: Mapping[str, Source] = Factory(dict)
+    """The file and line of each workload."""
+    single_pods: Mapping[str, Evidence] = Factory(dict)
+    """The workloads that have one pod, each with what is known about a second one."""
+    unprobed: frozenset[str] = frozenset()
+    """The workloads whose releases would keep the old pods until the new ones answer, if they had a readiness probe."""
     notes: Sequence[Note] = ()
     """The notes of all rules, the most severe first. Errors are among the answers, too."""
     not_drilled: int = 0
@@ -89,12 +101,12 @@ class DrillResult:
     @property
     def rows(self) -> list[ServiceResult]:
         """The answers for each Service."""
-        return [row for one in self.drilled for row in one.rows if not row.is_address]
+        return [row for row in self.drilled if not row.is_address]
 
     @property
     def entry_points(self) -> list[ServiceResult]:
         """The answers for each address. Addresses that are named after an object come last."""
-        rows = (row for one in self.drilled for row in one.rows if row.is_address)
+        rows = (row for row in self.drilled if row.is_address)
         return sorted(rows, key=lambda row: Ref.named(row.name).kind != ADDRESS)
 
     @property
@@ -118,18 +130,13 @@ class DrillResult:
 
     @property
     def proposals(self) -> list[ProposedFix]:
-        """The fixes and then the questions of each application."""
-        return [each for one in self.drilled for each in (*one.fixes, *one.questions)]
+        """The fixes and then the questions of all applications."""
+        return [*self.fixes, *self.questions]
 
     @cached_property
     def effects(self) -> Mapping[tuple[str, str], Sequence[tuple[ProposedFix, Effect]]]:
         """By row and event, the fixes and then the questions that change the cell."""
         return grouped(((e.service, e.event), (fix, e)) for fix in self.proposals for e in fix.effects)
-
-    @cached_property
-    def fixed_rows(self) -> Mapping[str, ServiceResult]:
-        """The rows with all fixes, by name."""
-        return {row.name: row for one in self.drilled for row in one.fixed_rows}
 
     def after(self, effect: Effect) -> Outcome:
         """The outcome with a fix, including the proxies and the needed Services that still go down."""
@@ -143,7 +150,7 @@ class DrillResult:
             if written := self._objects.get(str(name)):
                 return written.places_of_change(patch)
         written = self._objects.get(workload)
-        found = written.source if written else next(o.sources[workload] for o in self.drilled if workload in o.sources)
+        found = written.source if written else self.sources[workload]
         return found, found
 
     @property

@@ -2,27 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.fixes.causes import with_settings
+from clusterproof.checker.drill.fixes.causes import blaming_settings
 from clusterproof.checker.drill.fixes.confirmation import confirmed, with_memory_requests
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
-from clusterproof.checker.drill.fixes.trials import application_result, with_fixes
-from clusterproof.checker.drill.model.cuts import Cut
+from clusterproof.checker.drill.fixes.trials import ApplicationFixes, tried_fixes
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.model.proposals import ApplicationResult
-from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, with_scenes
+from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.scripts.workloads import recreated_by
+from clusterproof.checker.drill.model.story import Cut
+from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, with_feared, with_scenes
 from clusterproof.checker.drill.outcomes.excuses import shown_events, with_only
-from clusterproof.checker.drill.outcomes.feared import with_feared
 from clusterproof.checker.drill.outcomes.merging import INTERRUPTED
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.outcomes.real_pods import tried_on_real_pods
 from clusterproof.checker.drill.outcomes.remedies import with_remedies
+from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.report.running import by_urgency
@@ -39,7 +40,7 @@ from clusterproof.checker.reports.acceptance import with_accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
-from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of, workloads_of
 
 
 @frozen(kw_only=True)
@@ -117,25 +118,36 @@ class DrillPlan:
         by_name = with_feared(self.cluster, with_remedies(self.cluster, by_name, runner), drill)
         complete = {row.name: row for row in self.cluster.unsimulated} | dict(by_name)
         shown = self.events if self.are_named else shown_events(self.events, complete.values())
-        rows = [with_only((by_name[s.name] for s in subjects_of(each)), shown) for each in simulated]
-
         is_drained = any(each.name == "upgrade" for each in self.events)
         failing, drain = tried_on_real_pods(player, runner, is_drained=is_drained)
         facts = attrs.evolve(self.facts, events=self.events, rows=complete, evictions=found.evictions)
         notes = notes_of(attrs.evolve(facts, failing_replacements=failing))
+        notes = by_urgency(notes) if facts.present.has_placement else notes
+        unfixed = attrs.evolve(self._result(complete, shown), drawn=found.drawn, drain=drain)
 
-        def result(results: Sequence[ApplicationResult]) -> DrillResult:
-            whole = attrs.evolve(self._result(results, shown, found, runner), complete_rows=complete, drain=drain)
-            return self.with_notes(whole, by_urgency(notes) if whole.is_running else notes)
+        def answered(result: DrillResult) -> DrillResult:
+            pauses = missing_pauses(self.cluster, (*result.drilled, *result.fixed_rows.values()))
+            result = attrs.evolve(result, pauses=pauses, is_interrupted=runner.interrupted)
+            answers = [*with_accepted(drill_answers(result), self.facts.accepted)]
+            return self.with_notes(attrs.evolve(result, answers=answers), notes)
 
-        unfixed = [*map(application_result, simulated, rows)]
         if not has_fixes:
-            return result(unfixed)
-        wanted = before_fixes(result(unfixed)) if before_fixes else None
+            return answered(unfixed)
+        wanted = before_fixes(answered(unfixed)) if before_fixes else None
         wanted = {*map(full_name, self.facts.workloads)} if wanted is None else wanted
         drill = attrs.evolve(drill, events=shown)
-        tried = with_memory_requests(self.cluster, with_fixes(player, rows, drill, wanted), found.evictions, drill)
-        return result([with_settings(each, self.facts.request) for each in confirmed(self.cluster, tried, drill)])
+        tried = with_memory_requests(
+            self.cluster, tried_fixes(player, unfixed.by_name, drill, wanted), found.evictions, drill
+        )
+        return answered(self._with_fixes(unfixed, confirmed(self.cluster, tried, drill)))
+
+    def _with_fixes(self, result: DrillResult, found: Sequence[ApplicationFixes]) -> DrillResult:
+        return attrs.evolve(
+            result,
+            fixes=[blaming_settings(each, self.facts.request) for one in found for each in one.fixes],
+            questions=[blaming_settings(each, self.facts.request) for one in found for each in one.questions],
+            fixed_rows={row.name: row for one in found for row in one.fixed_rows},
+        )
 
     def with_notes(self, result: DrillResult, notes: Sequence[Note]) -> DrillResult:
         """Add notes to a result, and mark those that the user accepts. Who accepts `down-now` accepts its row."""
@@ -149,41 +161,34 @@ class DrillPlan:
         errors = (each for note, each in found if note.severity is Severity.ERROR)
         return attrs.evolve(result, notes=[*marked, *result.notes], answers=[*cells, *errors])
 
-    def _unsimulated(self, events: Sequence[Event]) -> Iterator[ApplicationResult]:
-        """The results that need no simulation: one for each Service, with its addresses."""
-        sources = {full_name(each): each.source for each in workloads_of(self.facts.manifests)}
-        rows = with_only(self.cluster.unsimulated, events)
-        for name in (row.name for row in rows if not row.is_address):
-            own = tuple(row for row in rows if name in (row.name, *row.services[:1]))
-            yield ApplicationResult(
-                rows=own, fixed_rows=own, sources={each: sources[each] for each in own[0].workloads}
-            )
-
-    def _result(
-        self, results: Sequence[ApplicationResult], shown: Sequence[Event], found: ClusterResult, runner: Runner
-    ) -> DrillResult:
-        """The answers for the events that are shown, from the results of the applications that were simulated."""
-        drilled = [*self._unsimulated(shown), *results]
+    def _result(self, rows: Mapping[str, ServiceResult], shown: Sequence[Event]) -> DrillResult:
+        """The result for some complete rows and the events that are shown, as yet without answers and fixes."""
         missing = {
-            each: [cell == INTERRUPTED for row in one.rows for cell in row.outcomes.values()]
-            for each, one in zip(self.cluster.applications, results, strict=True)
+            one: [rows[row.name].outcomes[event.name] == INTERRUPTED for row in subjects_of(one) for event in shown]
+            for one in self.cluster.applications
         }
         left = [each for each, cells in missing.items() if any(cells)]
         untouched = [each for each in left if all(missing[each])]
-        result = DrillResult(
-            drilled=drilled,
+        workloads = {full_name(each): (one, each) for one in self.cluster.applications for each in one.workloads}
+        return DrillResult(
+            drilled=with_only(rows.values(), shown),
+            complete_rows=rows,
             events=shown,
             played=self.events,
             answers=(),
             not_drilled=len(left),
-            is_interrupted=runner.interrupted,
-            drawn=found.drawn,
             only_nodes=self.cluster.present.only_nodes,
             is_running=self.cluster.present.has_placement,
             request=self.facts.request,
             written=self.facts.manifests.written,
-            pauses=missing_pauses(self.cluster, drilled),
+            sources={full_name(each): each.source for each in workloads_of(self.facts.manifests)},
+            single_pods={name: may_run_twice(one, w) for name, (one, w) in workloads.items() if replicas_of(w) == 1},
+            unprobed=frozenset(name for name, (one, w) in workloads.items() if _lacks_only_a_probe(one.written(w))),
             dependencies=self.cluster.dependencies,
             coverage=self.facts.coverage.interrupted(untouched, [each for each in left if each not in untouched]),
         )
-        return attrs.evolve(result, answers=[*with_accepted(drill_answers(result), self.facts.accepted)])
+
+
+def _lacks_only_a_probe(workload: Workload) -> bool:
+    stops_first = getattr(workload, "strategy", "") == "Recreate" or recreated_by(workload)
+    return not stops_first and not any(each.readiness_probe for each in template_of(workload).spec.containers)

@@ -8,8 +8,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME
-from clusterproof.checker.drill.model.outcome import Origin
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.outcome import Origin, Placement, Source
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.story import reason_text
@@ -55,7 +54,7 @@ def write_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> Itera
     player, request, events = Player(plan.cluster), with_relative_paths(plan.facts.request).to_json(), list[str]()
     directory.mkdir(parents=True, exist_ok=True)
     for origin, who in runs.items():
-        events.append(origin.path[-1][0])
+        events.append(origin.event)
         path = directory / f"{events[-1]}-{events.count(events[-1])}.itf.json"
         trace, _ = _traced(player, origin)
         fields = {**trace.run, "request": request, PRESENT: _choice_to_json(plan)}
@@ -86,13 +85,13 @@ def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
     """Play a run again, as a trace. Raises ReplayError if it reaches a limit of the simulator."""
     try:
         world, script = player.before(origin)
-        compiled, path = world.on_rows(BY_NAME[origin.path[-1][0]], script)
+        compiled, path = world.on_rows(BY_NAME[origin.event], script)
     except LimitError as error:
         raise ReplayError(f"the run cannot be simulated to its end: {reason_text(why_unanswered(error))}") from None
     shown = [0, *shown_steps(compiled, path.steps, None)]
     run = Run(compiled=compiled, steps=path.steps, rows=path.rows, shown=shown)
     trace = build_run(compiled, path, is_replayed=False)
-    says = f"when {BY_NAME[origin.path[-1][0]].says}"
+    says = f"when {BY_NAME[origin.event].says}"
     return attrs.evolve(trace, says=says, run={**trace.run, DRILL: _to_json(origin)}), run
 
 

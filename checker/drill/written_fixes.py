@@ -57,14 +57,14 @@ def refuse_to_lose_fixes(directory: str) -> None:
 
 def deliver_fixes(result: DrillResult, directory: Path, workers: int) -> None:
     """Write the fixes, try them, and say how to use them. Raises OSError."""
-    fixes, units = [each for one in result.drilled for each in one.fixes], _units_of_objects(result)
+    fixes, units = result.fixes, _units_of_objects(result)
     reasons = [(each, _why_by_hand(each, units.get(each.workload), result)) for each in fixes]
     groups = _groups([each for each, why in reasons if not why], units, directory)
     if groups:
         lines = [*_written(result, groups), *_tried(result, groups, workers)]
     else:  # kustomize refuses a component without changes
         lines = [f"There are no changes{' to write' * bool(fixes)}, so nothing is written to {directory}."]
-    if asked := sum(len(one.questions) for one in result.drilled):
+    if asked := len(result.questions):
         lines.append(f"{counted(asked, 'question')} {'is' if asked == 1 else 'are'} open; nothing is written for that.")
     for each, why in (each for each in reasons if each[1]):
         _, field = result.places(each.workload, each)
@@ -163,7 +163,7 @@ def _tried(result: DrillResult, groups: Sequence[_Group], workers: int) -> Itera
 def _works(fix: ProposedFix, before: DrillResult, after: DrillResult) -> bool:
     """Whether every outcome that a fix improves is now as good as the report promised."""
     promised, rows = before.fixed_rows, after.complete_rows
-    is_proposed_again = any((a.workload, a.rule) == (fix.workload, fix.rule) for o in after.drilled for a in o.fixes)
+    is_proposed_again = any((a.workload, a.rule) == (fix.workload, fix.rule) for a in after.fixes)
     return not is_proposed_again and all(
         rows[e.service].outcomes[e.event].badness <= max(e.after.badness, promised[e.service].outcomes[e.event].badness)
         for e in fix.effects

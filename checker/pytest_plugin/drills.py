@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from clusterproof.checker.drill.change.weaknesses import with_weaknesses
+from clusterproof.checker.drill.change.judging import with_weaknesses
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.planning import planned_drill
@@ -83,10 +83,9 @@ class DrillItem(FileItem):
         yield printable(f"when {circumstances(self.event, [outcome])}, {self.service}: {cell(outcome)}")
         yield from (f"  {printable(text)}" for text in map(action_text, outcome.facts) if text)
         yield from (f"{duration(line.seconds):>8}  {printable(line_text(line))}" for line in outcome.story)
-        for one in result.drilled:
-            for fix in one.fixes:
-                if any((e.service, e.event) == (self.service, self.event.name) for e in fix.effects):
-                    yield f"  fix  {printable(fix.workload)}: {fix.what_to_do}"
+        for fix in result.fixes:
+            if any((e.service, e.event) == (self.service, self.event.name) for e in fix.effects):
+                yield f"  fix  {printable(fix.workload)}: {fix.what_to_do}"
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """The outage, without a traceback."""

@@ -10,7 +10,7 @@ import pytest
 from support.harness.effort import scaled
 from support.kubernetes.dumps import Object, condition, container, node, pod, workload
 
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.outcome import Placement, Source
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request

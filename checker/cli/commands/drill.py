@@ -16,11 +16,10 @@ from clusterproof.checker.cli.from_option import earlier_version, for_new_versio
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.shared_options import cores_of
-from clusterproof.checker.drill.change.judging import since_baseline
+from clusterproof.checker.drill.change.judging import since_baseline, with_weaknesses
 from clusterproof.checker.drill.change.reading import in_namespace_of, new_side, old_side
 from clusterproof.checker.drill.change.report import baseline_summary, change_json, change_summary
 from clusterproof.checker.drill.change.run import ChangePlan, ChangeResult, planned_change
-from clusterproof.checker.drill.change.weaknesses import with_weaknesses
 from clusterproof.checker.drill.plan.comparison import compare
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.coverage import gaps_of

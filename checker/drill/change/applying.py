@@ -7,14 +7,15 @@ import attrs
 
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.outcome import ServiceResult, permanent_outage
-from clusterproof.checker.drill.model.scripts.releases import recreated_by
+from clusterproof.checker.drill.model.script import Transition, Wave
+from clusterproof.checker.drill.model.scripts.workloads import recreated_by
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.model.transition import Transition, Wave
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change, with_objects
-from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.selecting import selects
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
@@ -149,9 +150,8 @@ def dead_addresses(
     played: api.Manifests, missing: Collection[str], answered: Iterable[ServiceResult]
 ) -> Iterator[ServiceResult]:
     """The addresses that answered before a change, and whose routes all lead to some missing or dead Services."""
-    backends: dict[str, list[str]] = {}
-    for route in (each for each in routes(played.written) if each.gets_requests):
-        backends.setdefault(address_of(route), []).append(str(Ref("Service", route.service, route.namespace)))
+    used = (each for each in routes(played.written) if each.gets_requests)
+    backends = grouped((address_of(each), str(Ref("Service", each.service, each.namespace))) for each in used)
     for row in (row for row in answered if row.is_address and row.name in backends):
         if all(each in missing for each in backends[row.name]):
             yield attrs.evolve(_dead(row), services=tuple(dict.fromkeys(backends[row.name])))

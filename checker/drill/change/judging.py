@@ -1,4 +1,4 @@
-"""Decides which findings, notes and refusals of a drill are new, and so fail a build."""
+"""Decides which findings, notes and refusals of a drill fail a build: those that are new, and no mere weakness."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -6,12 +6,15 @@ from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.drill.model.events import BY_NAME, CHANGE
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, LONGER_SECONDS, ServiceResult
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.targets.request import DrillChoice
 from clusterproof.checker.reports.answers import Answer, all_findings
 from clusterproof.checker.reports.baseline import Baseline, with_known
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 
 ROLLOUT = "rollout"
@@ -53,10 +56,8 @@ def since_version(new: DrillResult, old: DrillResult) -> list[Answer]:
 
     A finding belongs to its workloads, so it stays known if its Service is renamed, or gets another one beside it.
     """
-    earlier: dict[tuple[str, str], list[Answer]] = {}
-    for each in (*all_findings(old.answers), *(each for each in old.answers if each.state == "no answer")):
-        for name in _names(each):
-            earlier.setdefault((each.name, name), []).append(each)
+    failed = (*all_findings(old.answers), *(each for each in old.answers if each.state == "no answer"))
+    earlier = grouped(((each.name, name), each) for each in failed for name in _names(each))
     still_stuck = {(each.name, each.about) for each in all_findings(new.answers) if each.is_stuck}
 
     def covers(before: Answer, answer: Answer) -> bool:
@@ -102,3 +103,24 @@ def _known(answer: Answer) -> Answer:
     if answer.state == "no answer":
         return attrs.evolve(answer, state="not checked")
     return attrs.evolve(answer, state="known") if answer.state == "finding" else answer
+
+
+def with_weaknesses(result: DrillResult, choice: DrillChoice | None) -> DrillResult:
+    """`--fail-on breakage`: only what needs no fault fails a build. Any other outage is marked as a weakness.
+
+    Who names an event, a node or a zone has asked about that very fault.
+    """
+    if choice is None or choice.fail_on != "breakage" or choice.node or choice.zone:
+        return result
+    faults = BY_NAME.keys() - {CHANGE.name, *choice.events}
+    answered = {each.about for each in result.answers if each.state not in ("no answer", "not checked")}
+
+    def judged(answer: Answer) -> Answer:
+        if answer.name not in faults or answer.rule == "never-answers":
+            return answer
+        if answer.state == "no answer" and answer.about in answered:  # at worst it is a weakness
+            return attrs.evolve(answer, state="not checked")
+        return attrs.evolve(answer, is_weakness=answer.state == "finding")
+
+    unrendered = [each for each in result.unrendered if result.is_strict or each in result.coverage.omitted]
+    return attrs.evolve(result, answers=[*map(judged, result.answers)], unrendered=unrendered)

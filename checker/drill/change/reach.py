@@ -9,6 +9,7 @@ from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import canonical
@@ -94,10 +95,7 @@ def _needs(plan: DrillPlan) -> Iterator[tuple[str, str]]:
 
 
 def _closure(names: Collection[str], edges: Collection[tuple[str, str]]) -> set[str]:
-    following: dict[str, list[str]] = {}
-    for start, end in edges:
-        following.setdefault(start, []).append(end)
-    found, todo = {*names}, [*names]
+    following, found, todo = grouped(edges), {*names}, [*names]
     while todo:
         new = {*following.get(todo.pop(), ())} - found
         found |= new

@@ -1,7 +1,7 @@
 """The words for what differs from an earlier version or an earlier run."""
 
 from collections.abc import Iterable, Iterator, Sequence
-from enum import Enum
+from enum import Enum, auto
 from typing import Any
 
 from clusterproof.checker.drill.change.differences import IMAGE, Difference
@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.reports.answers import alerts, all_findings, findings
 from clusterproof.checker.reports.baseline import Baseline, differences
 from clusterproof.checker.reports.comment import Item, Summary, item_of
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
@@ -36,16 +37,13 @@ _FIRST_KINDS = ("Namespace", "PersistentVolumeClaim", "StatefulSet", "Deployment
 class _Restart(Enum):
     """How a workload restarts without a new finding."""
 
-    SMOOTH = "Rollout simulated"
-    NOT_PLAYED = "Its rollout was not played"
-    OUTAGE = "Restarts with a known outage of {}"
-    FINDING = "Restarts with a known finding"
-    FEARED = "Restarts, and whether that goes well depends on an assumption (-v)"
-    ERRORS = "Restarts, and some requests fail for {}"
+    SMOOTH = auto()
+    ROUGH = auto()
+    NOT_PLAYED = auto()
 
 
 _Restarts = dict[tuple[_Restart, str], list[Ref]]
-"""Workloads by how they restart, and for how long their requests fail."""
+"""Workloads by how they restart, with the words for it."""
 
 
 def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[str]) -> Summary:
@@ -83,10 +81,7 @@ def change_summary(found: ChangeResult) -> Summary:
     ]
     remarks = [*_notes(each for each in notes if not each.is_failure and each not in explaining)]
     restarts = _restarts(found)
-    said = [
-        (how, f"{how.value.format(time)}: {some_names([ref.name for ref in refs])}.")
-        for (how, time), refs in restarts.items()
-    ]
+    said = [(how, f"{words}: {some_names([ref.name for ref in refs])}.") for (how, words), refs in restarts.items()]
     if not (harms or remarks or found.change.uncompared) and (line := _of_images(found, restarts)):
         context = " ".join(text for how, text in said if how is not _Restart.SMOOTH)
         return Summary(headline=line, context=context, footer=missing_part(result.coverage))
@@ -179,9 +174,7 @@ def _not_checked(found: ChangeResult) -> Iterator[Item]:
     yield from (Item("unread", _unread(each, found)) for each in found.change.unrendered)
     if found.change.uncompared:
         yield Item("unread", f"{_listed(found.change.uncompared)}: only one version could be read")
-    groups: dict[str, list[Ref]] = {}
-    for ref, fields in _fields(found, is_simulated=False).items():
-        groups.setdefault(listed(fields, MAX_LISTED), []).append(ref)
+    groups = grouped((listed(fields, MAX_LISTED), ref) for ref, fields in _fields(found, is_simulated=False).items())
     remote = {(each.kind, each.name) for each in found.change.new.gaps.values() if each.reason is Reason.REMOTE}
     for text, refs in groups.items():
         hint = " (--fetch renders it)" * all((ref.kind, ref.name) in remote for ref in refs)
@@ -189,10 +182,7 @@ def _not_checked(found: ChangeResult) -> Iterator[Item]:
 
 
 def _fields(found: ChangeResult, *, is_simulated: bool) -> dict[Ref, list[str]]:
-    fields: dict[Ref, list[str]] = {}
-    for each in (each for each in found.differences if each.is_simulated == is_simulated):
-        fields.setdefault(each.about, []).append(each.field)
-    return fields
+    return grouped((each.about, each.field) for each in found.differences if each.is_simulated == is_simulated)
 
 
 def _extent(change: Change, since: str) -> Iterator[str]:
@@ -236,12 +226,15 @@ def _restarts(found: ChangeResult) -> _Restarts:
 def _restart(row: ServiceResult) -> tuple[_Restart, str]:
     cell = row.outcomes[CHANGE.name]
     if cell.is_outage:
-        return (_Restart.OUTAGE, duration(cell.seconds)) if cell.grade is Grade.DOWN else (_Restart.FINDING, "")
+        known = f"outage of {duration(cell.seconds)}" if cell.grade is Grade.DOWN else "finding"
+        return _Restart.ROUGH, f"Restarts with a known {known}"
     if ROLLOUT in row.outcomes and row.outcomes[ROLLOUT].feared:
-        return _Restart.FEARED, ""
+        return _Restart.ROUGH, "Restarts, and whether that goes well depends on an assumption (-v)"
     if cell.grade is Grade.SOME:
-        return _Restart.ERRORS, duration(cell.partly_seconds)
-    return _Restart.SMOOTH if cell.grade is Grade.OK else _Restart.NOT_PLAYED, ""
+        return _Restart.ROUGH, f"Restarts, and some requests fail for {duration(cell.partly_seconds)}"
+    if cell.grade is Grade.OK:
+        return _Restart.SMOOTH, "Rollout simulated"
+    return _Restart.NOT_PLAYED, "Its rollout was not played"
 
 
 def _limits(found: ChangeResult) -> Iterator[str]:

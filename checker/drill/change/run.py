@@ -1,24 +1,24 @@
 """Drills a change: both versions as far as it reaches, and the way from one to the other."""
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 
 import attrs
 
 from clusterproof.checker.drill.change import applying
-from clusterproof.checker.drill.change.column import with_column
 from clusterproof.checker.drill.change.differences import Difference, differences
 from clusterproof.checker.drill.change.judging import ROLLOUT, new_notes, of_the_change, since_version, with_news
 from clusterproof.checker.drill.change.reach import reached, within
 from clusterproof.checker.drill.change.reading import Side
 from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Note
-from clusterproof.checker.drill.model.outcome import FOREVER, ServiceResult
+from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import with_scenes
+from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.comparison import Change
-from clusterproof.checker.drill.plan.lost_names import LostName, Use, lost_names
+from clusterproof.checker.drill.plan.lost_names import LostName, lost_names
 from clusterproof.checker.drill.planning import nothing_to_drill, plan_of
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.result import DrillResult
@@ -36,6 +36,7 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.status import ClusterStatus
+from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
 
 @frozen(kw_only=True)
@@ -75,13 +76,13 @@ class ChangePlan:
         self, runner: Runner, *, has_scenes: bool = False, needs_fixes: bool = False, is_whole: bool = False
     ) -> ChangeResult:
         """Drill. Fixes are searched only if something fails, or if they are needed. is_whole: simulate everything."""
-        refused = self.new.failures(changes.refused_update, change=self.change)
-        judged = {*(each.lost for each in self.missing), *(each.objects[0] for each in refused)}
+        refused = [each.objects[0] for each in self.new.failures(changes.refused_update, change=self.change)]
+        judged = {*(each.lost for each in self.missing), *refused}
         differing = differences(self.change, self.old, self.new, self.inputs, judged)
         names = reached(self.change, self.old, self.new, is_whole=is_whole)
         old, new = within(self.old, names), within(self.new, names)
         earlier = old.run(runner, has_fixes=False)
-        played = self._played(names, earlier, runner, has_scenes=has_scenes)
+        played = self._played(names, refused, earlier, runner, has_scenes=has_scenes)
         found = self._result(new, new.run(runner, has_scenes=has_scenes, has_fixes=needs_fixes), earlier, played)
         if not needs_fixes and not runner.interrupted and any(each.event for each in findings(found.result.answers)):
             with suppress(KeyboardInterrupt):  # the answers are complete without fixes
@@ -89,12 +90,16 @@ class ChangePlan:
         return attrs.evolve(found, differences=differing)
 
     def _played(
-        self, names: Collection[str], earlier: DrillResult, runner: Runner, *, has_scenes: bool
+        self,
+        names: Collection[str],
+        refused: Collection[Ref],
+        earlier: DrillResult,
+        runner: Runner,
+        *,
+        has_scenes: bool,
     ) -> dict[str, ServiceResult]:
         """The rows with the cell of the event `change`."""
-        change = self.change
-        refused = self.new.failures(changes.refused_update, change=change)
-        held = applying.held_back(change, [each.objects[0] for each in refused])
+        change, held = self.change, applying.held_back(self.change, refused)
         manifests = applying.manifests_to_play(change, held)
         lost = [each for each in self.missing if held.isdisjoint((each.lost, each.user))]
         plan = self.new
@@ -103,7 +108,7 @@ class ChangePlan:
             plan = plan.with_cuts(each.cut for each in lost)
         answered = [row for row in earlier.all_rows if not row.broken]
         dead = applying.dead_services(change, manifests, answered)
-        missing = [str(each.lost) for each in lost if each.use is Use.ROUTE]
+        missing = [str(each.lost) for each in lost if each.case in ("route", "new")]
         dead += applying.dead_addresses(manifests, {*missing, *(row.name for row in dead)}, answered)
         cluster = applying.with_transition(within(plan, names), within(self.old, names), change, held)
         silent = [attrs.evolve(row, broken=Reason(Why.DIAGNOSED)) for row in dead]  # their callers fail with them
@@ -119,7 +124,7 @@ class ChangePlan:
         self, plan: DrillPlan, ordinary: DrillResult, earlier: DrillResult, played: Mapping[str, ServiceResult]
     ) -> ChangeResult:
         old = earlier.by_name
-        result = with_column(ordinary, played, old, self.change.before)
+        result = _with_column(ordinary, played, old, self.change.before)
         rows = result.by_name
         cells = with_accepted(drill_answers(attrs.evolve(result, events=[CHANGE])), plan.facts.accepted)
         applied = [_with_cause(each, ordinary) for each in of_the_change(cells, rows, old)]
@@ -183,6 +188,45 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
         missing=missing,
         lost=lost,
         named_events=choice.events,
+    )
+
+
+def _with_column(
+    result: DrillResult, played: Mapping[str, ServiceResult], old: Mapping[str, ServiceResult], before: Manifests
+) -> DrillResult:
+    """Add the cells of the event `change`, and the rows that only it has. old: the rows of the old version."""
+
+    def extended(rows: Iterable[ServiceResult]) -> tuple[ServiceResult, ...]:
+        return tuple(_extended(row, played.get(row.name), old.get(row.name)) for row in rows)
+
+    gone = old.keys() - result.by_name.keys()
+    others = dict.fromkeys((each.name for each in result.played), NOT_POSSIBLE)
+    more = [
+        attrs.evolve(row, outcomes={**row.outcomes, **others}, broken=None, without_calls=None)
+        for row in played.values()
+        if row.name in gone and row.outcomes[CHANGE.name].is_outage
+    ]
+    complete = (*extended(result.complete_rows.values()), *more)
+    return attrs.evolve(
+        result,
+        drilled=(*extended(result.drilled), *more),
+        sources={full_name(each): each.source for each in workloads_of(before)} | {**result.sources},
+        events=(CHANGE, *result.events),
+        played=(CHANGE, *result.played),
+        complete_rows={row.name: row for row in complete},
+    )
+
+
+def _extended(row: ServiceResult, played: ServiceResult | None, old: ServiceResult | None) -> ServiceResult:
+    answered = old is not None and not old.broken
+    cell = NOT_POSSIBLE if played is None else played.outcomes[CHANGE.name]
+    if played is not None and not answered and cell.seconds != FOREVER:  # its first start is no outage
+        cell = Outcome(stuck=cell.stuck, unknown=cell.unknown)
+    return attrs.evolve(
+        row,
+        outcomes={CHANGE.name: cell, **row.outcomes},
+        without_calls=row.without_calls and _extended(row.own, played and played.own, old),
+        broken=None if answered and cell.is_outage else row.broken,  # in an empty cluster it would never answer
     )
 
 

@@ -5,7 +5,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.model.proposals import ApplicationResult, ProposedFix
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.checker.inputs.clusters.parameters import hiding_parameter
@@ -40,15 +40,10 @@ def cause_of(fix: Fix, name: str, written: Application, fixed: Application) -> s
     return "; ".join(found) + f", which fits {before} of {counted(len(workers), 'worker')}" * (0 < before < after)
 
 
-def with_settings(result: ApplicationResult, request: Request) -> ApplicationResult:
+def blaming_settings(fix: ProposedFix, request: Request) -> ProposedFix:
     """Blame a setting instead of the written field that it overrides."""
-
-    def blamed(fix: ProposedFix) -> ProposedFix:
-        key = next(filter(None, (hiding_parameter(request, patch) for patch in fix.patches)), "")
-        return attrs.evolve(fix, cause=f"the setting {key}={request.settings[key]}") if key else fix
-
-    fixes, questions = (tuple(map(blamed, each)) for each in (result.fixes, result.questions))
-    return attrs.evolve(result, fixes=fixes, questions=questions)
+    key = next(filter(None, (hiding_parameter(request, patch) for patch in fix.patches)), "")
+    return attrs.evolve(fix, cause=f"the setting {key}={request.settings[key]}") if key else fix
 
 
 def _fields(old: Yaml, patch: Yaml, path: str = "") -> Iterator[str]:

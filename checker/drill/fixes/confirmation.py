@@ -1,16 +1,18 @@
 """Drills the whole cluster with all fixes together, because each was tried on its application alone."""
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import reduce
 
 import attrs
 
 from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
-from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME, Reach
+from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
+from clusterproof.checker.drill.fixes.trials import ApplicationFixes
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Eviction
-from clusterproof.checker.drill.model.proposals import ApplicationResult, Effect, ProposedFix
+from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.model.story import EVENT, Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.plan.grouping import Application
@@ -18,8 +20,9 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, object_fix
+from clusterproof.models.kubernetes.explain.catalogue.fix import Yaml, object_fix
 from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 MAX_ROUNDS = 5
 """The limit on drills of the whole cluster. If they do not confirm the fixes, all of them become questions."""
@@ -30,36 +33,36 @@ Rows = Mapping[str, ServiceResult]
 
 
 def with_memory_requests(
-    cluster: DrilledCluster, results: Sequence[ApplicationResult], evictions: Collection[Eviction], drill: Drill
-) -> Sequence[ApplicationResult]:
+    cluster: DrilledCluster, results: Sequence[ApplicationFixes], evictions: Collection[Eviction], drill: Drill
+) -> Sequence[ApplicationFixes]:
     """Add the requests that end outages of evicted workloads. A trial without the neighbours that pile up has none."""
     evicted, rule = {each.workload for each in evictions}, RULES_BY_NAME["memory-request"]
     struck = [event for event in drill.events if any(each.event == event.name for each in evictions)]
     rows = (row.own for one in results for row in one.rows if not evicted.isdisjoint(row.workloads))
     if not any(row.outcomes[event.name].is_outage for row in rows for event in struck):
         return results
-    fixes = [
-        [(name, fix) for name in sorted(evicted & one.sources.keys()) if (fix := rule.fix_for(each, name))]
-        for each, one in zip(cluster.applications, results, strict=True)
-    ]
-    after = _rows(
-        cluster.with_applications(map(_fixed, cluster.applications, fixes)), attrs.evolve(drill, events=struck)
-    )
+
+    def requests(one: ApplicationFixes) -> Iterator[ProposedFix]:
+        for name in sorted(evicted.intersection(map(full_name, one.application.workloads))):
+            if fix := rule.fix_for(one.application, name):
+                yield ProposedFix.of(fix, rule.name, name, cause_of(fix, name, one.application, one.application), ())
+
+    tried = [attrs.evolve(one, fixes=tuple(requests(one))) for one in results]
+    after = _rows(_with_all_fixes(cluster, tried), attrs.evolve(drill, events=struck))
     if after is None:
         return results
 
-    def helping(written: Application, one: ApplicationResult, own: Iterable[tuple[str, Fix]]) -> Iterator[ProposedFix]:
+    def helping(one: ApplicationFixes) -> Iterator[ProposedFix]:
         before = [row.own for row in one.rows]
-        for name, fix in own:
-            seen = [after[row.name].own for row in before if name in row.workloads and row.broken is None]
+        for fix in one.fixes:
+            seen = [after[row.name].own for row in before if fix.workload in row.workloads and row.broken is None]
             if (effects := tuple(filter(helps, effects_between(before, seen)))) and not fix.question:
-                yield ProposedFix.of(fix, rule.name, name, cause_of(fix, name, written, written), effects)
+                yield attrs.evolve(fix, effects=effects)
 
-    together = zip(cluster.applications, results, fixes, strict=True)
-    return [attrs.evolve(one, fixes=(*helping(each, one, own), *one.fixes)) for each, one, own in together]
+    return [attrs.evolve(one, fixes=(*helping(new), *one.fixes)) for one, new in zip(results, tried, strict=True)]
 
 
-def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationResult], drill: Drill) -> list[ApplicationResult]:
+def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationFixes], drill: Drill) -> list[ApplicationFixes]:
     """Keep the fixes that help in the whole cluster and make nothing worse there.
 
     A fix that may have made something worse becomes a question. After Ctrl-C, all fixes become questions.
@@ -71,9 +74,11 @@ def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationResult], dri
     return found
 
 
-def _with_all_fixes(cluster: DrilledCluster, results: Sequence[ApplicationResult]) -> DrilledCluster:
-    fixes = ([(each.workload, each) for each in one.fixes] for one in results)
-    return cluster.with_applications(map(_fixed, cluster.applications, fixes))
+def _with_all_fixes(cluster: DrilledCluster, results: Sequence[ApplicationFixes]) -> DrilledCluster:
+    def fixed(application: Application, fix: ProposedFix) -> Application:
+        return patched(application, fix.workload, fix) or application
+
+    return cluster.with_applications(reduce(fixed, one.fixes, one.application) for one in results)
 
 
 def _with_quotas(fix: ProposedFix, quotas: Sequence[ResourceQuota]) -> ProposedFix:
@@ -93,7 +98,7 @@ def _with_quotas(fix: ProposedFix, quotas: Sequence[ResourceQuota]) -> ProposedF
     return attrs.evolve(fix, patches=patches, shown=object_fix(*patches).shown if is_shown else fix.shown)
 
 
-def _confirmed(cluster: DrilledCluster, results: list[ApplicationResult], drill: Drill) -> list[ApplicationResult]:
+def _confirmed(cluster: DrilledCluster, results: list[ApplicationFixes], drill: Drill) -> list[ApplicationFixes]:
     for _ in range(MAX_ROUNDS):
         if not any(one.fixes for one in results):
             return results
@@ -122,14 +127,7 @@ def _rows(cluster: DrilledCluster, drill: Drill) -> Rows | None:
     return attrs.evolve(drill, placements=placements).rows(cluster)
 
 
-def _fixed(application: Application, fixes: Iterable[tuple[str, Fix]]) -> Application:
-    """The application with the patches for some of its workloads."""
-    for workload, fix in fixes:
-        application = patched(application, workload, fix) or application
-    return application
-
-
-def _regressions(result: ApplicationResult, rows: Rows) -> list[Effect]:
+def _regressions(result: ApplicationFixes, rows: Rows) -> list[Effect]:
     """The outages of an application that are new or clearly longer, and that its own trials did not show."""
     seen = [rows[row.name].own for row in result.rows if row.own.broken is None]
     before, tried = ([row.own for row in each] for each in (result.rows, result.fixed_rows))
@@ -152,7 +150,7 @@ def _doubt(regression: Effect) -> Reason:
 
 
 def _suspects(
-    changed: DrilledCluster, results: Sequence[ApplicationResult], worse: Collection[int]
+    changed: DrilledCluster, results: Sequence[ApplicationFixes], worse: Collection[int]
 ) -> dict[int, Sequence[ProposedFix]]:
     """The fixes to take back, by application.
 
@@ -160,23 +158,21 @@ def _suspects(
     last the other fixes that move pods. The remaining fixes take no capacity and move no pod, so a neighbour can differ
     with them only because its random placements differ.
     """
-    adding, moving = (
-        {rule.name for rule in FIX_RULES if rule.reach in reaches}
-        for reaches in ({Reach.CAPACITY}, {Reach.CAPACITY, Reach.PLACES})
-    )
 
-    def chosen(is_suspect: Callable[[int, ProposedFix], bool]) -> dict[int, Sequence[ProposedFix]]:
-        found = ((n, [each for each in one.fixes if is_suspect(n, each)]) for n, one in enumerate(results))
+    def chosen(is_suspect: Callable[[int, Reach], bool]) -> dict[int, Sequence[ProposedFix]]:
+        found = (
+            (n, [e for e in one.fixes if is_suspect(n, RULES_BY_NAME[e.rule].reach)]) for n, one in enumerate(results)
+        )
         return {number: fixes for number, fixes in found if fixes and worse}
 
     return (
-        chosen(lambda _, fix: changed.competes_for_capacity and fix.rule in adding)
+        chosen(lambda _, reach: changed.competes_for_capacity and reach is Reach.CAPACITY)
         or chosen(lambda number, _: number in worse)
-        or chosen(lambda _, fix: fix.rule in moving)
+        or chosen(lambda _, reach: reach is not Reach.NONE)
     )
 
 
-def _as_questions(result: ApplicationResult, fixes: Sequence[ProposedFix], doubt: Reason) -> ApplicationResult:
+def _as_questions(result: ApplicationFixes, fixes: Sequence[ProposedFix], doubt: Reason) -> ApplicationFixes:
     """Turn some fixes into questions. `fixed_rows` is reset until the next drill of the whole cluster."""
     if not fixes:
         return result
@@ -185,7 +181,7 @@ def _as_questions(result: ApplicationResult, fixes: Sequence[ProposedFix], doubt
     return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), fixed_rows=result.rows)
 
 
-def _with_observed_outcomes(result: ApplicationResult, rows: Rows) -> ApplicationResult:
+def _with_observed_outcomes(result: ApplicationFixes, rows: Rows) -> ApplicationFixes:
     """Replace the outcomes of the trials by those of the whole cluster, and drop the fixes that no longer help."""
     cells = ((each, row.own.outcomes[event]) for row in result.rows for event, each in row.outcomes.items())
     if not result.fixes and not any(each.fails_with or each != own for each, own in cells):

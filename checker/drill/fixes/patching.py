@@ -9,8 +9,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.addresses import Address
-from clusterproof.checker.drill.plan.grouping import Application, with_min_replicas
+from clusterproof.checker.drill.plan.grouping import Address, Application, with_min_replicas
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.models.kubernetes.api import Manifests

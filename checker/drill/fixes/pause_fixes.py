@@ -1,15 +1,15 @@
 """Finds the workloads that need a preStop pause. It only ends errors of a few seconds, so it gets no trial."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, Kind
-from clusterproof.checker.drill.model.outcome import Grade
-from clusterproof.checker.drill.model.proposals import ApplicationResult, MissingPause
+from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
+from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.selecting import selects
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Sender, Traffic
@@ -19,15 +19,14 @@ from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 
-def missing_pauses(cluster: DrilledCluster, drilled: Sequence[ApplicationResult]) -> list[MissingPause]:
+def missing_pauses(cluster: DrilledCluster, rows: Iterable[ServiceResult]) -> list[MissingPause]:
     """The workloads that need a pause, the worst first. A pause cannot help one that goes down whenever a pod stops."""
     traffic, version = cluster.traffic, cluster.topology.kubernetes_version
     if traffic is None:
         return []
     suffering = {
         workload
-        for one in drilled
-        for row in (*one.rows, *one.fixed_rows)
+        for row in rows
         for event, outcome in row.outcomes.items()
         if outcome.grade is Grade.SOME and BY_NAME[event].kind in (Kind.ROLLOUT, Kind.DRAIN, Kind.SCALE_DOWN)
         for workload in row.workloads

@@ -13,17 +13,14 @@ import attrs
 
 from clusterproof.checker.drill.fixes.search import Rows, find_fixes, is_harm
 from clusterproof.checker.drill.model.events import BY_NAME, Event
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.model.placement import Placement, Source
-from clusterproof.checker.drill.model.proposals import ApplicationResult, ProposedFix
-from clusterproof.checker.drill.model.scripts.releases import recreated_by
+from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, Placement, ServiceResult, Source
+from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.outcomes.renaming import Renaming
-from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
+from clusterproof.checker.drill.outcomes.twins import Renaming
 from clusterproof.checker.drill.plan.grouping import Application, parts_of
-from clusterproof.checker.drill.plan.second_pods import may_run_twice
+from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -31,11 +28,23 @@ from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 
 SMALL_CLUSTER = 12
 """Up to this many nodes, a trial always includes the neighbours if capacity is short. With more, that is slow."""
 DRAWN_WITH_NEIGHBOURS = 3
+
+
+@frozen(eq=False)
+class ApplicationFixes:
+    """The fixes of an application, with its rows before and after them."""
+
+    application: Application
+    rows: Rows
+    fixed_rows: Rows
+    fixes: tuple[ProposedFix, ...] = ()
+    questions: tuple[ProposedFix, ...] = ()
+    """Fixes that help but may do harm. `fixed_rows` does not include them."""
 
 
 @frozen(eq=False)
@@ -47,11 +56,14 @@ class _Part:
     rows: Rows
 
 
-def with_fixes(player: Player, rows: Sequence[Rows], drill: Drill, wanted: AbstractSet[str]) -> list[ApplicationResult]:
-    """The result for each application of a cluster, given its rows. Only the wanted workloads get fixes."""
+def tried_fixes(
+    player: Player, rows: Mapping[str, ServiceResult], drill: Drill, wanted: AbstractSet[str]
+) -> list[ApplicationFixes]:
+    """The fixes of each application of a cluster, which are yet to be confirmed. Only the wanted workloads get any."""
     cluster, alike = player.cluster, dict[object, list[_Part]]()
-    for number, (application, own) in enumerate(zip(cluster.applications, rows, strict=True)):
-        for part in _parts(number, application, tuple(row.own for row in own)):
+    own = {each: tuple(rows[subject.name] for subject in subjects_of(each)) for each in cluster.applications}
+    for number, application in enumerate(own):
+        for part in _parts(number, application, tuple(row.own for row in own[application])):
             cells = [each for row in part.rows for each in row.outcomes.values()]
             is_down_now = all(row.broken and row.broken.kind is Why.FAILING_NOW for row in part.rows)
             is_wanted = not wanted.isdisjoint(map(full_name, part.application.workloads))
@@ -63,16 +75,19 @@ def with_fixes(player: Player, rows: Sequence[Rows], drill: Drill, wanted: Abstr
     search = _Search(player, [event.name for event in drill.events], drill.seed, wanted)
     fixes: dict[int, list[ProposedFix]] = {}
     fixed: dict[str, ServiceResult] = {}
-    for position, results in drill.runner.results(search.fixes, groups, "searches for fixes").items():
-        for part, (found, fixed_rows) in zip(groups[position], results, strict=True):
+    for parts, searches in drill.runner.results(search.fixes, groups, "searches for fixes"):
+        for part, (found, fixed_rows) in zip(parts, searches, strict=True):
             fixes.setdefault(part.number, []).extend(found)
             fixed |= {row.name: row for row in fixed_rows if not all(each.question for each in found)}
     return [
-        attrs.evolve(
-            application_result(each, rows[n], fixes.get(n, ())),
-            fixed_rows=tuple(fixed.get(row.name, row) for row in rows[n]),
+        ApplicationFixes(
+            application,
+            own[application],
+            fixed_rows=tuple(fixed.get(row.name, row) for row in own[application]),
+            fixes=tuple(each for each in fixes.get(number, ()) if not each.question),
+            questions=tuple(each for each in fixes.get(number, ()) if each.question),
         )
-        for n, each in enumerate(cluster.applications)
+        for number, application in enumerate(own)
     ]
 
 
@@ -221,24 +236,3 @@ def _extrapolated(new: Outcome, old: Outcome, whole: Outcome) -> Outcome:
         if new.seconds + more > 0:
             return attrs.evolve(new, seconds=new.seconds + more, partly_seconds=new.partly_seconds + more)
     return new
-
-
-def application_result(
-    application: Application, rows: tuple[ServiceResult, ...], found: Sequence[ProposedFix] = ()
-) -> ApplicationResult:
-    """The result of an application whose fixes are yet to be confirmed."""
-    single = (each for each in application.workloads if replicas_of(each) == 1)
-    return ApplicationResult(
-        rows=rows,
-        fixed_rows=rows,
-        fixes=tuple(each for each in found if not each.question),
-        questions=tuple(each for each in found if each.question),
-        sources={full_name(each): each.source for each in application.workloads},
-        single_pods={full_name(each): may_run_twice(application, each) for each in single},
-        unprobed={full_name(each) for each in application.workloads if _lacks_only_a_probe(application.written(each))},
-    )
-
-
-def _lacks_only_a_probe(workload: Workload) -> bool:
-    stops_first = getattr(workload, "strategy", "") == "Recreate" or recreated_by(workload)
-    return not stops_first and not any(each.readiness_probe for each in template_of(workload).spec.containers)

@@ -10,10 +10,9 @@ from clusterproof.checker.drill.model.script import EventStep, Script, Site
 from clusterproof.checker.drill.model.scripts import workloads
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT, START, replacement, upgrade
 from clusterproof.checker.drill.model.scripts.workloads import apply_change
-from clusterproof.checker.drill.model.story import Happening
+from clusterproof.checker.drill.model.story import Phrase
 from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
 from clusterproof.models.kubernetes.setup.workloads import Workload
 
@@ -77,8 +76,10 @@ class Event:
         return frozenset({self.kind, *(BY_NAME[self.after].kinds if self.after else ())})
 
 
-_LOSE = EventStep(action=faults.crash_node, tells=Happening.NODE_LOST)
-_BREAK = EventStep(action=faults.break_images, tells=Happening.IMAGES_BREAK)
+_LOSE = EventStep(action=faults.crash_node, tells=Phrase("{0} is lost", "{n} workers are lost"))
+_BREAK = EventStep(action=faults.break_images, tells=Phrase("new pods no longer start"))
+_STOP = EventStep(action=faults.stop_control_plane, tells=Phrase("the control plane stops"))
+_START = EventStep(action=faults.start_control_plane, tells=Phrase("the control plane is back"))
 
 EVENTS: tuple[Event, ...] = (
     Event(
@@ -102,7 +103,7 @@ EVENTS: tuple[Event, ...] = (
         kind=Kind.CRASH,
         heading=("container", "crashes"),
         says="a container crashes",
-        scripts=lambda _: [(EventStep(action=faults.crash_container, tells=Happening.CONTAINER_CRASHES),)],
+        scripts=lambda _: [(workloads.CRASH,)],
         strikes="pod",
     ),
     Event(
@@ -153,16 +154,7 @@ EVENTS: tuple[Event, ...] = (
         kind=Kind.CONTROL_PLANE,
         heading=("control", "plane"),
         says="the control plane is away for 10 minutes",
-        scripts=lambda _: [
-            (
-                EventStep(action=faults.stop_control_plane, tells=Happening.CONTROL_PLANE_STOPS),
-                EventStep(
-                    action=faults.start_control_plane,
-                    after_seconds=CONTROL_PLANE_SECONDS,
-                    tells=Happening.CONTROL_PLANE_BACK,
-                ),
-            )
-        ],
+        scripts=lambda _: [(_STOP, attrs.evolve(_START, after_seconds=CONTROL_PLANE_SECONDS))],
     ),
     Event(
         name="node-replacement",
@@ -231,8 +223,11 @@ CHANGE = Event(
 BY_NAME: Mapping[str, Event] = {event.name: event for event in (*EVENTS, CHANGE)}
 
 
-def with_place(events: Sequence[Event], nodes: Sequence[str], zone: str) -> Sequence[Event]:
-    """Name the nodes or the zone to which the user limits the events."""
+def with_place(events: Sequence[Event], nodes: Sequence[str], zone: str, zones: int) -> Sequence[Event]:
+    """Name the nodes or the zone to which the user limits the events. Otherwise say how many zones there are."""
+    if not (nodes or zone):
+        lost = f"one of {zones} zones is lost"
+        return [attrs.evolve(each, says=lost) if each.kind is Kind.ZONE_LOSS and zones else each for each in events]
     worker = " or ".join(nodes) or f"a worker of {zone}"
     named = f"{' and '.join(nodes)} {'are' if nodes[1:] else 'is'} drained and rebooted"
     drained = named if nodes else f"the workers of {zone} are drained and rebooted in turn"
@@ -242,11 +237,4 @@ def with_place(events: Sequence[Event], nodes: Sequence[str], zone: str) -> Sequ
         "worker-lost": {"says": f"{worker} is lost"},
         "zone-lost": {"says": f"{zone} is lost"},
     }
-    return [attrs.evolve(each, **changes.get(each.name, {})) for each in events] if nodes or zone else events
-
-
-def with_zone_count(nodes: Sequence[NodeSpec], events: Sequence[Event]) -> tuple[Event, ...]:
-    """Add the number of zones to the sentence of the event that loses one."""
-    zones = len(zones_of(nodes))
-    lost = f"one of {zones} zones is lost"
-    return tuple(attrs.evolve(each, says=lost) if each.kind is Kind.ZONE_LOSS and zones else each for each in events)
+    return [attrs.evolve(each, **changes.get(each.name, {})) for each in events]

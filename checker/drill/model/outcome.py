@@ -8,7 +8,6 @@ from enum import Enum
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.placement import Placement
 from clusterproof.checker.drill.model.story import Line, Reason, Scene
 from clusterproof.data_classes import frozen
 
@@ -37,6 +36,32 @@ class Grade(Enum):
     NO_ANSWER = "no answer"
 
 
+class Source(Enum):
+    """The source of a placement."""
+
+    REAL = "real"
+    WORST = "worst"
+    RANDOM = "random"
+
+
+@frozen
+class Placement:
+    """One way to decide what Kubernetes leaves open: the order in which pods are scheduled, and ties between nodes."""
+
+    source: Source
+    number: int = 0
+    """The seed of a random placement. For the worst placement, 0 prefers the last nodes, and others the first."""
+
+    @property
+    def is_first(self) -> bool:
+        """Whether it gets every event, and is also struck where no Service loses too many pods."""
+        return self.source is not Source.RANDOM and not self.number
+
+
+WITH_SIZES = Placement(Source.WORST, 2)
+"""A worst placement that keeps the sizes of the nodes, even where the others ignore them."""
+
+
 @frozen
 class Origin:
     """The run that an outcome comes from, so that it can be played again."""
@@ -46,6 +71,11 @@ class Origin:
     """Each event since the cluster was deployed, with the number of its strike."""
     spare_names: int = 0
     """See `DrilledCluster.spare_names`."""
+
+    @property
+    def event(self) -> str:
+        """The name of the last event, whose outcome it is."""
+        return self.path[-1][0]
 
 
 @frozen

@@ -76,8 +76,6 @@ class Present:
     """The time of the state. Ages count up to it."""
     is_dated: bool = False
     """Whether that time is known. Otherwise it is the latest one in a dump, which may have been taken much later."""
-    min_startup_seconds: int = 0
-    """The start-up time that the user has set for all workloads. A longer one that real pods show counts more."""
     is_exact: bool = False
     """False if the user asks for a healthy cluster: then the state gives only the nodes of the pods."""
     has_placement: bool = False

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-
 import attrs
-from attrs import Factory
 
-from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
+from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.traffic import Sender
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
-from clusterproof.models.kubernetes.explain.catalogue.target import Evidence
 
 
 @frozen(kw_only=True)
@@ -60,22 +56,3 @@ class MissingPause(Fix):
     failing_seconds: int
     pause_seconds: int
     """The proposed pause."""
-
-
-@frozen(kw_only=True)
-class ApplicationResult:
-    """The rows of one application before and after its fixes."""
-
-    rows: tuple[ServiceResult, ...]
-    """The rows of its Services, workloads and addresses."""
-    fixed_rows: tuple[ServiceResult, ...]
-    """The same rows with all `fixes` applied."""
-    fixes: tuple[ProposedFix, ...] = ()
-    sources: Mapping[str, api.Source] = Factory(dict)
-    """The file and line of each workload."""
-    single_pods: Mapping[str, Evidence] = Factory(dict)
-    """The workloads that have one pod, each with what is known about a second one."""
-    unprobed: Collection[str] = ()
-    """The workloads whose releases would keep the old pods until the new ones answer, if they had a readiness probe."""
-    questions: tuple[ProposedFix, ...] = ()
-    """Fixes that help but may do harm, so the user has to decide. `fixed_rows` does not include them."""

@@ -9,11 +9,11 @@ from attrs import Factory
 
 from clusterproof import Action
 from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.model.story import Happening
-from clusterproof.checker.drill.model.transition import Transition
+from clusterproof.checker.drill.model.story import Phrase
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api import ConfigMap
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.setup.workloads import Workload
 from clusterproof.models.kubernetes.state import Cluster
@@ -49,7 +49,7 @@ class EventStep:
     """Whether it waits until nothing else happens."""
     is_optional: bool = False
     """Whether it is left out if it is not possible when it is due."""
-    tells: Happening | None = None
+    tells: Phrase | None = None
     """Its clause in a story; None if stories leave it out."""
 
     def on(self, *arguments: Hashable) -> EventStep:
@@ -58,6 +58,38 @@ class EventStep:
 
 
 Script = tuple[EventStep, ...]
+
+
+@frozen(kw_only=True)
+class Wave:
+    """The workloads that are deleted and applied at one instant, by their full names."""
+
+    deleted: tuple[str, ...] = ()
+    applied: tuple[str, ...] = ()
+    waits_for: tuple[str, ...] = ()
+    """The workloads of earlier waves that have to be healthy first."""
+
+
+@frozen(kw_only=True)
+class Transition:
+    """The way from one version of the workloads to the next, which the event `change` plays.
+
+    It has what differs at first from the workloads of a cluster, which are the new and the deleted ones.
+    The Services are those of the new version from the start, because a selector takes effect at once.
+    """
+
+    running: Mapping[str, Workload]
+    """The old version of each applied workload. A new workload has none."""
+    restarted: frozenset[str]
+    """The applied workloads whose template changes."""
+    config_maps: tuple[ConfigMap, ...]
+    """The ConfigMaps that the running pods have read."""
+    waves: tuple[Wave, ...]
+
+    @property
+    def applied(self) -> set[str]:
+        """The workloads of all waves that are not only deleted."""
+        return {name for wave in self.waves for name in wave.applied}
 
 
 @frozen(kw_only=True)

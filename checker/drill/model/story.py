@@ -7,7 +7,7 @@ from typing import Any
 
 from attrs import Factory
 
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -18,74 +18,20 @@ EVENT = "event"
 """The kind of a reference to an event."""
 
 
-@unique
-class Happening(Enum):
-    """The kind of a clause in a story, with its words, and those for {n} at once. {0} is its first object."""
+@frozen
+class Phrase:
+    """The template of a clause in a story. {0} is its first object."""
 
-    # How the story begins
-    AFTER_EVENT = "after {a} {0}"
-    NEEDS = "{0} needs {1} ({evidence})"
-    WHICH_NEEDS = "which needs {1} ({evidence})"
-    THROUGH_PROXY = "its requests pass the proxy {0}"
-    BEFORE = "before"
-    # The steps of scripts
-    NODE_LOST = "{0} is lost", "{n} workers are lost"
-    NODE_REBOOTS = "{0} reboots"
-    NODE_BACK = "{0} is back"
-    NODE_DRAINED = "{0} is drained", "{n} workers are drained"
-    NODE_EXCLUDED = "{0} is taken out of load balancers", "the old workers are taken out of load balancers"
-    NODE_SHUT_DOWN = "{0} is shut down"
-    CONTROL_PLANE_STOPS = "the control plane stops"
-    CONTROL_PLANE_BACK = "the control plane is back"
-    REGISTRY_STOPS = "the registry stops answering"
-    REGISTRY_BACK = "the registry is back"
-    IMAGES_BREAK = "new pods no longer start"
-    RELEASED = "a new release is rolled out"
-    RECREATED = "the release deletes the workload to create it anew"
-    CHANGE_APPLIED = "the change is applied"
-    PRUNED = "the old workload is deleted"
-    SCALED_DOWN = "its autoscaler removes a pod"
-    CONTAINER_CRASHES = "a container of {0} crashes"
-    POD_LOST = "its pod is lost", "its {n} pods are lost"
-    POD_FORCED = (
-        "the drain has waited too long and deletes its pod",
-        "the drain has waited too long and deletes {n} pods",
-    )
-    # The reactions of the cluster
-    NODE_NOTICED = "the cluster notices that {0} is gone", "the cluster notices that {n} workers are gone"
-    POD_EVICTED = "its pod is evicted", "its {n} pods are evicted"
-    POD_OUT_OF_MEMORY = "its worker runs out of memory and evicts its pod"
-    POD_PREEMPTS = "{0} has a higher priority and preempts it", "pods with a higher priority preempt it"
-    POD_DELETED = "its pod is deleted", "its {n} pods are deleted"
-    POD_STOPPED = "an old pod is stopped", "{n} old pods are stopped"
-    POD_STARTS = "a new pod starts", "{n} new pods start"
-    POD_READY = "a pod is ready", "{n} pods are ready"
-    CONTAINER_KILLED = "a failed probe restarts its container", "failed probes restart its containers"
-    CONTAINER_RESTARTS = "it is started again", "{n} containers are started again"
-    LATE_PROBE = "a readiness probe succeeds for the first time"
-    NEED_GOES = "{0}, which it needs, stops answering", "{n} Services that it needs stop answering"
-    NEED_BACK = "{0} answers again", "{n} Services that it needs answer again"
-    OTHER_REACTION = "the cluster reacts"
-    # The beginning and the end of an outage
-    STOPS_ANSWERING = "{0} stops answering"
-    ANSWERS_AGAIN = "{0} answers again"
-    SOME_FAIL = "some requests to {0} fail"
-    ALL_ANSWERED = "every request to {0} is answered again"
-    QUORUM_LOST = "{0} loses its quorum"
-    QUORUM_BACK = "{0} has its quorum again"
-    STOPS_RUNNING = "no pod of {0} runs"
-    RUNS_AGAIN = "{0} runs again"
-    STANDSTILL = "nothing more happens"
-
-    def __init__(self, of_one: str, of_several: str = "") -> None:
-        self.of_one, self.of_several = of_one, of_several or of_one
+    of_one: str
+    of_several: str = ""
+    """The template if it happens {n} times at once, where that differs."""
 
 
 @frozen
 class Clause:
     """One thing that happens at an instant, to one object or to several."""
 
-    kind: Happening
+    phrase: Phrase
     about: tuple[Ref, ...] = ()
     count: int = 1
     """How often it happens at this instant."""
@@ -200,3 +146,24 @@ class Reason:
 
 
 ACT = Reason(Why.ACT)
+
+
+@frozen
+class Cut:
+    """What certainly never works: a policy blocks a connection, an object is gone, or a probe kills every start."""
+
+    client: str
+    """The full name of the workload, or the address."""
+    purpose: Purpose
+    why: Reason
+    service: str = ""
+    """For an address, the one Service that it cannot reach; empty for all."""
+
+
+@frozen
+class Defect:
+    """A problem that a subject has in the deployed cluster, before any event."""
+
+    is_down: bool
+    """Whether it does not answer at all. Otherwise only some of its pods do not run."""
+    why: Reason

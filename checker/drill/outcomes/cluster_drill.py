@@ -5,11 +5,11 @@ from collections.abc import Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, Event, Kind
-from clusterproof.checker.drill.model.outcome import Origin, Outcome, ServiceResult
-from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
+from clusterproof.checker.drill.model.outcome import WITH_SIZES, Origin, Outcome, Placement, ServiceResult, Source
 from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.outcomes.merging import Merging
 from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
+from clusterproof.checker.drill.plan.invented import Invented
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects
@@ -72,8 +72,8 @@ class Drill:
 
     def _play(self, player: Player, placements: Sequence[Placement], into: Merging) -> None:
         tasks = [each for placement in placements for each in _assignments(player.cluster, into.events, placement)]
-        results = self.runner.results(player.play, tasks, "simulations")
-        into.missing.update(name for number, each in enumerate(tasks) if number not in results for name in each.wanted)
+        results = dict(self.runner.results(player.play, tasks, "simulations"))
+        into.missing.update(name for each in tasks if each not in results for name in each.wanted)
         for result in results.values():
             into.add(result)
 
@@ -136,9 +136,26 @@ def with_scenes(player: Player, rows: Mapping[str, ServiceResult], runner: Runne
                 runs.setdefault(outcome.origin, {})[row.name] = outcome
     tasks = sorted(runs.items(), key=lambda each: repr(each[0]))
     found = dict(rows)
-    for number, scenes in runner.results(player.scenes, tasks, "pictures").items():
-        event = tasks[number][0].path[-1][0]
+    for (origin, _), scenes in runner.results(player.scenes, tasks, "pictures"):
+        event = origin.event
         for name, own in scenes.items():
             outcome = attrs.evolve(found[name].outcomes[event], scenes=own)
             found[name] = attrs.evolve(found[name], outcomes={**found[name].outcomes, event: outcome})
     return found
+
+
+def with_feared(cluster: DrilledCluster, rows: Mapping[str, ServiceResult], drill: Drill) -> dict[str, ServiceResult]:
+    """Set `Outcome.feared` by drilling the applications that use an invented fact again, with its likely value."""
+    found = dict(rows)
+    affected = tuple(one for one in cluster.applications if any(map(cluster.invented.of, one.workloads)))
+    worst = attrs.evolve(drill, placements=drill.placements or 0)  # random ones would only tell how often
+    likely = worst.rows(attrs.evolve(cluster, applications=affected, invented=Invented())) if affected else None
+    for name, other in (likely or {}).items():
+        outcomes = {event: _compared(each, other.outcomes[event]) for event, each in rows[name].outcomes.items()}
+        found[name] = attrs.evolve(rows[name], outcomes=outcomes)
+    return found
+
+
+def _compared(certain: Outcome, likely: Outcome) -> Outcome:
+    is_worse = likely.seconds > certain.seconds or (likely.stuck is not None and certain.stuck is None)
+    return attrs.evolve(certain, feared=likely) if likely.is_outage and is_worse else certain

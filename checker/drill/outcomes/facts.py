@@ -1,26 +1,31 @@
 """Reads the facts about each subject from a run. This is the only place where an outage passes to a caller."""
 
+from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import Enum, auto
 
 import attrs
 
-from clusterproof.checker.drill.model.cuts import Defect
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, Stuck, permanent_outage
-from clusterproof.checker.drill.model.story import ACT, Reason, Why
+from clusterproof.checker.drill.model.present import Eviction
+from clusterproof.checker.drill.model.story import ACT, Defect, Premise, Reason, Why
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.obstacles import (
     why_lacking,
     why_never_answered,
     why_not_ready,
     why_pending,
+    why_unscheduled,
     workloads_lacking_pods,
 )
-from clusterproof.checker.drill.simulate.premises import defect_with_premise, with_premise
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
+from clusterproof.checker.search.simulator.simulator import Taken
+from clusterproof.models.kubernetes.components import eviction_manager
 from clusterproof.models.kubernetes.components.endpoints import Availability
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
+from clusterproof.models.kubernetes.state.names import PodId
 
 UNNOTICED_SECONDS = 60
 """Nobody sends requests to a workload without a Service, so a gap up to this length is no outage."""
@@ -169,8 +174,43 @@ def defects_of(world: World) -> dict[str, Defect]:
     for name, subject in world.subjects.items():
         if subject.availability(world.state) is Availability.NONE_ANSWERED:
             why = found[name].why if name in found else why_never_answered(world.part(subject.workloads), subject)
-            found[name] = Defect(True, defect_with_premise(why, world, subject.workloads))
+            found[name] = Defect(True, _defect_with_premise(why, world, subject.workloads))
         elif name not in found and subject.running(world.state) < (subject.pods or 0):
             why = why_lacking(world.part(subject.workloads))
-            found[name] = Defect(False, defect_with_premise(why, world, subject.workloads))
+            found[name] = Defect(False, _defect_with_premise(why, world, subject.workloads))
     return found
+
+
+def with_premise(why: Reason, world: World, workloads: Collection[str]) -> Reason:
+    """An obstacle or a remedy of some workloads, with the assumption that it rests on, which reports must name."""
+    specs = (template_of(each).spec for each in world.cluster.site.workloads if full_name(each) in workloads)
+    containers = (each for spec in specs for each in spec.containers)
+    if why.kind in (Why.ROLL_BACK, Why.ROLL_BACK_AND_DELETE) and not any(each.ports for each in containers):
+        return attrs.evolve(why, premise=Premise.PORT)
+    cause, scope = why.obstacle or why, world.sim.scope
+    if cause.kind not in (Why.NOT_MOUNTED, Why.DELETE_NODE) and "volumes" not in cause.data:
+        return why
+    pods = world.pods_behind(workloads)
+    volumes = (scope.volumes[v] for each in scope.claims.values() if pods.intersection(each.pods) for v in each.volumes)
+    return attrs.evolve(why, premise=Premise.DISK) if any(v.attached and not v.given for v in volumes) else why
+
+
+def _defect_with_premise(why: Reason, world: World, workloads: Collection[str]) -> Reason:
+    """The same for pods that do not run before any event. Only a dump shows that what they wait for is missing."""
+    part, cluster = world.part(workloads), world.cluster
+    if pending := why_unscheduled(part):
+        open_fields = ("volumes", "affinity.podAffinity", *(() if cluster.labels_known else ("node",)))
+        is_open = not cluster.present.has_placement and any(field.startswith(open_fields) for field in pending.data)
+        return attrs.evolve(why, premise=Premise.NO_OTHERS if is_open else None)
+    obstacle = why_pending(part) or why
+    return attrs.evolve(why, premise=with_premise(obstacle, world, workloads).premise)
+
+
+def evictions_in(history: Sequence[Taken], event: str, workload_of: Mapping[PodId, str]) -> list[Eviction]:
+    """The evictions for lack of memory among some steps: the first of each workload, with their number."""
+    steps = (each.arguments for each in history if each.action is eviction_manager.evict_pod)
+    victims = [(workload_of.get(p), n) for n, p in steps]
+    times, nodes = Counter(name for name, _ in victims), dict(reversed(victims))
+    return [
+        Eviction(workload=name, event=event, node=nodes[name], times=count) for name, count in times.items() if name
+    ]

@@ -7,11 +7,9 @@ from collections.abc import Collection, Mapping, Sequence
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.cuts import Defect
-from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, ServiceResult
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, Placement, ServiceResult, Source
 from clusterproof.checker.drill.model.present import Eviction
-from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.story import Defect, Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, Fact
 from clusterproof.checker.drill.simulate.calls import Share

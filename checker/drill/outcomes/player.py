@@ -9,26 +9,22 @@ from functools import cached_property
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
-from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Origin, Outcome
-from clusterproof.checker.drill.model.placement import WITH_SIZES, Placement, Source
+from clusterproof.checker.drill.model.outcome import FOREVER, WITH_SIZES, Origin, Outcome, Placement, Source
 from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
-from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes, defects_of
+from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes, defects_of, evictions_in
 from clusterproof.checker.drill.outcomes.merging import PlacementResult
-from clusterproof.checker.drill.outcomes.renaming import Renaming, quotes_the_model
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
+from clusterproof.checker.drill.outcomes.twins import twins_in, with_twins
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.drill.simulate.present import evictions_in
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
-from clusterproof.checker.drill.simulate.twins import twins_in
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
 from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
-from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 
 MANY_NEIGHBOURS = 8
@@ -98,7 +94,7 @@ class Player:
     def play(self, assignment: Assignment) -> PlacementResult:
         """The facts of an assignment. It is played again with more pod names if it runs out of them."""
         is_shared = _may_ignore_sizes(assignment.placement) and self._twins
-        if is_shared and (found := _copied(self._without_twins.play(assignment), self._twins)):
+        if is_shared and (found := with_twins(self._without_twins.play(assignment), self._twins)):
             return found
         for spare_names in SPARE_NAMES[:-1]:
             with suppress(OutOfIdsError):
@@ -135,30 +131,13 @@ class Player:
         origin, outcomes = task
         try:
             world, script = self.before(origin)
-            return scenes_of(world, BY_NAME[origin.path[-1][0]], script, outcomes)
+            return scenes_of(world, BY_NAME[origin.event], script, outcomes)
         except LimitError:
             return {}
 
 
 def _may_ignore_sizes(placement: Placement) -> bool:
     return placement.source is Source.WORST and placement != WITH_SIZES
-
-
-def _copied(found: PlacementResult, twins: Mapping[Application, Application]) -> PlacementResult | None:
-    """Add the facts of twins to those of the others; None if a copy would lack an explanation."""
-    facts = grouped((key[0], (key, outcome)) for key, outcome in found.outcomes.items())
-    for twin, like in twins.items():
-        renaming = Renaming(like, twin)
-        for key, outcome in (each for name in renaming.names for each in facts.get(name, ())):
-            if key[0] in found.defects or quotes_the_model(outcome):
-                return None
-            copy = renaming.names[key[0]], *key[1:]
-            found.outcomes[copy] = renaming.outcome(outcome)
-            for outages in (found.unavoidable, found.at_once):
-                outages.update(
-                    (copy, grade) for grade in (Grade.DOWN, Grade.NEVER, Grade.UNFINISHED) if (key, grade) in outages
-                )
-    return found
 
 
 def _raise_for_more_names(limit: LimitError | None, spare_names: int) -> None:

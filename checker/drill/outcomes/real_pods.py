@@ -6,8 +6,7 @@ from functools import partial
 import attrs
 
 from clusterproof.checker.drill.model.events import BY_NAME
-from clusterproof.checker.drill.model.outcome import HOUR
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.outcome import HOUR, Placement, Source
 from clusterproof.checker.drill.model.present import Drain, Hang
 from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.drill.model.scripts.nodes import drain

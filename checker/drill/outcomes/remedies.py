@@ -13,12 +13,12 @@ from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import Origin, ServiceResult
 from clusterproof.checker.drill.model.script import EventStep, Script
 from clusterproof.checker.drill.model.story import ACT, Reason, Why
+from clusterproof.checker.drill.outcomes.facts import with_premise
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.obstacles import why_down, why_unscheduled
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.drill.simulate.premises import with_premise
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
@@ -59,7 +59,7 @@ def with_remedies(
     )
     tasks = sorted(((origin, [*dict.fromkeys(own)]) for origin, own in runs.items()), key=lambda each: repr(each[0]))
     tried = partial(_tried, Player(attrs.evolve(cluster, tries_remedies=True)))
-    found = {tasks[number][0]: each for number, each in runner.results(tried, tasks, "remedies").items()}
+    found = {origin: each for (origin, _), each in runner.results(tried, tasks, "remedies")}
 
     def repaired(row: ServiceResult) -> ServiceResult:
         remedies = {event: found.get(origin, {}).get(goal, ACT) for event, origin, goal in goals(row)}
@@ -76,7 +76,7 @@ def _tried(player: Player, task: tuple[Origin, Sequence[_Goal]]) -> dict[_Goal, 
     try:
         world, script = player.before(origin)
         pods = {each.name: world.subjects[each.name].running(world.state) for each in goals}
-        world.play(event := BY_NAME[origin.path[-1][0]], script, {}).require_end()
+        world.play(event := BY_NAME[origin.event], script, {}).require_end()
     except LimitError:
         return {}
 
@@ -148,7 +148,7 @@ def _delete_webhooks(world: World) -> None:
             each.exists = False
 
     world.sim.edit(delete)
-    world.follow(())
+    world.follow()
 
 
 def _bring_back(nodes: Sequence[NodeId], world: World) -> None:

@@ -7,7 +7,7 @@ import attrs
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.drill.model.script import Script
-from clusterproof.checker.drill.model.story import Clause, Happening, Scene
+from clusterproof.checker.drill.model.story import Clause, Phrase, Scene
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.outcomes.story import Moment, moments
 from clusterproof.checker.drill.simulate.subjects import Subject
@@ -15,6 +15,7 @@ from clusterproof.checker.drill.simulate.world import World
 from clusterproof.models.kubernetes.explain.picture import Picture, picture
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 
+_READY = Phrase("a pod is ready", "{n} pods are ready")
 MAX_NODES = 8
 """A larger cluster is shown without the nodes that have none of the pods."""
 
@@ -59,11 +60,11 @@ def scenes_of(
 
 def _scenes(before: Picture, instants: Sequence[tuple[Moment, Picture]]) -> tuple[Scene, ...]:
     begins = next(each.seconds for each, _ in instants if each.clauses)
-    scenes = [Scene(0, (Clause(Happening.BEFORE),), before)]
+    scenes = [Scene(0, (Clause(Phrase("before")),), before)]
     for each, shown in instants:
         if each.seconds >= begins and (each.clauses or shown != scenes[-1].picture):
             struck = any(step.action is not None and step.action.fault for step in each.steps)
-            filler = Clause(Happening.POD_READY, count=each.ready) if each.ready else Clause(Happening.OTHER_REACTION)
+            filler = Clause(_READY, count=each.ready) if each.ready else Clause(Phrase("the cluster reacts"))
             scenes.append(Scene(each.seconds - begins, each.clauses or (filler,), shown, struck))
     return tuple(scenes)
 

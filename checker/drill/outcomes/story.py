@@ -3,12 +3,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome
-from clusterproof.checker.drill.model.story import EVENT, Clause, Happening, Line
+from clusterproof.checker.drill.model.story import EVENT, Clause, Line, Phrase
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.simulate.calls import Call
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import Span
 from clusterproof.checker.drill.simulate.world import Run, World
+from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
 from clusterproof.checker.search.simulator.simulator import Taken
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -24,23 +25,30 @@ _NOTICED, _EVICTED, _PREEMPTED = "node-lifecycle.mark_unreachable", "kubectl.evi
 _KILLED = "kubelet.kill_unhealthy_container"
 _STARTS = ("kubelet.start_container", "kubelet.restart_container")
 _READY = ("application.listen", "kubelet.become_ready")
-_REACTIONS: Mapping[str, Happening] = {
-    _NOTICED: Happening.NODE_NOTICED,
-    _EVICTED: Happening.POD_EVICTED,
-    "eviction-manager.evict_pod": Happening.POD_OUT_OF_MEMORY,
-    _PREEMPTED: Happening.POD_PREEMPTS,
-    _KILLED: Happening.CONTAINER_KILLED,
-    "dependency.go_away": Happening.NEED_GOES,
-    "dependency.come": Happening.NEED_BACK,
-    "taint-eviction.delete": Happening.POD_DELETED,
-    "replicaset-controller.delete_pod": Happening.POD_STOPPED,
-    "statefulset-controller.delete_pod": Happening.POD_STOPPED,
-    "daemonset-controller.delete_pod": Happening.POD_STOPPED,
-    "kubelet.restart_container": Happening.CONTAINER_RESTARTS,
-    "kubelet.start_container": Happening.POD_STARTS,
+_STOPPED = Phrase("an old pod is stopped", "{n} old pods are stopped")
+_REACTIONS: Mapping[str, Phrase] = {
+    _NOTICED: Phrase("the cluster notices that {0} is gone", "the cluster notices that {n} workers are gone"),
+    _EVICTED: Phrase("its pod is evicted", "its {n} pods are evicted"),
+    "eviction-manager.evict_pod": Phrase("its worker runs out of memory and evicts its pod"),
+    _PREEMPTED: Phrase("{0} has a higher priority and preempts it", "pods with a higher priority preempt it"),
+    _KILLED: Phrase("a failed probe restarts its container", "failed probes restart its containers"),
+    "dependency.go_away": Phrase("{0}, which it needs, stops answering", "{n} Services that it needs stop answering"),
+    "dependency.come": Phrase("{0} answers again", "{n} Services that it needs answer again"),
+    "taint-eviction.delete": Phrase("its pod is deleted", "its {n} pods are deleted"),
+    "replicaset-controller.delete_pod": _STOPPED,
+    "statefulset-controller.delete_pod": _STOPPED,
+    "daemonset-controller.delete_pod": _STOPPED,
+    "kubelet.restart_container": Phrase("it is started again", "{n} containers are started again"),
+    "kubelet.start_container": Phrase("a new pod starts", "{n} new pods start"),
 }
 """The actions of the cluster that explain an outage."""
-_BEGINNINGS = (Happening.STOPS_ANSWERING, Happening.QUORUM_LOST, Happening.STOPS_RUNNING)
+_NO_ANSWERS = Phrase("{0} stops answering"), Phrase("{0} answers again")
+_NO_QUORUM = Phrase("{0} loses its quorum"), Phrase("{0} has its quorum again")
+_NO_PODS = Phrase("no pod of {0} runs"), Phrase("{0} runs again")
+_BEGINNINGS = _NO_ANSWERS[0], _NO_QUORUM[0], _NO_PODS[0]
+_FORCED = Phrase(
+    "the drain has waited too long and deletes its pod", "the drain has waited too long and deletes {n} pods"
+)
 
 
 @frozen
@@ -61,7 +69,7 @@ def story_of(found: RunOutcomes, name: str, fact: Fact, outcome: Outcome, earlie
     told = [each for each in moments(found, stretches, outcome) if each.clauses]
     lines = [Line(each.seconds - told[0].seconds, each.clauses) for each in told]
     if earlier:
-        lines[0] = Line(0, (Clause(Happening.AFTER_EVENT, (Ref(EVENT, earlier),)), *lines[0].clauses))
+        lines[0] = Line(0, (Clause(Phrase("after {a} {0}"), (Ref(EVENT, earlier),)), *lines[0].clauses))
     others = dict.fromkeys(other for other, _ in stretches if other != name)
     return *(line for other in others for line in _way(calls.of[name][other])), *_shortened(lines)
 
@@ -69,14 +77,14 @@ def story_of(found: RunOutcomes, name: str, fact: Fact, outcome: Outcome, earlie
 def _way(call: Call) -> Iterator[Line]:
     """The lines that say why a subject needs another one."""
     if call.proxy:
-        yield Line(0, (Clause(Happening.THROUGH_PROXY, (Ref.named(call.proxy),)),))
-    kinds = (Happening.NEEDS, *[Happening.WHICH_NEEDS] * len(call.path))
-    needs = (
-        Clause(kind, (Ref.named(each.workload), Ref.named(each.service)), evidence=each)
-        for kind, each in zip(kinds, call.path, strict=False)
-    )
+        yield Line(0, (Clause(Phrase("its requests pass the proxy {0}"), (Ref.named(call.proxy),)),))
     if call.path:
-        yield Line(0, tuple(needs))
+        yield Line(0, tuple(_need(each, "which" if number else "{0}") for number, each in enumerate(call.path)))
+
+
+def _need(need: Dependency, who: str) -> Clause:
+    about = Ref.named(need.workload), Ref.named(need.service)
+    return Clause(Phrase(who + " needs {1} ({evidence})"), about, evidence=need)
 
 
 def moments(found: RunOutcomes, stretches: Sequence[tuple[str, Span]], outcome: Outcome) -> list[Moment]:
@@ -85,9 +93,9 @@ def moments(found: RunOutcomes, stretches: Sequence[tuple[str, Span]], outcome: 
     edges: dict[int, list[Clause]] = {}
     for name, span in (each for each in stretches if each[0] in world.subjects):
         subject, needed = world.subjects[name], found.own[name].fails_with
-        for seconds, kind in zip((span.begins, span.ends), _edges(subject, outcome), strict=False):
+        for seconds, phrase in zip((span.begins, span.ends), _edges(subject, outcome), strict=False):
             if seconds != FOREVER:
-                edges.setdefault(int(seconds), []).append(Clause(kind, (subject.ref,)))
+                edges.setdefault(int(seconds), []).append(Clause(phrase, (subject.ref,)))
         last = span.begins if needed and span.ends == FOREVER else span.ends  # a crash loop never ends
         numbers |= {
             n for n in _steps_about(run, subject, span, world, needed) if run.history[n].time - run.began <= last
@@ -95,25 +103,23 @@ def moments(found: RunOutcomes, stretches: Sequence[tuple[str, Span]], outcome: 
     instants: dict[int, list[Taken]] = {seconds: [] for seconds in edges}
     for step in _first_kill_only([run.history[number] for number in sorted(numbers)]):
         instants.setdefault(step.time - run.began, []).append(step)
-    kinds = {**_REACTIONS, **{str(step.action): step.tells for step in run.script if step.tells}}
-    kinds |= {"user.delete_pod": Happening.POD_FORCED} if any(step.forces for step in run.script) else {}
+    phrases = {**_REACTIONS, **{str(step.action): step.tells for step in run.script if step.tells}}
+    phrases |= {"user.delete_pod": _FORCED} if any(step.forces for step in run.script) else {}
     told: list[Moment] = []
     for seconds, steps in sorted(instants.items()):
         is_late = seconds == stretches[-1][1].ends and not outcome.stuck and _waited_for_probe(told, steps, seconds)
-        late = [Clause(Happening.LATE_PROBE)] if is_late else []
-        told.append(Moment(seconds, (*_clauses(steps, kinds, world), *late, *edges.get(seconds, ())), steps))
+        late = [Clause(Phrase("a readiness probe succeeds for the first time"))] if is_late else []
+        told.append(Moment(seconds, (*_clauses(steps, phrases, world), *late, *edges.get(seconds, ())), steps))
     return told
 
 
-def _edges(subject: Subject, outcome: Outcome) -> tuple[Happening, ...]:
+def _edges(subject: Subject, outcome: Outcome) -> tuple[Phrase, ...]:
     """What happens at the first and the last instant of an outage."""
-    if not outcome.seconds:
-        return (Happening.STANDSTILL,) if outcome.stuck else (Happening.SOME_FAIL, Happening.ALL_ANSWERED)
-    if subject.takes_requests:
-        return Happening.STOPS_ANSWERING, Happening.ANSWERS_AGAIN
-    if subject.needed > 1:
-        return Happening.QUORUM_LOST, Happening.QUORUM_BACK
-    return Happening.STOPS_RUNNING, Happening.RUNS_AGAIN
+    if outcome.seconds:
+        return _NO_ANSWERS if subject.takes_requests else _NO_QUORUM if subject.needed > 1 else _NO_PODS
+    if outcome.stuck:
+        return (Phrase("nothing more happens"),)
+    return Phrase("some requests to {0} fail"), Phrase("every request to {0} is answered again")
 
 
 def _steps_about(run: Run, subject: Subject, span: Span, world: World, needed: Sequence[str]) -> set[int]:
@@ -150,10 +156,10 @@ def _waited_for_probe(before: Sequence[Moment], steps: Sequence[Taken], seconds:
     return ready and bool(started) and seconds - started[-1] >= LONG_SECONDS
 
 
-def _clauses(steps: Sequence[Taken], kinds: Mapping[str, Happening], world: World) -> Iterator[Clause]:
-    """The clauses for the steps of an instant, one for each action that has a kind."""
-    alike = grouped((str(step.action), step) for step in steps if str(step.action) in kinds)
-    return (Clause(kinds[action], _about(same[0], world), len(same)) for action, same in alike.items())
+def _clauses(steps: Sequence[Taken], phrases: Mapping[str, Phrase], world: World) -> Iterator[Clause]:
+    """The clauses for the steps of an instant, one for each action that has a phrase."""
+    alike = grouped((str(step.action), step) for step in steps if str(step.action) in phrases)
+    return (Clause(phrases[action], _about(same[0], world), len(same)) for action, same in alike.items())
 
 
 def _about(step: Taken, world: World) -> tuple[Ref, ...]:
@@ -170,6 +176,6 @@ def _shortened(lines: Sequence[Line]) -> Sequence[Line]:
     """Keep at most MAX_LINES lines: the first, the last, and those around the beginning of the outage."""
     if len(lines) <= MAX_LINES:
         return lines
-    begin = next((n for n, line in enumerate(lines) if any(each.kind in _BEGINNINGS for each in line.clauses)), 0)
+    begin = next((n for n, line in enumerate(lines) if any(each.phrase in _BEGINNINGS for each in line.clauses)), 0)
     first = min(max(begin - 1, 1), len(lines) - MAX_LINES + 1)
     return [lines[0], *lines[first : first + MAX_LINES - 2], lines[-1]]

@@ -9,11 +9,10 @@ from itertools import islice, product
 
 from attrs import evolve
 
-from clusterproof.checker.drill.model.cuts import Cut
-from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.plan.selecting import selected
+from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service, uses_cluster_dns
+from clusterproof.checker.inputs.clusters.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api

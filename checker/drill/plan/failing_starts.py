@@ -4,8 +4,7 @@ from collections.abc import Iterator
 from itertools import product
 from math import ceil
 
-from clusterproof.checker.drill.model.cuts import Cut
-from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -7,7 +7,6 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.plan.addresses import Address, addresses_by_service
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.checker.drill.plan.leaders import failover_seconds
 from clusterproof.checker.drill.plan.programs import is_load_generator, without_probes_of_sidecars
@@ -15,7 +14,10 @@ from clusterproof.checker.drill.plan.quorums import Quorum, group_of, quorum_of,
 from clusterproof.checker.drill.plan.real_workloads import container_uses, identity_of
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
 from clusterproof.checker.drill.plan.scalers import scalers
-from clusterproof.checker.drill.plan.selecting import (
+from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
+from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.documents import Documents
+from clusterproof.checker.inputs.clusters.selecting import (
     Selecting,
     selected,
     selects,
@@ -23,12 +25,11 @@ from clusterproof.checker.drill.plan.selecting import (
     services_of_members,
     services_of_peers,
 )
-from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
-from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.documents import Documents
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.manifests import by_field
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.traffic import Backend
@@ -37,13 +38,43 @@ from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table,
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.setup.workloads import (
-    FIELDS,
     Workload,
     full_name,
     replicas_of,
     with_each_workload,
     workloads_of,
 )
+
+
+@frozen(kw_only=True)
+class Address:
+    """An address. It is drilled with the application of its first Service."""
+
+    name: str
+    backends: tuple[Backend, ...]
+    workloads: tuple[str, ...]
+    """The full names of the workloads behind its Services, including those of other applications."""
+
+    @property
+    def services(self) -> tuple[str, ...]:
+        """The full names of the Services that share its requests."""
+        return tuple(dict.fromkeys(f"Service/{each.service}" for each in self.backends))
+
+    @property
+    def controllers(self) -> tuple[str, ...]:
+        """The full names of the Services of the proxies on the way."""
+        return tuple(dict.fromkeys(f"Service/{each.controller}" for each in self.backends if each.controller))
+
+
+def addresses_by_service(backends: Iterable[Backend], behind: Mapping[str, Sequence[str]]) -> dict[str, list[Address]]:
+    """The addresses by their first Service. behind: the workloads of each Service that counts, by its full name."""
+    shared = grouped((each.address, each) for each in backends if f"Service/{each.service}" in behind)
+    found: dict[str, list[Address]] = {}
+    for name, own in shared.items():
+        workloads = dict.fromkeys(workload for each in own for workload in behind[f"Service/{each.service}"])
+        address = Address(name=name, backends=tuple(own), workloads=tuple(workloads))
+        found.setdefault(address.services[0], []).append(address)
+    return found
 
 
 @frozen(kw_only=True, eq=False)
@@ -140,12 +171,10 @@ def applications(
     selecting: list[Selecting] = [*services, *written.pod_disruption_budgets]
     chosen = [(by, found) for by in selecting if (found := selected(by, index))]
     component_of = _groups(index, [found for _, found in chosen])
-    groups: dict[str, tuple[list[Workload], list[Selecting]]] = {}
-    for workload in index.workloads:
-        groups.setdefault(component_of[full_name(workload)], ([], []))[0].append(workload)
-    for by, found in chosen:
-        groups[component_of[full_name(found[0])]][1].append(by)
-    users = Counter(name for own, _ in groups.values() for name in {each.metadata.namespace for each in own})
+    members: list[tuple[Workload, Workload | Selecting]] = [(each, each) for each in index.workloads]
+    members += ((found[0], by) for by, found in chosen)
+    groups = grouped((component_of[full_name(workload)], each) for workload, each in members)
+    users = Counter(name for own in groups.values() for name in {each.metadata.namespace for each in own})
     common = Application(
         manifests=written,
         as_written=written,
@@ -160,30 +189,22 @@ def applications(
         documents=Documents.of(manifests, kinds or table_of(), ROLLOUTS),
     )
     related = RelatedObjects(written, nodes)
-    return [_application(common, related, *group) for group in groups.values()]
+    return [_application(common, related, group) for group in groups.values()]
 
 
-def _application(
-    common: Application, related: RelatedObjects, workloads: Sequence[Workload], selecting: Sequence[Selecting]
-) -> Application:
-    """Narrow the application of the whole cluster to some workloads."""
-    kept: dict[str, Any] = {
-        field: tuple(each for each in workloads if isinstance(each, getattr(api, kind)))
-        for field, kind in FIELDS.items()
-    }
-    kept["services"] = tuple(each for each in selecting if isinstance(each, api.Service))
-    kept["pod_disruption_budgets"] = tuple(each for each in selecting if not isinstance(each, api.Service))
-    as_written, simulated = related.around(api.Manifests(**kept))
-    services = tuple(
-        without_idle_side_ports(each, workloads, common.manifests.status.pods) for each in kept["services"]
-    )
+def _application(common: Application, related: RelatedObjects, objects: Sequence[Workload | Selecting]) -> Application:
+    """Narrow the application of the whole cluster to some workloads with their Services and budgets."""
+    own = api.Manifests(**by_field(objects))
+    workloads, (as_written, simulated) = [*workloads_of(own)], related.around(own)
+    services = tuple(without_idle_side_ports(each, workloads, common.manifests.status.pods) for each in own.services)
 
     def prepared(workload: Workload) -> Workload:
         listening = with_undeclared_ports(services, workload, workloads)
         return related.simplifier.simplified(without_probes_of_sidecars(listening))
 
     manifests = with_each_workload(attrs.evolve(simulated, services=services), prepared)
-    return attrs.evolve(common, manifests=manifests, as_written=as_written)
+    scaled = {name: common.scalers[name] for name in map(full_name, workloads) if name in common.scalers}
+    return attrs.evolve(common, manifests=manifests, as_written=as_written, scalers=scaled)
 
 
 def with_addresses(found: Sequence[Application], backends: Iterable[Backend]) -> list[Application]:
@@ -225,12 +246,7 @@ def parts_of(application: Application, ignored: Collection[str]) -> list[Applica
 def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]]) -> dict[str, str]:
     """Map each workload to the representative of its connected component, by full names."""
     names = list(map(full_name, index.workloads))
-    sharing: dict[object, list[str]] = {}
-    for name, workload in zip(names, index.workloads, strict=True):
-        for claim in claims_of(workload):
-            sharing.setdefault(claim, []).append(name)
-        if group := group_of(workload):
-            sharing.setdefault(("quorum", group), []).append(name)
+    sharing = grouped((key, full_name(w)) for w in index.workloads for key in (*claims_of(w), group_of(w)) if key)
     near = ([names[number] for number in (own, *others)] for own, others in enumerate(index.neighbours()))
     together = {name: [name] for name in names}
     for first, *others in (*(map(full_name, each) for each in selected_together), *near, *sharing.values()):

@@ -1,6 +1,6 @@
 """The facts that the drill invents for one input: the access mode of a missing claim, and the labels of assumed nodes.
 
-A drill gives each of them its most harmless value, so that no finding depends on one. `outcomes/feared.py` then tries
+A drill gives each of them its most harmless value, so that no finding depends on one. `with_feared` then tries
 the likely value, and what gets worse becomes a question.
 """
 

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 
 import attrs
 
-from clusterproof.checker.drill.plan.selecting import selected
+from clusterproof.checker.inputs.clusters.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.models.kubernetes import api

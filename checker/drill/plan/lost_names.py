@@ -3,15 +3,12 @@
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
-from enum import Enum
 from functools import cached_property, partial
 
 import attrs
 
-from clusterproof.checker.drill.model.cuts import Cut
-from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.plan.comparison import Change, with_objects
-from clusterproof.checker.drill.plan.mentions import mentions
+from clusterproof.checker.drill.model.story import Cut, Reason, Why
+from clusterproof.checker.drill.plan.comparison import Change, Path, with_objects
 from clusterproof.checker.drill.plan.related_objects import CLAIM
 from clusterproof.checker.drill.plan.simplifying import keys_in
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
@@ -24,6 +21,8 @@ from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
 from clusterproof.models.kubernetes.manifests.filled_keys import keys_written_by, targets_of
+from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
+from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
@@ -37,30 +36,18 @@ _NAMELESS = re.compile(r"(?:^|/)[:@]|[:/](?:$|@)")
 _WITHOUT_A_NAME = (Origin.NAME, Origin.DNS, Origin.WEBHOOK, Origin.REGISTRY, Origin.TRACES)
 """The dependencies for which no setting of the workload names the Service."""
 
-
-class Use(Enum):
-    """What a name is needed for."""
-
-    START = "start"
-    HOST = "host"
-    PORT = "port"
-    PULL = "pull"
-    CERTIFICATE = "certificate"
-    ROUTE = "route"
-    WEBHOOK = "webhook"
-    ACCOUNT = "account"
-    IMAGE = "image"
-    VARIABLE = "variable"
-    MENTION = "mention"
+_NO_REFERENCE = re.compile(r"(?i)label|selector|^(?:metadata\.(?!annotations)|status\.)")
+"""The fields that repeat a name without needing its object."""
 
 
-@frozen(kw_only=True)
+@frozen
 class LostName:
     """An object names another one, or one of its keys, that does not exist after the change."""
 
     user: Ref
     lost: Ref
-    use: Use
+    case: str
+    """What the name is needed for and how it got lost, which selects the wording of the rule `lost-name`."""
     source: Source
     key: str = ""
     """The key of a ConfigMap or Secret, or the port of a Service."""
@@ -68,7 +55,6 @@ class LostName:
     """For a host or a port, the setting that names it."""
     purpose: Purpose | None = None
     """What certainly fails in the pods of the user; None if that is unknown."""
-    existed: bool = True
     is_certain: bool = True
     """False if the object may stay, or if something that was not read may create it."""
 
@@ -103,15 +89,13 @@ def named_by(spec: PodSpec, namespace: str) -> list[Ref]:
 def lost_names(change: Change, request: Request) -> list[LostName]:
     """The names that resolved before a change and do not after it, and the new ones that lead nowhere."""
     names = _Names(change)
+    hosts = [*names.of_hosts(request)]
     found = [*names.of_pods(), *names.of_new_pods(), *names.of_routes(), *names.of_certificates(), *names.of_webhooks()]
-    found += (*names.of_hosts(request), *names.of_ports(request), *names.of_containers())
-    known = {(each.user, each.lost) for each in found}
-    called = {each.lost for each in found if each.use is Use.HOST}
-    for user, lost, field, source in mentions(change, names.gone, names.staying):
+    found += (*hosts, *names.of_ports(request), *names.of_containers())
+    known, called = {(each.user, each.lost) for each in found}, {each.lost for each in hosts}
+    for user, lost, field, source in _mentions(change, names.gone, names.staying):
         if (user, lost) not in known and not (lost in called and user.kind in ("ConfigMap", "Secret")):
-            found.append(
-                LostName(user=user, lost=lost, use=Use.MENTION, source=source, evidence=field, is_certain=False)
-            )
+            found.append(LostName(user, lost, "mention", source, evidence=field, is_certain=False))
     return [*{(each.user, each.lost, each.key, each.purpose): each for each in found}.values()]
 
 
@@ -143,6 +127,11 @@ class _Names:
             if ref not in self.staying
         }
 
+    def _if_gone(self, name: LostName) -> Iterator[LostName]:
+        """The name, if its object leaves. It is only a question if the object may stay."""
+        if name.lost in self.gone:
+            yield name if self.gone[name.lost] else attrs.evolve(name, case="stays", is_certain=False)
+
     def of_pods(self) -> Iterator[LostName]:
         """A Job that does not change has run already."""
         before, after = _keys(self.change.before), _keys(self.change.after)
@@ -151,22 +140,21 @@ class _Names:
         for user, source, spec in pods_in(self.change.after):
             if user not in self.change.new.objects or (user.kind == "Job" and not self._runs_again(user)):
                 continue
-            start = LostName(user=user, lost=user, use=Use.START, source=source, purpose=Purpose.START)
+            start = partial(LostName, user, source=source, purpose=Purpose.START)
             for ref in named_by(spec, user.namespace):
-                if ref in self.gone:
-                    yield attrs.evolve(start, lost=ref, is_certain=self.gone[ref])
+                yield from self._if_gone(start(ref, "start"))
             for each in spec.required_keys:
                 ref = Ref(each.kind, each.name, user.namespace)
                 if ref in after and each.key in before.get(ref, frozenset()) - after[ref]:
-                    yield attrs.evolve(start, lost=ref, key=each.key)
+                    yield start(ref, "key", key=each.key)
                 elif ref in made and each.key not in after[ref] and (user.namespace, each) not in read:
-                    yield attrs.evolve(start, lost=ref, key=each.key, existed=False)
-            if (ref := Ref("ServiceAccount", self.change.kept_account(user), user.namespace)) in self.gone:
-                yield attrs.evolve(start, lost=ref, use=Use.ACCOUNT, is_certain=self.gone[ref])
+                    yield start(ref, "no-key", key=each.key)
+            account = Ref("ServiceAccount", self.change.kept_account(user), user.namespace)
+            yield from self._if_gone(start(account, "account"))
             for secret in items_of(self.change.new.objects[user].written.value(_PULL_SECRETS)):
                 ref = Ref("Secret", str(at(secret, "name")), user.namespace)
                 if self.gone.get(ref):  # the image may be public
-                    yield LostName(user=user, lost=ref, use=Use.PULL, source=source, is_certain=False)
+                    yield LostName(user, ref, "pull", source, is_certain=False)
 
     def of_new_pods(self) -> Iterator[LostName]:
         """The objects that a workload names for the first time, and that nothing is known to create."""
@@ -177,16 +165,15 @@ class _Names:
         for user, source, spec in (each for each in pods_in(change.new.manifests) if each[0] in change.updated):
             for ref in named_by(spec, user.namespace):
                 if not (ref in known or ref.kind.endswith("Class") or ref.name.startswith(makers)):
-                    yield LostName(user=user, lost=ref, use=Use.START, source=source, existed=False, is_certain=False)
+                    yield LostName(user, ref, "unknown", source, is_certain=False)
 
     def of_certificates(self) -> Iterator[LostName]:
         """An annotation may ask a controller to issue the certificate again."""
         for each in self.change.new.manifests.written if self.gone else ():
             for _, namespace, name in served_secrets([each]):
-                ref = Ref("Secret", name, namespace)
-                if ref in self.gone and not any(key.startswith(_ISSUERS) for key in each.metadata.annotations):
-                    user, use = Ref.to(each), Use.CERTIFICATE
-                    yield LostName(user=user, lost=ref, use=use, source=each.source, is_certain=self.gone[ref])
+                if not any(key.startswith(_ISSUERS) for key in each.metadata.annotations):
+                    ref = Ref("Secret", name, namespace)
+                    yield from self._if_gone(LostName(Ref.to(each), ref, "certificate", each.source))
 
     def _runs_again(self, job: Ref) -> bool:
         return job in self.change.added or job in self.change.updated or self.change.new.objects[job].is_hook
@@ -198,11 +185,10 @@ class _Names:
         services = {*map(Ref.to, change.after.services)}
         for route in (each for each in routes(change.new.manifests.written) if each.gets_requests):
             user, ref = Ref.to(route.by), _backend(route)
-            found = LostName(user=user, lost=ref, use=Use.ROUTE, source=route.by.source)
-            if ref in self.gone:
-                yield attrs.evolve(found, is_certain=self.gone[ref])
-            elif ref not in services and (user, ref) not in known:
-                yield attrs.evolve(found, existed=False, is_certain=not self._may_be_elsewhere(ref))
+            yield from self._if_gone(LostName(user, ref, "route", route.by.source))
+            if ref not in self.gone and ref not in services and (user, ref) not in known:
+                is_certain = not self._may_be_elsewhere(ref)
+                yield LostName(user, ref, "new" if is_certain else "elsewhere", route.by.source, is_certain=is_certain)
 
     def _may_be_elsewhere(self, service: Ref) -> bool:
         """Whether a Service may come from what was not read. Charts and operators name theirs after their object."""
@@ -215,10 +201,10 @@ class _Names:
     def of_webhooks(self) -> Iterator[LostName]:
         """A webhook that may be ignored refuses nothing."""
         for configuration in self.change.new.manifests.webhook_configurations:
-            for hook in (each for each in configuration.webhooks if each.failure_policy == "Fail"):
-                if hook.service and (ref := Ref("Service", hook.service[1], hook.service[0])) in self.gone:
-                    user, source = Ref.to(configuration), configuration.source
-                    yield LostName(user=user, lost=ref, use=Use.WEBHOOK, source=source, is_certain=self.gone[ref])
+            for hook in configuration.webhooks:
+                if hook.service and hook.failure_policy == "Fail":
+                    ref = Ref("Service", hook.service[1], hook.service[0])
+                    yield from self._if_gone(LostName(Ref.to(configuration), ref, "webhook", configuration.source))
 
     def of_hosts(self, request: Request) -> Iterator[LostName]:
         """The dependencies that the new pods would have on the Services that are gone."""
@@ -232,17 +218,10 @@ class _Names:
         )
         running = {str(user) for user, _, _ in pods_in(self.change.new.manifests)}
         for each in find_dependencies(attrs.evolve(manifests, services=tuple(bare)), request).edges:
-            ref = Ref.named(each.service)
-            if ref in gone and each.origin not in _WITHOUT_A_NAME and each.workload in running:
-                yield LostName(
-                    user=Ref.named(each.workload),
-                    lost=ref,
-                    use=Use.HOST,
-                    source=each.source,
-                    evidence=each.evidence,
-                    purpose=each.purpose if each.is_certain else None,
-                    is_certain=self.gone[ref],
-                )
+            if each.origin not in _WITHOUT_A_NAME and each.workload in running:
+                host = LostName(Ref.named(each.workload), Ref.named(each.service), "host", each.source)
+                purpose = each.purpose if each.is_certain else None
+                yield from self._if_gone(attrs.evolve(host, evidence=each.evidence, purpose=purpose))
 
     def of_ports(self, request: Request) -> Iterator[LostName]:
         """The ports that a setting names and its Service lacks, unless that was so before."""
@@ -251,8 +230,8 @@ class _Names:
         known = {(each.lost, each.key) for each in _missing_ports(change.before, before)}
         found = [each for each in _missing_ports(change.after, before) if (each.lost, each.key) not in known]
         if change.old.is_cluster:  # its ConfigMaps may have been read without their values
-            found = [attrs.evolve(each, is_certain=each.existed) for each in found]
-        services = {each.lost for each in found if each.existed}  # the old port shows that a bare name is a host
+            found = [attrs.evolve(each, is_certain=each.case == "port") for each in found]
+        services = {each.lost for each in found if each.case == "port"}  # the old port shows that a bare name is a host
         edges = find_dependencies(with_objects(change.after, change.before, services), request).edges if found else ()
         calls = {(Ref.named(each.workload), Ref.named(each.service)) for each in edges}
         return (each for each in found if (each.user, each.lost) in calls and each.user in change.new.objects)
@@ -264,15 +243,15 @@ class _Names:
             if not change.changes(user, "spec", "template"):
                 continue
             delivery = change.new.objects[user]
-            old, found = _containers(change.old.objects[user].written), partial(LostName, user=user, source=source)
+            old, found = _containers(change.old.objects[user].written), partial(LostName, user, source=source)
             for name, container in _containers(delivery.written).items():
                 image, earlier = str(at(container, "image")), old.get(name)
                 if _NAMELESS.search(image) and not _NAMELESS.search(str(at(earlier, "image"))):
                     end = Ref("Image", image.rpartition("/")[2] or "/")  # its registry may come from a Secret
-                    yield found(lost=end, use=Use.IMAGE, purpose=Purpose.START)
+                    yield found(end, "image", purpose=Purpose.START)
                 was, now = (Counter(at(e, "name") for e in items_of(at(one, "env"))) for one in (earlier, container))
                 if delivery.is_patched and user not in change.replaced:
-                    yield from (found(lost=Ref(PART, str(e)), use=Use.VARIABLE) for e in now if now[e] < was[e])
+                    yield from (found(Ref(PART, str(e)), "variable") for e in now if now[e] < was[e])
 
 
 def _containers(workload: WrittenObject) -> dict[object, object]:
@@ -300,8 +279,8 @@ def _missing_ports(manifests: Manifests, earlier: Mapping[Ref, Collection[int]])
                 for port, is_plain in _ports_named(one.text, service, user.namespace, earlier.get(ref, ())):
                     existed = port in earlier.get(ref, ())
                     if all(each.port != port for each in service.ports) and (existed or not written[ref].made_by):
-                        found = LostName(user=user, lost=ref, use=Use.PORT, source=one.source, evidence=one.name)
-                        yield attrs.evolve(found, key=str(port), existed=existed, is_certain=existed or is_plain)
+                        case = "port" if existed else "no-port"
+                        yield LostName(user, ref, case, one.source, str(port), one.name, is_certain=existed or is_plain)
 
 
 def _ports_named(text: str, service: Service, namespace: str, earlier: Collection[int]) -> Iterator[tuple[int, bool]]:
@@ -321,3 +300,49 @@ def _ports_named(text: str, service: Service, namespace: str, earlier: Collectio
 
 def _backend(route: Route) -> Ref:
     return Ref("Service", route.service, route.namespace)
+
+
+def _mentions(
+    change: Change, gone: Collection[Ref], staying: Collection[Ref]
+) -> Iterator[tuple[Ref, Ref, str, Source]]:
+    """Each object of any kind that names one that is gone, with that one, the first such field, and its place."""
+    new = change.new
+    left = change.old.unread.keys() - new.unread.keys()
+    unread = [ref for ref in change.unread if ref in left and ref not in staying]
+    deleted = [*(ref for ref in gone if ref not in change.unpruned and ref.kind != "Namespace"), *unread]
+    shared = {(ref.namespace, ref.name) for ref in (*staying, *new.unread)}
+    read = (Resource(each.node, each.source.file) for each in new.manifests.written if not each.made_by)
+    for each in (*read, *new.unread_objects) if deleted else ():
+        user, value = Ref(each.kind, each.name, each.namespace or "default"), each.value()
+        texts = [one for one in _texts(value, (), value) if not _NO_REFERENCE.search(".".join(one[0]))]
+        for lost in deleted:
+            has_namesake = (lost.namespace, lost.name) in shared
+            candidates = (one for one in texts if lost.name in one[1] and at(one[2], "optional") is not True)
+            found = (one[0] for one in candidates if _may_mean(lost, user, *one, has_namesake=has_namesake))
+            if path := next(found, None):
+                yield user, lost, ".".join(path[: 1 if user.kind == "Secret" else None]), each.place(path)
+
+
+def _texts(value: object, path: Path, around: object) -> Iterator[tuple[Path, str, object]]:
+    """Each string, with its keys and the mapping that it is in."""
+    if isinstance(value, dict):
+        yield from (each for key in value for each in _texts(value[key], (*path, key), value))
+    elif isinstance(value, list):
+        yield from (each for item in value for each in _texts(item, path, around))
+    elif isinstance(value, str):
+        yield path, value, around
+
+
+def _may_mean(lost: Ref, user: Ref, path: Path, text: str, around: object, *, has_namesake: bool) -> bool:
+    """Whether a text may mean an object. If another object has the same name, the field has to hint at the kind."""
+    name, namespace = re.escape(lost.name), re.escape(lost.namespace)
+    is_near = lost.namespace == (at(around, "namespace") or user.namespace)
+    host = rf"(?<![\w.-]){name}\.{namespace}(?:\.svc|(?![\w.-]))" + is_near * rf"|://{name}(?![\w.-])|^{name}:\d+$"
+    if lost.kind == "Service" and re.search(host, text):
+        return True
+    is_near |= lost.kind in CLUSTER_SCOPED or lost.kind.startswith("Cluster")
+    if text != f"{lost.namespace}/{lost.name}" and not (is_near and text == lost.name):
+        return False
+    if path[-1] == "name" and len(path) > 1 and at(around, "kind"):
+        return at(around, "kind") == lost.kind
+    return not has_namesake or re.split(r"(?=[A-Z][a-z])", lost.kind)[-1].lower() in ".".join(path).lower()

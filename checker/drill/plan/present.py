@@ -11,7 +11,7 @@ from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.real_workloads import Observer, pods_by_workload
 from clusterproof.checker.drill.plan.running_pods import shared
-from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.live import is_live
@@ -43,11 +43,7 @@ TAINTS = {
 
 
 def present_of(
-    request: Request,
-    manifests: api.Manifests,
-    applications: Sequence[Application],
-    topology: api.Topology,
-    min_startup_seconds: int = 0,
+    request: Request, manifests: api.Manifests, applications: Sequence[Application], topology: api.Topology
 ) -> Present:
     """The state of the workloads that are drilled, and of the nodes. Raises UsageError."""
     choice, status = request.drill or DrillChoice(), _joined(manifests.status, topology.status)
@@ -65,7 +61,6 @@ def present_of(
         date=date,
         taken=taken,
         is_dated=is_now or (status.latest_time is not None and date - taken < DAY),
-        min_startup_seconds=min_startup_seconds,
         is_exact=not choice.healthy,
         has_placement=any(not names.isdisjoint(each.nodes) for each in real.values()),
         dead_nodes=dead & names,
@@ -171,10 +166,11 @@ def memory_use_of(present: Present, workload: Workload) -> int | None:
     return None if use is None else use.anywhere
 
 
-def with_present_pods(manifests: api.Manifests, present: Present) -> api.Manifests:
+def with_present_pods(manifests: api.Manifests, present: Present, min_startup_seconds: int) -> api.Manifests:
     """Give workloads the start-up time, use of memory, sidecars and tolerations of their real pods.
 
     A setting counts more. Budgets block as the real ones do.
+    min_startup_seconds: the time that the user has set for all workloads. A longer one of real pods counts more.
     """
     if not present.is_exact or not (present.status.pods or present.blocked_budgets):
         return manifests
@@ -184,7 +180,7 @@ def with_present_pods(manifests: api.Manifests, present: Present) -> api.Manifes
         if real is None:
             return workload
         injected = shared(each.tolerations for each in real.pods if each.name in real.healthy)
-        seen = real.startup_seconds and max(real.startup_seconds, present.min_startup_seconds)
+        seen = real.startup_seconds and max(real.startup_seconds, min_startup_seconds)
         return with_pod_spec(
             workload,
             startup_seconds=seen if spec.startup_seconds is None else spec.startup_seconds,

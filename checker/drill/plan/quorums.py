@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Sequence
 
 from clusterproof.checker.drill.plan.programs import application_containers, named, program_of, settings_of
-from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import QUORUM, QUORUM_GROUP

@@ -1,23 +1,23 @@
 """The objects of a cluster that one application depends on, besides its workloads, Services and budgets."""
 
-from collections.abc import Callable, Hashable, Iterable, Sequence
-from typing import Any, TypeVar
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.finished_jobs import finished_jobs, selected_jobs
+from clusterproof.checker.drill.model.scripts.workloads import leaves_its_pods
 from clusterproof.checker.drill.plan.quotas import remaining_quotas, tight_quotas
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
+from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, selector_of, template_of, workloads_of
 
 CLAIM = "PersistentVolumeClaim"
-
-Item = TypeVar("Item")
 
 
 class RelatedObjects:
@@ -25,30 +25,27 @@ class RelatedObjects:
 
     def __init__(self, manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> None:
         self._manifests, self._nodes, self.simplifier = manifests, nodes, Simplifier(manifests)
-        self._jobs, self._remaining = [*finished_jobs(manifests)], remaining_quotas(manifests, nodes)
-        self._namespaces = _by(manifests.namespaces, lambda each: each.metadata.name)
-        self._quotas = _by(manifests.resource_quotas, _namespace)
-        self._limit_ranges = _by(manifests.limit_ranges, _namespace)
-        self._config_maps = _by(manifests.config_maps, _name)
-        self._secrets = _by(manifests.secrets, _name)
-        self._claims = _by(manifests.persistent_volume_claims, Ref.to)
-        self._volumes = _by(manifests.persistent_volumes, lambda each: each.claim and _without_ordinal(*each.claim))
+        self._jobs, self._remaining = [*_finished_jobs(manifests)], remaining_quotas(manifests, nodes)
+        self._claims = {Ref.to(each): each for each in manifests.persistent_volume_claims}
+        self._volumes = grouped((e.claim and _without_ordinal(*e.claim), e) for e in manifests.persistent_volumes)
         self._of_class = {each.storage_class: each for each in manifests.persistent_volumes}
 
     def around(self, own: api.Manifests) -> tuple[api.Manifests, api.Manifests]:
         """Add the related objects to those of an application: as they are written, and as its trials need them."""
-        workloads = [*workloads_of(own)]
-        namespaces = [*map(_namespace, workloads)]
+        whole, workloads = self._manifests, [*workloads_of(own)]
+        namespaces = {each.metadata.namespace for each in workloads}
+        claims = dict.fromkeys(claim for each in workloads for claim in claims_of(each))
         both = attrs.evolve(
             own,
-            namespaces=_at(self._namespaces, namespaces),
+            namespaces=tuple(each for each in whole.namespaces if each.metadata.name in namespaces),
             persistent_volumes=self._volumes_of(workloads),
-            storage_classes=self._manifests.storage_classes,
+            storage_classes=whole.storage_classes,
         )
-        quotas, limit_ranges = _at(self._quotas, namespaces), _at(self._limit_ranges, namespaces)
+        quotas = tuple(each for each in whole.resource_quotas if each.metadata.namespace in namespaces)
+        limit_ranges = tuple(each for each in whole.limit_ranges if each.metadata.namespace in namespaces)
         return attrs.evolve(both, resource_quotas=quotas, limit_ranges=limit_ranges), attrs.evolve(
             both,
-            persistent_volume_claims=_at(self._claims, (claim for each in workloads for claim in claims_of(each))),
+            persistent_volume_claims=tuple(self._claims[each] for each in claims if each in self._claims),
             webhook_configurations=self._webhooks(own.services),
             jobs=selected_jobs(self._jobs, [*own.pod_disruption_budgets, *workloads]),
             resource_quotas=tuple(tight_quotas(self._remaining, workloads, self._nodes)),
@@ -64,7 +61,8 @@ class RelatedObjects:
             for container in (*spec.containers, *spec.init_containers):
                 named += [*container.config_map_env_from, *(ref.config_map for ref in container.config_map_key_refs)]
             names += [(workload.metadata.namespace, name) for name in named]
-        return {"config_maps": _at(self._config_maps, names), "secrets": _at(self._secrets, names)}
+        fields = "config_maps", "secrets"
+        return {field: tuple(e for e in getattr(self._manifests, field) if _name(e) in names) for field in fields}
 
     def _webhooks(self, services: Iterable[api.Service]) -> tuple[WebhookConfiguration, ...]:
         """The webhooks that these Services answer. All other webhooks are assumed to answer."""
@@ -83,7 +81,7 @@ class RelatedObjects:
             names += [(each.metadata.namespace, f"{one.metadata.name}-{each.metadata.name}") for one in templates]
         if not names:
             return ()
-        found = _at(self._volumes, (None, *names))
+        found = [each for name in dict.fromkeys((None, *names)) for each in self._volumes.get(name, ())]
         classes = {each.storage_class for each in found}
         return (*found, *(volume for name, volume in self._of_class.items() if name not in classes))
 
@@ -108,17 +106,38 @@ def _without_ordinal(namespace: str, claim: str) -> tuple[str, str]:
     return namespace or "default", beginning if end.isdecimal() else claim
 
 
-def _namespace(each: Any) -> str:
-    return str(each.metadata.namespace)
-
-
 def _name(each: Any) -> tuple[str, str]:
     return each.metadata.namespace, each.metadata.name
 
 
-def _by(items: Iterable[Item], key: Callable[[Item], Hashable]) -> dict[Hashable, list[Item]]:
-    return grouped((key(item), item) for item in items)
+def _finished_jobs(manifests: api.Manifests) -> Iterator[Job]:
+    """Each Job and the last one of each CronJob, reduced to one pod that only runs. It has a TTL unless that stays."""
+    jobs = [(each, leaves_its_pods(each)) for each in manifests.jobs]
+    for each in manifests.cron_jobs:
+        last = attrs.evolve(each.job, metadata=attrs.evolve(each.metadata, name=f"{each.metadata.name}-last"))
+        jobs.append((last, bool(each.successful_jobs_history_limit) and not each.suspend))
+    for job, is_kept in jobs:
+        spec = job.template.spec
+        containers = (
+            api.Container(name=c.name, image="", requests=c.requests, limits=c.limits) for c in spec.containers
+        )
+        plain = api.PodSpec(containers=tuple(containers), restart_policy="Never", tolerations=spec.tolerations)
+        ttl = job.ttl_seconds_after_finished if is_kept and not job.suspend else 0
+        template = attrs.evolve(job.template, spec=plain)
+        yield Job(metadata=job.metadata, template=template, source=job.source, ttl_seconds_after_finished=ttl)
 
 
-def _at(groups: dict[Hashable, list[Item]], keys: Iterable[Hashable]) -> tuple[Item, ...]:
-    return tuple(item for key in dict.fromkeys(keys) for item in groups.get(key, ()))
+def selected_jobs(jobs: Iterable[Job], selecting: Sequence[api.PodDisruptionBudget | Workload]) -> tuple[Job, ...]:
+    """The Jobs whose pods a budget selects, or a new budget for a workload would.
+
+    Such a budget may allow no eviction at all. Source: pkg/controller/disruption/disruption.go (getExpectedScale)
+    """
+    selectors = [
+        (each.metadata.namespace, each.selector if isinstance(each, api.PodDisruptionBudget) else selector_of(each))
+        for each in selecting
+    ]
+    return tuple(
+        job
+        for job in jobs
+        if any(name == job.metadata.namespace and matches(each, job.template.labels) for name, each in selectors)
+    )

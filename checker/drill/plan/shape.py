@@ -5,7 +5,7 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.model.scripts.releases import recreated_by
+from clusterproof.checker.drill.model.scripts.workloads import recreated_by
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import ContainerPort, ServicePort

@@ -12,12 +12,12 @@ import attrs
 
 from clusterproof.checker.drill.plan.programs import program_of
 from clusterproof.checker.drill.plan.running_pods import ready_pods
-from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
-from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
+from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_pod_spec
 
 

@@ -119,8 +119,6 @@ class Ranking:
         self.names = short_names(self._rows)
         # A bad release does at least as much harm as a good one, so it is not blamed if both do the same.
         self._events = sorted(result.events, key=lambda each: each.release != "good")
-        self._single = {name: each for one in result.drilled for name, each in one.single_pods.items()}
-        self._unprobed = {name for one in result.drilled for name in one.unprobed}
         self._fixes = grouped((each.workload, each) for each in result.proposals)
         # By event and row, the rows that go down with it, and those that are guessed to.
         self._down: dict[tuple[str, str], list[ServiceResult]] = {}
@@ -194,7 +192,7 @@ class Ranking:
             row=row,
             cells=told,
             steps=sorted(steps, key=lambda fix: (left_by(fix, told[0])[0], *(left_by(fix, c)[0] for c in told[1:]))),
-            single=self._single.get(workload) if row.pods == 1 else None,
+            single=self.result.single_pods.get(workload) if row.pods == 1 else None,
             is_unprobed=bool(unprobed),
             expected="" if failing else min((self.accepted[c.row.name, c.event.name] for c in outages), default=""),
         )
@@ -215,7 +213,7 @@ class Ranking:
 
     def _lacks_a_probe(self, cell: Cell) -> bool:
         is_outage = cell.event.release != "none" and not cell.outcome.stuck
-        return is_outage and not self._unprobed.isdisjoint(cell.row.workloads)
+        return is_outage and not self.result.unprobed.isdisjoint(cell.row.workloads)
 
     def _rank(self, cell: Cell) -> Rank:
         row, outcome = cell.row, cell.outcome

@@ -50,9 +50,9 @@ def json_report(result: DrillResult) -> dict[str, Any]:
             for row in result.rows
         ],
         "dependencies": [*map(_dependency, result.dependencies)],
-        "changes": [_fix(each, result) | _edits(each, result) for one in result.drilled for each in one.fixes],
+        "changes": [_fix(each, result) | _edits(each, result) for each in result.fixes],
         # A question has no edits, so that no program applies a fix that may do harm.
-        "questions": [{"question": question_of(q)} | _fix(q, result) for one in result.drilled for q in one.questions],
+        "questions": [{"question": question_of(each)} | _fix(each, result) for each in result.questions],
         "missing_pauses": [*map(_pause, result.pauses)],
     }
 

@@ -23,9 +23,12 @@ _PREMISES: Mapping[Premise | None, str] = {
 
 def line_text(line: Line) -> str:
     """The text of a line of a story, or of a scene."""
-    return ", ".join(
-        _filled(each.kind.of_several if each.count > 1 else each.kind.of_one, each, each.count) for each in line.clauses
-    )
+    return ", ".join(map(_clause_text, line.clauses))
+
+
+def _clause_text(clause: Clause) -> str:
+    phrase = clause.phrase
+    return _filled((clause.count > 1 and phrase.of_several) or phrase.of_one, clause, clause.count)
 
 
 def reason_text(reason: Reason | None) -> str:

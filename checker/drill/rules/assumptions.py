@@ -8,11 +8,11 @@ from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.model.story import Premise
 from clusterproof.checker.drill.plan import quorums
 from clusterproof.checker.drill.plan.invented import missing_claims
-from clusterproof.checker.drill.plan.selecting import services_of_members, services_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
-from clusterproof.checker.drill.simulate.failover import SWITCHOVER_SECONDS
+from clusterproof.checker.drill.simulate.timeline import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.assumed_storage import assumed_classes, missing_classes, used_classes
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
+from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP

@@ -8,11 +8,11 @@ from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change
-from clusterproof.checker.drill.plan.lost_names import LostName, Use, named_by, pods_in
+from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
 from clusterproof.checker.drill.plan.related_objects import claims_of
-from clusterproof.checker.drill.plan.selecting import selects, services_by_workload
 from clusterproof.checker.drill.rules.rule import Facts, error, question, warning
 from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
+from clusterproof.checker.inputs.clusters.selecting import selects, services_by_workload
 from clusterproof.models.kubernetes.api import Manifests, StatefulSet
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, plain
@@ -121,19 +121,9 @@ def lost_name(facts: Facts) -> Iterator[Note]:
             objects=(each.user, each.lost, *([Ref(PART, each.key)] if each.key else [])),
             source=each.source,
             data={"evidence": each.evidence} if each.evidence else {},
-            case=_case(each),
+            case=each.case,
             origin=Basis.READ if each.is_certain else Basis.ASSUMED,
         )
-
-
-def _case(name: LostName) -> str:
-    if name.key and not name.existed:
-        return "no-key" if name.use is Use.START else "no-port"
-    if not name.existed:
-        return "unknown" if name.use is Use.START else "new" if name.is_certain else "elsewhere"
-    if name.key and name.use is Use.START:
-        return "key"
-    return name.use.value if name.is_certain or name.use in (Use.PULL, Use.MENTION) else "stays"
 
 
 def _interrupted(facts: Facts) -> Iterator[tuple[Change, Ref]]:

@@ -6,10 +6,10 @@ from clusterproof.checker.drill.model.notes import Note, note_on
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.plan.real_workloads import is_overdue
 from clusterproof.checker.drill.plan.running_pods import ready_pods
-from clusterproof.checker.drill.plan.selecting import services_without_workload
 from clusterproof.checker.drill.rules.present import first_sentence
 from clusterproof.checker.drill.rules.rule import Facts, error, warning
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.selecting import services_without_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import PodStatus

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.invented import LABEL
 from clusterproof.checker.drill.plan.related_objects import CLAIM
-from clusterproof.checker.drill.plan.selecting import services_without_workload
 from clusterproof.checker.drill.rules.rule import Facts, question
 from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.selecting import services_without_workload
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 

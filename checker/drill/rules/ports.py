@@ -4,7 +4,6 @@ from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.programs import probed_sidecars
-from clusterproof.checker.drill.plan.selecting import selected, services_by_workload
 from clusterproof.checker.drill.plan.undeclared_ports import (
     PortGuess,
     UndeclaredPort,
@@ -13,11 +12,12 @@ from clusterproof.checker.drill.plan.undeclared_ports import (
     undeclared_ports,
 )
 from clusterproof.checker.drill.rules.rule import Facts, question, unchecked, warning
+from clusterproof.checker.inputs.clusters.selecting import selected, services_by_workload
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
-from clusterproof.models.kubernetes.explain.probe_assumptions import undeclared_ports as asked_by_probes
+from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 

@@ -6,11 +6,11 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.invented import invented_facts
 from clusterproof.checker.drill.plan.present import with_present_nodes
 from clusterproof.checker.drill.plan.programs import is_load_generator
+from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate.capacity import ROLLING, with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster

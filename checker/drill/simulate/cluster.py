@@ -10,24 +10,20 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.cuts import Cut, Defect
 from clusterproof.checker.drill.model.events import BY_NAME, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.model.script import Site
+from clusterproof.checker.drill.model.script import Site, Transition
 from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
-from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.model.transition import Transition
+from clusterproof.checker.drill.model.story import Cut, Defect, Reason, Why
 from clusterproof.checker.drill.plan.failing_starts import failing_starts
-from clusterproof.checker.drill.plan.fewer_pods import with_fewer_pods
-from clusterproof.checker.drill.plan.finished_jobs import selected_jobs
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.invented import Invented
 from clusterproof.checker.drill.plan.present import existing_pods, with_present_pods
 from clusterproof.checker.drill.plan.quotas import counted_namespaces
-from clusterproof.checker.drill.plan.related_objects import disk_users
-from clusterproof.checker.drill.plan.selecting import selects
+from clusterproof.checker.drill.plan.related_objects import disk_users, selected_jobs
 from clusterproof.checker.drill.plan.shape import shape_of
+from clusterproof.checker.drill.plan.shrinking import with_fewer_pods
 from clusterproof.checker.drill.simulate.calls import Calls
 from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.subjects import all_subjects
@@ -36,6 +32,7 @@ from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose, service_name
 from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.node_pools import Pools
+from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import FixedPod
@@ -47,7 +44,6 @@ from clusterproof.models.kubernetes.api.needs import Need
 from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE, REPLACED_TWICE
 from clusterproof.models.kubernetes.api.traffic import Traffic
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, FaultBudget, Scope
-from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import (
@@ -215,7 +211,7 @@ class DrilledCluster:
             pools=self.pools,
             present=self.present,
             workloads=[each for application in self.simulated for each in application.workloads],
-            scalers={name: each for one in self.simulated for name, each in _own_scalers(one)},
+            scalers={name: each for one in self.simulated for name, each in one.scalers.items()},
             may_deadlock=bool(self.manifests.webhook_configurations) or _has_cycle(self.needs, self.applications),
         )
 
@@ -288,7 +284,7 @@ class DrilledCluster:
         if not self.labels_known:  # nobody knows in which assumed zone a volume is made, so it is where its pod fits
             found["storage_classes"] = tuple(attrs.evolve(each, waits=True) for each in found["storage_classes"])
         found["persistent_volume_claims"] += self.invented.shared_claims
-        merged = with_present_pods(api.Manifests(**found), self.present)
+        merged = with_present_pods(api.Manifests(**found), self.present, self.startup_seconds * self.startup_given)
         return without_labels(merged, self.unknown_labels | self.invented.labels)
 
 
@@ -303,11 +299,6 @@ def _has_cycle(needs: Mapping[str, tuple[Need, ...]], applications: Sequence[App
     except CycleError:
         return True
     return False
-
-
-def _own_scalers(application: Application) -> Iterable[tuple[str, Scaler]]:
-    names = map(full_name, application.workloads)
-    return ((name, application.scalers[name]) for name in names if name in application.scalers)
 
 
 def _pods_per_replica(cluster: DrilledCluster) -> int:

@@ -1,14 +1,25 @@
-"""Writes the workloads and pods of a running cluster into a state, as they are. No controller or admission acts."""
+"""Brings a simulated cluster into the state of a real one.
 
-from collections.abc import Sequence
+The real placement has the pods of the dump, written into the state without admission or scheduling. Other placements
+are deployed, and then as many of their pods fail as in reality.
+"""
+
+from collections.abc import Callable, Sequence
+from functools import partial
 
 from clusterproof import Timer, fresh
 from clusterproof.checker.drill.model.present import Present
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.components import kubectl_apply, volumes
+from clusterproof.models.kubernetes.components import (
+    container_runtime,
+    faults,
+    kubectl_apply,
+    volumes,
+)
 from clusterproof.models.kubernetes.components.initialization import stages
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of
 from clusterproof.models.kubernetes.state import (
     Cluster,
     Container,
@@ -28,11 +39,98 @@ from clusterproof.models.kubernetes.state.names import (
     PodId,
     ReplicaSetId,
     StatefulSetId,
+    WorkloadId,
 )
 from clusterproof.models.kubernetes.state.traffic import TargetState
 
+NOTICED_SECONDS = 10
+"""How long after Kubernetes has noticed a node that is down the events begin. Its pods are not replaced by then."""
 
-def write_cluster(c: Cluster, present: Present, workloads: Sequence[Workload]) -> None:
+
+class RealState:
+    """Sets up the present of a cluster in its simulator."""
+
+    def __init__(self, sim: SimulatedCluster, present: Present, workloads: Sequence[Workload]) -> None:
+        self._sim, self._present = sim, present
+        self._workloads = {full_name(each): each for each in workloads if full_name(each) in present.workloads}
+        listed = {each.pod.workload for each in sim.scope.existing_pods.values()}
+        self._written = {n: w for n, w in self._workloads.items() if n in listed or present.workloads[n].is_refused}
+        sim.edit(partial(_monitor_memory, is_on=False))
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the dump shows every pod, so that none has to be deployed."""
+        for name, workload in self._workloads.items():
+            real = self._present.workloads[name]
+            is_resized = replicas_of(workload) not in (None, real.wanted)
+            if name not in self._written or real.unlisted or is_resized or set(real.nodes) - set(self._sim.scope.nodes):
+                return False
+        return self._present.is_exact
+
+    def lose_nodes(self) -> None:
+        """Take the nodes down that are NotReady, while they have no pods."""
+        sim = self._sim
+        lost = [sim.do(faults.crash_node, n) for n in sorted(self._present.dead_nodes)]
+        if any(lost):
+            sim.run(until=sim.now + sim.scope.grace_seconds + NOTICED_SECONDS)
+
+    def write(self) -> None:
+        """Write the workloads and pods of the dump."""
+        self._sim.edit(partial(_write_cluster, present=self._present, workloads=[*self._written.values()]))
+        self._sim.edit(partial(self._stop_new_pods, is_settled=False))
+
+    def finish(self, settle: Callable[[], None], *, is_real: bool) -> None:
+        """Let the pods fail that were deployed. settle: runs the cluster until events may begin. Raises LimitError."""
+        sim, present = self._sim, self._present
+        if is_real:
+            sim.edit(partial(self._stop_new_pods, is_settled=True))
+            sim.edit(_trust_targets)
+        for name in sim.scope.failing_workloads:
+            if name in self._workloads and not (is_real and name in self._written):
+                sim.edit(partial(self._fail_deployed, name=name))
+        if present.may_run_out_of_memory and (is_real or not present.has_placement):
+            sim.edit(partial(_monitor_memory, is_on=True))
+        settle()
+
+    def _stop_new_pods(self, c: Cluster, *, is_settled: bool) -> None:
+        """Say which new pods fail. All do if a real pod is refused or has no node, and the model sees no reason.
+
+        is_settled: whether the controllers and the scheduler have had their turn, so that the model's view is known.
+        """
+        for name in (each for each in c.scope.failing_workloads if each in self._written):
+            real, failing, existing = self._present.workloads[name], c.failing[name], c.scope.existing_pods
+            own = {p: c.pods[p] for p in c.scope.pods_of_workload(name) if p in c.pods}
+            homeless = [p for p in own if p in existing and existing[p].pod.status.name in real.unscheduled]
+            is_unexplained = any(own[p].node or not is_settled for p in homeless)
+            is_unexplained |= real.is_refused and not (is_settled and own.keys() <= existing.keys())
+            failing.pods = 0 if real.cannot_start == "released" else real.failing
+            failing.new_pods = is_unexplained or bool(real.cannot_start)
+            old = _old_replica_set(c, self._written[name]) if real.old else None
+            is_spared = real.cannot_start != "all" and all(own[p].owner != old for p in homeless)
+            failing.spared = old if is_spared else None
+
+    def _fail_deployed(self, c: Cluster, name: WorkloadId) -> None:
+        """Stop as many pods as fail in reality, except those of which the model knows why they do not run."""
+        real, workload = self._present.workloads[name], self._workloads[name]
+        own = [p for p in pods_of(c.scope, workload) if p in c.pods]
+        ready = [p for p in own if c.pods[p].ready]
+        count = real.failing if self._present.has_placement else real.missing
+        count -= (replicas_of(workload) or len(own)) - len(ready)
+        stopped = ready[: max(min(count, len(ready) - (real.missing < real.wanted)), 0)]
+        for p in stopped:
+            container_runtime.exit_container(c, p)
+        c.failing[name].pods, c.failing[name].new_pods = len(stopped), bool(real.cannot_start)
+        if real.cannot_start == "released" and own:
+            c.failing[name].spared = c.pods[own[0]].owner
+
+
+def _monitor_memory(c: Cluster, *, is_on: bool) -> None:
+    """Let the kubelets evict pods, or keep them from it."""
+    for memory in c.memory.values():
+        memory.is_monitored = is_on
+
+
+def _write_cluster(c: Cluster, present: Present, workloads: Sequence[Workload]) -> None:
     """Write some workloads with their pods, and the ConfigMaps that these have read."""
     for document in c.scope.documents:
         if document.kind == "ConfigMap" and document.version == 1:
@@ -43,12 +141,12 @@ def write_cluster(c: Cluster, present: Present, workloads: Sequence[Workload]) -
         owner = _write_workload(c, workload)
         for p in pods:
             is_old = c.scope.existing_pods[p].pod.status.name in old
-            _write_pod(c, p, old_replica_set(c, workload) if is_old else owner, present)
+            _write_pod(c, p, _old_replica_set(c, workload) if is_old else owner, present)
         if isinstance(workload, api.Deployment | api.ReplicaSet):
             _write_replica_sets(c, workload, ReplicaSetId(str(owner)), [c.pods[p] for p in pods])
 
 
-def old_replica_set(c: Cluster, deployment: Workload) -> ReplicaSetId:
+def _old_replica_set(c: Cluster, deployment: Workload) -> ReplicaSetId:
     """The ReplicaSet of the old pods of a Deployment whose rollout is under way."""
     return c.scope.replica_sets_of(DeploymentId(name_of(deployment)))[-1]
 
@@ -123,7 +221,7 @@ def _attach_volumes(c: Cluster, p: PodId, n: NodeId) -> None:
             held.attached = held.attached if c.pods[p].phase is PodPhase.PENDING else n
 
 
-def trust_targets(c: Cluster) -> None:
+def _trust_targets(c: Cluster) -> None:
     """The ready pods have passed the health checks of their load balancers long ago."""
     for group in c.target_groups.values():
         for p, target in group.targets.items():

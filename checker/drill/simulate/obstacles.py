@@ -9,11 +9,9 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import volumes
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
-from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
+from clusterproof.models.kubernetes.explain.diagnosis.admission import owners_lacking_pods, pods_refused
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import joined
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
-from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
-from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
 from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import (
     pods_without_node,
@@ -21,8 +19,11 @@ from clusterproof.models.kubernetes.explain.diagnosis.scheduling import (
     refusals_text,
 )
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
-from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
-from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods
+from clusterproof.models.kubernetes.explain.diagnosis.starting import (
+    pods_never_ready,
+    pods_never_started,
+    pods_without_dependencies,
+)
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
 from clusterproof.system import Diagnosis

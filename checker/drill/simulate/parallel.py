@@ -29,8 +29,8 @@ class Runner:
     is_nested: bool = False
     """Whether it runs inside a task, so that Ctrl-C has to end that task."""
 
-    def results(self, work: Callable[[Task], Result], tasks: Sequence[Task], what: str) -> dict[int, Result]:
-        """The result of each task by its position, in order; some are missing after Ctrl-C."""
+    def results(self, work: Callable[[Task], Result], tasks: Sequence[Task], what: str) -> list[tuple[Task, Result]]:
+        """Each task with its result, in order; some are missing after Ctrl-C."""
         found: dict[int, Result] = {}
 
         def show_progress() -> None:
@@ -59,7 +59,7 @@ class Runner:
             if self.is_nested:
                 raise
             self.interrupted = True
-        return dict(sorted(found.items()))
+        return [(tasks[number], found[number]) for number in sorted(found)]
 
 
 def _numbered(work: Callable[[Task], Result], tasks: Sequence[Task], number: int) -> Result:

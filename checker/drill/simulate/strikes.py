@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import Event, Release
+from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.script import Script, Site
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.inputs.clusters.workers import workers_of
@@ -42,7 +42,7 @@ def strikes_of(event: Event, world: World, pod_nodes: PodNodes) -> list[Strike]:
     site = attrs.evolve(world.cluster.site, pods=pods)
     scripts = event.scripts(site)
     if event.strikes == "all":
-        own = () if event.release == "none" else _alone(event, world, site)
+        own = () if event.release == "none" else _released_alone(event, world, site)
         return [*(Strike(script=script) for script in scripts), *(Strike(script=each, is_part=True) for each in own)]
     if event.strikes == "pod":
         return [Strike(script=_on_pods(script, each)) for script in scripts for each in _rounds(world)]
@@ -72,39 +72,28 @@ def _with_followers_last(strikes: Sequence[Strike], world: World, pod_nodes: Pod
             yield attrs.evolve(strike, script=(first, *strike.script[1:]))
 
 
-def _alone(event: Event, world: World, site: Site) -> Iterator[Script]:
-    """The scripts that release only one workload."""
-    workloads = {full_name(each): each for each in site.workloads}
-    for number in _released_alone(world, event.release):
-        own = workloads[str(world.sim.scope.documents[number].workload)]
-        yield from (_with_only(script, number) for script in event.scripts(attrs.evolve(site, workloads=[own])))
-
-
-def _released_alone(world: World, release: Release) -> Sequence[int]:
-    """The documents whose rollout may do more harm alone, because other workloads probe it or keep it from a node.
+def _released_alone(event: Event, world: World, site: Site) -> Iterator[Script]:
+    """The scripts that release one workload, where that may do more harm: others probe it, or keep it from a node.
 
     In a joint release, the bad release of another workload can also hold up one that no readiness probe would stop, by
     taking its place or blocking its start.
     """
-    numbers, documents, cluster = world.documents[release], world.sim.scope.documents, world.cluster
-    if len(numbers) < 2:
-        return ()
-    workloads = {full_name(each): each for each in cluster.site.workloads}
-    rivals = set(workloads) if cluster.competes_for_capacity else cluster.neighbours
-    if release == "good":
-        return [n for n in numbers if documents[n].workload in rivals or documents[n].workload in world.needs.probed]
-    containers = {name: template_of(each).spec.containers for name, each in workloads.items()}
-    unprobed = {name for name, own in containers.items() if not any(each.readiness_probe for each in own)}
-    held_up = {name for name in unprobed if name in rivals or world.needs.may_wait(name)}
-    return [n for n in numbers if documents[n].workload in held_up]
+    numbers, cluster = world.documents[event.release], world.cluster
+    workloads = {full_name(each): each for each in site.workloads}
+    for number in numbers if len(numbers) > 1 else ():
+        name = str(world.sim.scope.documents[number].workload)
+        is_rival = cluster.competes_for_capacity or name in cluster.neighbours
+        if event.release == "good":
+            may_differ = is_rival or name in world.needs.probed
+        else:
+            is_probed = any(each.readiness_probe for each in template_of(workloads[name]).spec.containers)
+            may_differ = not is_probed and (is_rival or world.needs.may_wait(name))
+        for script in event.scripts(attrs.evolve(site, workloads=[workloads[name]])) if may_differ else ():
+            yield tuple(attrs.evolve(step, only=number) if step.action is kubectl.apply else step for step in script)
 
 
 def _on(script: Script, target: str) -> Script:
     return tuple(step.on(target) if step.action.parameters and not step.arguments else step for step in script)
-
-
-def _with_only(script: Script, document: int) -> Script:
-    return tuple(attrs.evolve(step, only=document) if step.action is kubectl.apply else step for step in script)
 
 
 def _on_pods(script: Script, pods: list[tuple[PodId, str]]) -> Script:

@@ -12,20 +12,19 @@ from attrs import Factory
 
 from clusterproof import Action
 from clusterproof.checker.drill.model.events import Event, Release
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.outcome import Placement, Source
 from clusterproof.checker.drill.model.script import EventStep, Script
 from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_machine
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
-from clusterproof.checker.drill.simulate.failover import with_failovers
+from clusterproof.checker.drill.simulate.first_state import RealState
 from clusterproof.checker.drill.simulate.needs import NeededServices
 from clusterproof.checker.drill.simulate.obstacles import why_drain_waits
 from clusterproof.checker.drill.simulate.part import part_of
 from clusterproof.checker.drill.simulate.placements import Colocation
-from clusterproof.checker.drill.simulate.present import RealState
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
-from clusterproof.checker.drill.simulate.timeline import Timeline
+from clusterproof.checker.drill.simulate.timeline import Timeline, with_failovers
 from clusterproof.checker.drill.simulate.versions import delete_missing
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.shared.breadth_first import Path
@@ -133,7 +132,7 @@ class World:
         self._together: Colocation | None = None
         self._choice: object = None
         self._restarts_history = False
-        self._follow(deque(step for node in new for step in without_machine(NodeId(node.name))))
+        self.follow(step for node in new for step in without_machine(NodeId(node.name)))
         self.sim.recording, self.sim.prefer = True, self._option
         self._empty = self.sim.mark()
         self._deployed: tuple[Placement, Mark] | None = None
@@ -175,13 +174,13 @@ class World:
                 sim.do(kubectl.apply)
                 sim.settle()
                 continue
-            self._follow(deque([EventStep(action=kubectl.apply)]))
+            self.follow([EventStep(action=kubectl.apply)])
             if batch == 0 and self.cluster.finished_jobs:  # the first batch has no other pods
                 complete = EventStep(action=application.complete, is_optional=True)
-                self._follow(deque(map(complete.on, self.state.pods)))
+                self.follow(map(complete.on, self.state.pods))
         if together is not None:
             together.separates_volumes = True
-        real.finish(sim.settle if is_frozen else lambda: self._follow(deque()), is_real=is_real)
+        real.finish(sim.settle if is_frozen else self.follow, is_real=is_real)
         if self.cluster.unstartable:
             sim.edit(delete_missing)
         self._deployed = placement, sim.mark()
@@ -244,14 +243,14 @@ class World:
         run.fewer_pods = {name for name in found if sim.watched((name, "running")) < running[name]}
         return run
 
-    def follow(self, steps: Iterable[EventStep]) -> None:
+    def follow(self, steps: Iterable[EventStep] = ()) -> None:
         """Take some steps without a record, and go on until the cluster is quiet. Raises LimitError."""
         self._follow(deque(steps))
 
     def apply_again(self) -> None:
         """Apply the manifests with which the cluster was deployed. Raises LimitError."""
         self._send(0, self.sim.scope.batches[self._batches - 1])
-        self.follow(())
+        self.follow()
 
     def on_rows(self, event: Event, script: Script) -> tuple[Compiled, Path]:
         """Play a script, and return its steps as a check takes them. They begin once kubectl knows what to send."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import attrs
@@ -13,11 +13,11 @@ from clusterproof.models.kubernetes.api.admission import Webhook, WebhookConfigu
 from clusterproof.models.kubernetes.api.jobs import CronJob
 from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
-from clusterproof.models.kubernetes.components.initialization import is_sidecar
+from clusterproof.models.kubernetes.components.initialization import is_sidecar, long_running
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
+from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
 from clusterproof.models.kubernetes.decisions.webhooks import rule_matches
-from clusterproof.models.kubernetes.explain.probe_assumptions import probe_assumptions
 from clusterproof.models.kubernetes.manifests.topology import node_size
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
@@ -92,7 +92,7 @@ def assumptions(
     lines += _storage_assumptions(scope, applied)
     specific = _read_but_without_effect(applied)
     specific += [] if scores_decide else _preferences(applied)
-    specific += _probes(scope, applied)
+    specific += dict.fromkeys(_probes(scope, applied))  # a workload that is applied again is named once
     specific += _changed_later(applied)
     specific += _assumed_to_exist(scope, applied)
     return (*lines, *map(SpecificAssumption, specific))
@@ -201,15 +201,45 @@ def _initialization(spec: PodSpec) -> str:
     return "; ".join(says)
 
 
-def _probes(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
-    """Probes that are assumed to succeed; a workload that is applied again is named once."""
-    lines = [
-        f"{name}: {says}"
-        for manifests in applied
-        for name, namespace, spec in _pods_of(manifests)
-        for says in probe_assumptions(scope, namespace, spec)
-    ]
-    return list(dict.fromkeys(lines))
+def _probes(scope: ClusterScope, applied: Sequence[Manifests]) -> Iterator[str]:
+    """The assumptions about the ports of probes."""
+    for name, namespace, spec in (each for manifests in applied for each in _pods_of(manifests)):
+        for probe in _probes_on_closed_ports(scope, namespace, spec):
+            yield f"{name}: its {probe} is assumed to succeed, although nothing may listen on its port"
+        for port in undeclared_ports(spec):
+            assumed = f"something is assumed to listen on port {port}"
+            yield f"{name}: {assumed}, which its probes ask and no container declares"
+
+
+def undeclared_ports(spec: PodSpec) -> list[int]:
+    """The ports that a pod's probes use and that no container declares, if the pod declares any port.
+
+    Such a port may be a mistake, or merely undeclared. A container that gets its port from a variable is left out,
+    because the model knows where it listens.
+    """
+    containers = long_running(spec)
+    declared = {port.container_port for container in containers for port in container.ports}
+    asked = {
+        probe_port(container, probe)
+        for container in containers
+        if listening_port(container, ()) is None
+        for probe in (container.startup_probe, container.readiness_probe, container.liveness_probe)
+        if probe is not None
+    }
+    return sorted(port for port in asked - declared if port is not None) if declared else []
+
+
+def _probes_on_closed_ports(scope: ClusterScope, namespace: str, spec: PodSpec) -> list[str]:
+    """The startup and liveness probes whose port is closed with some version of a ConfigMap."""
+    versions = [v for m in scope.config_maps.values() for v in m if v.metadata.namespace == namespace]
+    found = []
+    for container in long_running(spec):
+        listens = {listening_port(container, [version]) for version in versions} | {listening_port(container, [])}
+        for name, probe in (("startupProbe", container.startup_probe), ("livenessProbe", container.liveness_probe)):
+            asked = None if probe is None else probe_port(container, probe)
+            if asked is not None and listens - {asked, None}:
+                found.append(name)
+    return found
 
 
 def _policies_of_jobs(manifests: Manifests) -> list[str]:
@@ -342,13 +372,9 @@ def _storage_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> I
     classes = {each.metadata.name for manifests in applied for each in manifests.storage_classes}
     yield from (
         SpecificAssumption(f"StorageClass/{name} is not in the manifests: taken to be like the default one")
-        for name in _unique(claim.storage_class for claim in given.values())
-        if name not in classes
+        for name in dict.fromkeys(claim.storage_class for claim in given.values())
+        if name and name not in classes
     )
-
-
-def _unique(names: Iterable[str | None]) -> list[str]:
-    return [name for name in dict.fromkeys(names) if name]
 
 
 # ---------------------------------------------------------------- proxies and load balancers

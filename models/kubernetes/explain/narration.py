@@ -5,12 +5,23 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.components import apiserver, etcd, job_controller, kubectl, node_objects, ownership
+from clusterproof.models.kubernetes.components import (
+    apiserver,
+    etcd,
+    job_controller,
+    kubectl,
+    kubelet_admission,
+    node_objects,
+    ownership,
+    volumes,
+)
 from clusterproof.models.kubernetes.components.statefulset_controller import pods_of
+from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.explain.changed_fields import tidy
+from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import diagnose
-from clusterproof.models.kubernetes.explain.refused_pods import refused_pods
-from clusterproof.models.kubernetes.explain.unschedulable_pods import unschedulable_pods
+from clusterproof.models.kubernetes.explain.diagnosis.scheduling import refusals_of_nodes
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, DrainState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import PodId, pod_name
 from clusterproof.system import Narration
@@ -80,6 +91,31 @@ def explain(c: Cluster, says: str) -> list[str]:
         *_members_without_disk(c),
         *_ended_drains(c),
     ]
+
+
+def unschedulable_pods(c: Cluster) -> list[str]:
+    """For every pod that no node runs, the reason of each node, and the fields that it depends on."""
+    lines: list[str] = []
+    for p, pod in c.pods.items():
+        if (reasons := refusals_of_nodes(c, p, pod)) is not None:
+            lines += [f"Pod/{p} fits no node:", *(f"  {n}: {reason}" for n, reason in reasons.items())]
+            lines += _fields(c, p, pod, reasons.values())
+        elif pod.node is not None and p not in c.containers and not pod.deleting:
+            reason = kubelet_admission.why_rejected(c, pod.node, p, pod)
+            if reason is not None:
+                lines += [f"Pod/{p} is rejected by the kubelet of {pod.node}: {reason}", *_fields(c, p, pod, [reason])]
+            lines += [f"Pod/{p} waits on {pod.node}: {line}" for line in volumes.why_not_mounted(c, p, pod)]
+    return lines
+
+
+def _fields(c: Cluster, p: PodId, pod: Pod, reasons: Iterable[Refusal]) -> list[str]:
+    """The fields to check in the manifests, if they are known."""
+    workload = workload_of(c.scope, p, pod.owner)
+    fields = list(dict.fromkeys(field for reason in reasons for field in reason.fields))
+    if workload is None or not fields:
+        return []
+    shown = ", ".join(f"{workload.pod_spec}.{field}" for field in fields)
+    return [f"  look at {shown} of {workload.name} ({workload.source})"]
 
 
 def _blocked_names(c: Cluster) -> list[str]:

@@ -139,19 +139,11 @@ def _nodes(instant: Instant, *, answers: bool) -> Iterator[PictureItem]:
             inside.setdefault(container.node, []).append(gone)
     for n in c.scope.nodes:
         really, grade = _machine_state(c.machines[n])
-        said = says.get(n, "deleted") if node_objects.exists(c, n) else "deleted"
-        reported = said if answers else NO_ANSWER
-        yield PictureItem(
-            name=n,
-            really=really,
-            reported=reported,
-            grade=grade,
-            unnoticed=answers
-            and grade == "bad"
-            and node_objects.exists(c, n)
-            and c.nodes[n].ready is ConditionStatus.TRUE,
-            inside=tuple(inside.get(n, ())),
-        )
+        exists = node_objects.exists(c, n)
+        reported = (says.get(n, "deleted") if exists else "deleted") if answers else NO_ANSWER
+        unnoticed = answers and grade == "bad" and exists and c.nodes[n].ready is ConditionStatus.TRUE
+        own = tuple(inside.get(n, ()))
+        yield PictureItem(name=n, really=really, reported=reported, grade=grade, unnoticed=unnoticed, inside=own)
     if None in inside:
         yield PictureItem(name="", really="no node yet", grade="waiting", inside=tuple(inside[None]))
 
@@ -167,15 +159,8 @@ def _machine_state(machine: Machine) -> tuple[str, Grade]:
         return ("lost" if machine.lost else "off"), "bad"
     if not machine.link:
         return "cut off from the network", "bad"
-    stopped = [
-        name
-        for name, runs in (
-            ("kubelet", machine.kubelet),
-            ("container runtime", machine.runtime),
-            ("kube-proxy", machine.proxy),
-        )
-        if not runs
-    ]
+    processes = {"kubelet": machine.kubelet, "container runtime": machine.runtime, "kube-proxy": machine.proxy}
+    stopped = [name for name, runs in processes.items() if not runs]
     return (f"{' and '.join(stopped)} stopped", "bad") if stopped else ("runs", "good")
 
 

@@ -24,8 +24,8 @@ from support.kubernetes.texts import load_document_texts
 
 from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.grouping import Application, applications
-from clusterproof.checker.drill.plan.selecting import services_without_workload
 from clusterproof.checker.drill.plan.shape import shape_of
+from clusterproof.checker.inputs.clusters.selecting import services_without_workload
 from clusterproof.models.kubernetes.setup.workloads import bare_name, full_name, template_of
 
 BACK = {"tier": "back"}

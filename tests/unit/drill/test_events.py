@@ -11,7 +11,7 @@ from support.kubernetes.builder import app, as_text, autoscaler, requests
 
 from clusterproof.checker.cli.drill_options import drill_help
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
-from clusterproof.checker.drill.model.placement import Placement, Source
+from clusterproof.checker.drill.model.outcome import Placement, Source
 from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill

@@ -10,8 +10,8 @@ from support.kubernetes import builder
 from support.kubernetes.builder import apart, app, disk, read, requests, service, spread, thing, workload
 from support.kubernetes.drills import drill_cells
 
-from clusterproof.checker.drill.plan.fewer_nodes import fewer_nodes
 from clusterproof.checker.drill.plan.grouping import Application, applications
+from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.capacity import shortage

@@ -24,7 +24,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.drills import Drill, drill, drill_cells
 from support.kubernetes.shortcuts import strike_everything
 
-from clusterproof.checker.drill.plan import fewer_pods
+from clusterproof.checker.drill.plan import shrinking
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate import building
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -114,7 +114,7 @@ def test_without_fewer_pods(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """A large Deployment has the outcomes of the smaller one that stands in for it."""
     objects = application("api", random.Random(seed), sizes=(12,))
     few = cells(drilled(objects), ["api"])
-    monkeypatch.setattr(fewer_pods, "MAX_PODS", 100)
+    monkeypatch.setattr(shrinking, "MAX_PODS", 100)
 
     assert few == cells(drilled(objects), ["api"])
 

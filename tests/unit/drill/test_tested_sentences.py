@@ -102,7 +102,7 @@ def test_each_remedy_works(seed: int) -> None:
 def test_each_fix_improves_a_cell(seed: int) -> None:
     """With the patches in the manifests, the cells of the table are as good as promised, and each workload gains."""
     objects, _, result = drilled(seed)
-    fixes = [fix for one in result.drilled for fix in one.fixes]
+    fixes = result.fixes
     by_name = {(each["kind"], each["metadata"]["name"]): each for each in objects}
     for patch in (each for fix in fixes for each in fix.documents):
         key = patch["kind"], patch["metadata"]["name"]
@@ -127,7 +127,7 @@ def test_each_cause_is_in_the_input(seed: int) -> None:
     """A quoted field is written like that, and one that is said to be missing is missing."""
     objects, _, result = drilled(seed)
 
-    for fix in (each for one in result.drilled for each in (*one.fixes, *one.questions)):
+    for fix in result.proposals:
         own = [
             part for each in objects if fix.workload.endswith(f"/{each['metadata']['name']}") for part in parts(each)
         ]

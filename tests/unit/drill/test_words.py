@@ -12,7 +12,6 @@ from support.harness.effort import scaled
 
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
-from clusterproof.checker.drill.model.proposals import ApplicationResult
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.report.words import short_names
@@ -38,8 +37,8 @@ def screen(cells: Mapping[str, Mapping[str, Outcome]], *, verbose: bool = False,
         )
         for name, own in cells.items()
     )
-    one = ApplicationResult(rows=rows, fixed_rows=rows, sources={f"Pod/{name}": Source("a", 1) for name in cells})
-    result = DrillResult(drilled=[one], events=[BY_NAME[name] for name in rows[0].outcomes], answers=())
+    sources = {f"Pod/{name}": Source("a", 1) for name in cells}
+    result = DrillResult(drilled=rows, sources=sources, events=[BY_NAME[name] for name in rows[0].outcomes], answers=())
     return Screen(result=result, terminal=Terminal(), verbose=verbose).text()
 
 

@@ -48,8 +48,7 @@ from clusterproof.models.kubernetes.components import (
     taint_eviction,
 )
 from clusterproof.models.kubernetes.decisions.daemonset import DaemonSetCounts
-from clusterproof.models.kubernetes.explain.narration import explain
-from clusterproof.models.kubernetes.explain.unschedulable_pods import unschedulable_pods
+from clusterproof.models.kubernetes.explain.narration import explain, unschedulable_pods
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, DrainState, Node, PodPhase, RemovableNode
 from clusterproof.models.kubernetes.state.job_state import PodCount
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ProcessId, RemovableNodeId, ServiceId

@@ -31,8 +31,8 @@ from support.kubernetes.clusters import (
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.components import kubectl, namespace_controller, namespaces, replicaset_controller
+from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.explain.narration import explain
-from clusterproof.models.kubernetes.explain.refused_pods import refused_pods
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId, NamespaceId, PodId, ReplicaSetId, ServiceId
 

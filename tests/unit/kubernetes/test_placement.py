@@ -20,7 +20,7 @@ from support.kubernetes.clusters import (
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.components import scheduler
-from clusterproof.models.kubernetes.explain.unschedulable_pods import unschedulable_pods
+from clusterproof.models.kubernetes.explain.narration import unschedulable_pods
 from clusterproof.models.kubernetes.state import PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.clusters import deployment, pod, running_cluster
 
-from clusterproof.models.kubernetes.explain.refused_pods import refused_pods
+from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.manifests import ManifestError
 
 HOST_NETWORK = "hostNetwork: true"

@@ -42,7 +42,7 @@ from clusterproof.models.kubernetes.components import (
     replicaset_controller,
     statefulset_controller,
 )
-from clusterproof.models.kubernetes.explain.refused_pods import refused_pods
+from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.admission_state import Resource
 from clusterproof.models.kubernetes.state.names import Ordinal, PodId, QuotaId, ReplicaSetId, ServiceId

@@ -22,7 +22,7 @@ from support.kubernetes.clusters import (
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
-from clusterproof.models.kubernetes.explain.unschedulable_pods import unschedulable_pods
+from clusterproof.models.kubernetes.explain.narration import unschedulable_pods
 
 LOCAL, NETWORK = ("local disk",), ("network disk",)
 DRAIN = {"drains": [WORKER], "actions": {"drain": 1}}

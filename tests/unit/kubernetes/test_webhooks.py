@@ -32,7 +32,7 @@ from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.models.kubernetes.components import kubectl, kubelet, replicaset_controller, webhooks
 from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL
-from clusterproof.models.kubernetes.explain.refused_pods import refused_pods
+from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId, ReplicaSetId
 

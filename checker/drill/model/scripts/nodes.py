@@ -7,7 +7,7 @@ from itertools import pairwise
 import attrs
 
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
-from clusterproof.checker.drill.model.story import Happening
+from clusterproof.checker.drill.model.story import Phrase
 from clusterproof.checker.inputs.clusters.node_pools import Pools, Replacement
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.groups import grouped
@@ -20,12 +20,12 @@ from clusterproof.models.kubernetes.state.names import NodeId, PodId
 REBOOT_SECONDS = 120
 """The duration of a reboot, and of the start of a new machine."""
 
-REBOOT = EventStep(action=faults.reboot_node, tells=Happening.NODE_REBOOTS)
-START = EventStep(action=faults.start_node, after_seconds=REBOOT_SECONDS, tells=Happening.NODE_BACK)
-_DRAIN = EventStep(action=kubectl.drain, tells=Happening.NODE_DRAINED)
+REBOOT = EventStep(action=faults.reboot_node, tells=Phrase("{0} reboots"))
+START = EventStep(action=faults.start_node, after_seconds=REBOOT_SECONDS, tells=Phrase("{0} is back"))
+_DRAIN = EventStep(action=kubectl.drain, tells=Phrase("{0} is drained", "{n} workers are drained"))
 _EXCLUDE = EventStep(
     action=kubectl_nodes.exclude_from_balancers,
-    tells=Happening.NODE_EXCLUDED,
+    tells=Phrase("{0} is taken out of load balancers", "the old workers are taken out of load balancers"),
 )
 
 
@@ -106,7 +106,7 @@ def _drained(nodes: Sequence[NodeId], how: Replacement) -> Iterator[EventStep]:
     yield from map(_EXCLUDE.on, nodes if how.leaves_load_balancers and how.new_nodes_first != "all" else ())
     yield from map(_DRAIN.on, nodes)
     for n in nodes:
-        step = EventStep(action=faults.crash_node, arguments=(n,), tells=Happening.NODE_SHUT_DOWN)
+        step = EventStep(action=faults.crash_node, arguments=(n,), tells=Phrase("{0} is shut down"))
         if n == nodes[0]:
             step = attrs.evolve(
                 _once_drained(step, nodes),

@@ -7,10 +7,11 @@ from itertools import zip_longest
 import attrs
 
 from clusterproof.checker.drill.model.script import EventStep, Script, Site
-from clusterproof.checker.drill.model.scripts.releases import recreated_by
-from clusterproof.checker.drill.model.story import Happening
+from clusterproof.checker.drill.model.story import Phrase
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.repository.hooks import ARGO_HOOK, HELM_HOOK, SYNC_OPTIONS
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_sets
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -23,6 +24,42 @@ AUTOSCALER_SECONDS = 15
 REGISTRY_SECONDS = 600
 """The time for which the registry stays away after the last crash."""
 
+CRASH = EventStep(action=faults.crash_container, tells=Phrase("a container of {0} crashes"))
+_RELEASE = EventStep(action=kubectl.apply, tells=Phrase("a new release is rolled out"))
+_PRUNED = Phrase("the old workload is deleted")
+
+_HOOKS = {
+    HELM_HOOK: ({"pre-upgrade", "post-upgrade"}, "before-hook-creation"),
+    ARGO_HOOK: ({"PreSync", "Sync", "PostSync"}, "BeforeHookCreation"),
+}
+"""The hooks that run in each release, and the default policy, which deletes what the last run has left."""
+
+
+def recreated_by(workload: Workload) -> str:
+    """The annotation that makes each release delete a workload, whatever its strategy and budget say; else empty.
+
+    Sources: https://helm.sh/docs/topics/charts_hooks/#hook-deletion-policies,
+    https://argo-cd.readthedocs.io/en/stable/user-guide/sync-options/#force-sync
+    """
+    if isinstance(workload, api.Rollout | api.ReplicaSet | api.Pod):
+        return ""
+    for key, (phases, policy) in _HOOKS.items():
+        if _words(workload, key) & phases and policy in _words(workload, f"{key}-delete-policy", policy):
+            return key
+    return SYNC_OPTIONS if _words(workload, SYNC_OPTIONS) >= {"Force=true", "Replace=true"} else ""
+
+
+def leaves_its_pods(job: Job) -> bool:
+    """Whether a Job exists after a release that has succeeded."""
+    hooks = _words(job, HELM_HOOK) | _words(job, ARGO_HOOK)
+    policies = _words(job, f"{HELM_HOOK}-delete-policy") | _words(job, f"{ARGO_HOOK}-delete-policy")
+    runs = {"pre-install", "post-install"}.union(*(phases for phases, _ in _HOOKS.values()))
+    return not hooks or (bool(hooks & runs) and policies.isdisjoint(("hook-succeeded", "HookSucceeded")))
+
+
+def _words(found: Workload | Job, key: str, default: str = "") -> set[str]:
+    return {each.strip() for each in found.metadata.annotations.get(key, default).split(",")} - {""}
+
 
 def release(site: Site) -> Script:
     """Hooks are deleted, the new manifests are applied, and autoscalers restore the replicas that these reset.
@@ -31,7 +68,7 @@ def release(site: Site) -> Script:
     preStop pause may shorten the outage there. Source: argoproj/gitops-engine, pkg/sync (getDeleteOptions)
     """
     old = [p for each in site.workloads if recreated_by(each) for p in site.pods.get(full_name(each), ())]
-    apply = EventStep(action=kubectl.apply, when=lambda c: not any(p in c.pods for p in old), tells=Happening.RELEASED)
+    apply = attrs.evolve(_RELEASE, when=lambda c: not any(p in c.pods for p in old))
     deleted = [deletion_of(each) for each in site.workloads if recreated_by(each)]
     restored = [_scaled(each, each.replicas) for each in site.deployments if released_replicas(site, each) is not None]
     restored[:1] = [attrs.evolve(each, after_seconds=AUTOSCALER_SECONDS) for each in restored[:1]]
@@ -40,7 +77,7 @@ def release(site: Site) -> Script:
 
 def deletion_of(workload: Workload) -> EventStep:
     """The step that deletes a Deployment, StatefulSet or DaemonSet."""
-    name, tells = name_of(workload), Happening.RECREATED
+    name, tells = name_of(workload), Phrase("the release deletes the workload to create it anew")
     if isinstance(workload, api.Deployment):
         return EventStep(action=kubectl.delete_deployment, arguments=(name, PropagationPolicy.BACKGROUND), tells=tells)
     is_stateful = isinstance(workload, api.StatefulSet)
@@ -68,7 +105,7 @@ def shrinking(site: Site) -> list[api.Deployment]:
 def scale_down(site: Site) -> Script:
     """Add a pod to each Deployment, and remove one when all is quiet. That leaves the fewest pods to answer."""
     more = [_scaled(each, each.replicas + 1) for each in shrinking(site)]
-    fewer = [_scaled(each, each.replicas, Happening.SCALED_DOWN) for each in shrinking(site)]
+    fewer = [_scaled(each, each.replicas, Phrase("its autoscaler removes a pod")) for each in shrinking(site)]
     return *more, *_when_quiet(fewer)
 
 
@@ -80,7 +117,7 @@ def sizes(site: Site) -> Mapping[DeploymentId, tuple[int, ...]]:
     return {DeploymentId(name): each for name, each in found.items()}
 
 
-def _scaled(deployment: api.Deployment, replicas: int, tells: Happening | None = None) -> EventStep:
+def _scaled(deployment: api.Deployment, replicas: int, tells: Phrase | None = None) -> EventStep:
     return EventStep(action=kubectl.scale, arguments=(name_of(deployment), replicas), tells=tells, is_optional=True)
 
 
@@ -109,28 +146,23 @@ def without_registry(site: Site) -> Script:
     crashes = [[_crash(each, p) for p in site.pods.get(full_name(each), ())] for each in site.workloads]
     rounds = reversed([[step for step in each if step] for each in zip_longest(*crashes)])
     return (
-        EventStep(action=faults.stop_registry, tells=Happening.REGISTRY_STOPS),
+        EventStep(action=faults.stop_registry, tells=Phrase("the registry stops answering")),
         *(step for each in rounds for step in _when_quiet(each)),
-        EventStep(action=faults.start_registry, after_seconds=REGISTRY_SECONDS, tells=Happening.REGISTRY_BACK),
+        EventStep(action=faults.start_registry, after_seconds=REGISTRY_SECONDS, tells=Phrase("the registry is back")),
     )
 
 
 def _crash(workload: Workload, p: PodId) -> EventStep:
     only_sidecars = pulls_always(workload) and not any(c.pulls_always for c in template_of(workload).spec.containers)
-    return EventStep(
-        action=faults.crash_container,
-        arguments=(p,),
-        choice=faults.SIDECARS if only_sidecars else faults.APPLICATION,
-        tells=Happening.CONTAINER_CRASHES,
-        is_optional=True,
-    )
+    choice = faults.SIDECARS if only_sidecars else faults.APPLICATION
+    return attrs.evolve(CRASH.on(p), choice=choice, is_optional=True)
 
 
 def restart_of_all(site: Site) -> Iterator[EventStep]:
     """The workers lose their power, so that no old pod helps a new one to start. A pod without a controller stays."""
     workers = site.struck(workers_of(site.nodes))
     yield from (EventStep(action=faults.reboot_node, arguments=(n,), is_optional=True) for n in workers)
-    lost = EventStep(action=kubectl.delete_pod, tells=Happening.POD_LOST)
+    lost = EventStep(action=kubectl.delete_pod, tells=Phrase("its pod is lost", "its {n} pods are lost"))
     for each in site.workloads:
         pods = () if isinstance(each, api.Pod) else site.pods.get(full_name(each), ())
         yield from (attrs.evolve(lost, arguments=(p,), is_optional=True) for p in pods)
@@ -142,9 +174,9 @@ def apply_change(site: Site) -> list[Script]:
     if site.transition is None:
         return []
     workloads, script = {full_name(each): each for each in site.workloads}, list[EventStep]()
-    apply = EventStep(action=kubectl.apply, tells=Happening.CHANGE_APPLIED)
+    apply = EventStep(action=kubectl.apply, tells=Phrase("the change is applied"))
     for wave in site.transition.waves:
-        steps = [attrs.evolve(deletion_of(workloads[name]), tells=Happening.PRUNED) for name in wave.deleted]
+        steps = [attrs.evolve(deletion_of(workloads[name]), tells=_PRUNED) for name in wave.deleted]
         steps += [apply] if wave.applied else []
         if wave.waits_for:
             are_ready = partial(_are_ready, [workloads[name] for name in wave.waits_for])

@@ -17,13 +17,12 @@ from clusterproof.checker.inputs.clusters.dependencies.infrastructure import (
     needs_of_webhooks,
 )
 from clusterproof.checker.inputs.clusters.dependencies.namesakes import namesakes
-from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
+from clusterproof.checker.inputs.clusters.selecting import services_by_workload
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
@@ -48,7 +47,8 @@ def find_dependencies(manifests: api.Manifests, request: Request, *, with_guesse
     """The dependencies in manifests and in the check file. Raises UsageError for a wrong declaration."""
     workloads = {full_name(each): each for each in workloads_of(manifests)}
     written = {name: each for each in manifests.written if (name := str(Ref.to(each))) in workloads}
-    hosts, own = Hosts(manifests.services), _services_of(manifests)
+    hosts, services = Hosts(manifests.services), services_by_workload(manifests)
+    own = {name: [*map(service_name, services[name])] for name in workloads}
     is_partial = bool(request.namespace or manifests.omitted)
     declared = _ResolvedDeclarations(workloads, hosts, [*map(service_name, manifests.services)])
     for each in declarations(written, request, is_partial=is_partial):
@@ -69,18 +69,6 @@ def find_dependencies(manifests: api.Manifests, request: Request, *, with_guesse
         needs_quorum=declared.quorums,
         warnings=tuple(declared.warnings),
     )
-
-
-def _services_of(manifests: api.Manifests) -> dict[str, list[str]]:
-    index = WorkloadIndex(workloads_of(manifests))
-    found: dict[str, list[str]] = {full_name(each): [] for each in index.workloads}
-    for service in manifests.services:
-        labels = service.selector if service.type != "ExternalName" else None
-        selector = api.LabelSelector(match_labels=labels) if labels else None
-        for workload in index.candidates(service.metadata.namespace, selector):
-            if any(matches_labels(labels or {}, each) for each in labels_of_pods(workload)):
-                found[full_name(workload)].append(service_name(service))
-    return found
 
 
 def _merged(found: Iterable[Dependency]) -> Iterable[Dependency]:

@@ -14,19 +14,12 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    head_of,
-    object_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of, object_fix
 from clusterproof.models.kubernetes.explain.catalogue.replicas import more_pods
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import (
-    replicas_of,
-    selector_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, selector_of
 
 JOB_NAME = "job-name"
 """The label that the pods of Jobs have in every version of Kubernetes."""

@@ -15,17 +15,11 @@ from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
 from clusterproof.models.kubernetes.decisions.taint_eviction import Action, process_pod_on_node
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    pod_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, pod_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import toleration
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import node_selector_term
-from clusterproof.models.kubernetes.setup.workloads import (
-    Workload,
-    template_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
 
 PLACES = (HOSTNAME, ZONE)
 """The labels that say where a node is. They cannot be given to other nodes."""

@@ -7,15 +7,9 @@ from itertools import product
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import listening_port
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    object_fix,
-    pod_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, object_fix, pod_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
-from clusterproof.models.kubernetes.setup.workloads import (
-    template_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import template_of
 
 
 def add_readiness_probe(target: Target) -> Fix | None:

@@ -5,13 +5,7 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    field_patch,
-    head_of,
-    object_fix,
-    spec_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, field_patch, head_of, object_fix, spec_fix
 from clusterproof.models.kubernetes.explain.catalogue.resources import raised_quotas
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 

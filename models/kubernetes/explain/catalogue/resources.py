@@ -7,19 +7,10 @@ from math import ceil
 from typing import Any
 
 from clusterproof.models.kubernetes.decisions.resource_quota import pod_compute_usage
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    Yaml,
-    head_of,
-    object_fix,
-    pod_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, head_of, object_fix, pod_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
-from clusterproof.models.kubernetes.setup.workloads import (
-    replicas_of,
-    template_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of
 
 MEBIBYTE = 2**20
 STEP = 16 * MEBIBYTE

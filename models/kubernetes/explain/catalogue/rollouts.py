@@ -3,11 +3,7 @@
 from __future__ import annotations
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    head_of_workload,
-    spec_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload, spec_fix
 from clusterproof.models.kubernetes.explain.catalogue.readiness import add_readiness_probe
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 

@@ -11,21 +11,11 @@ from typing import Any
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    Yaml,
-    pod_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, pod_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import spread_constraint
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
-from clusterproof.models.kubernetes.setup.workloads import (
-    Workload,
-    kind_of,
-    replicas_of,
-    selector_of,
-    template_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of, replicas_of, selector_of, template_of
 
 EACH_RELEASE: Yaml = {"matchLabelKeys": ["pod-template-hash"]}
 """Makes a constraint count only pods of the same release. Otherwise the departing pods decide the places."""

@@ -7,18 +7,10 @@ from typing import Any
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
-from clusterproof.models.kubernetes.explain.catalogue.fix import (
-    Fix,
-    head_of,
-    object_fix,
-    pod_fix,
-    spec_fix,
-)
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of, object_fix, pod_fix, spec_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
-from clusterproof.models.kubernetes.setup.workloads import (
-    template_of,
-)
+from clusterproof.models.kubernetes.setup.workloads import template_of
 
 
 def start_in_parallel(target: Target) -> Fix | None:

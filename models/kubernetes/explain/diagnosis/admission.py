@@ -6,25 +6,62 @@ from collections import Counter
 from collections.abc import Iterator
 
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.components import admission, quotas, webhooks
+from clusterproof.models.kubernetes.components import (
+    admission,
+    daemonset_controller,
+    job_controller,
+    quotas,
+    replicaset_controller,
+    statefulset_controller,
+    webhooks,
+)
 from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of
 from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, setting, workload_of
-from clusterproof.models.kubernetes.explain.refused_pods import owners_lacking_pods, refusals
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.admission_state import Resource
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId, QuotaId
+from clusterproof.models.kubernetes.state.pods import is_active
 from clusterproof.system import Diagnosis
+
+
+def refused_pods(c: Cluster) -> list[str]:
+    """A line for every owner whose new pod is refused, in the words of the API server."""
+    return list(dict.fromkeys(line for line, _, _ in _refusals(c)))
+
+
+def _refusals(c: Cluster) -> Iterator[tuple[str, PodId, OwnerId]]:
+    """Each refusal as a line, with one of the refused pods and its owner."""
+    for name, owner, pool, _ in owners_lacking_pods(c) if admission.may_refuse(c) else ():
+        for reason in admission.refusals_of_pod(c, pool[0], owner):
+            yield f"{name} is refused a pod: {reason}", pool[0], owner
+
+
+def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId, ...], int]]:
+    """The controllers that lack pods: (display name, owner of the pods, possible pod names, number missing)."""
+    for r, rs in c.replica_sets.items():
+        if missing := max(rs.replicas - len(replicaset_controller.active_pods(c, r)), 0):
+            yield f"ReplicaSet/{r}", r, c.scope.replica_sets[r].pods, missing
+    for s, stateful_set in c.stateful_sets.items():
+        if missing := max(stateful_set.replicas - len(statefulset_controller.pods_of(c, s)), 0):
+            yield f"StatefulSet/{s}", stateful_set.template, c.scope.stateful_sets[s].all_pods, missing
+    for d, daemon_set in c.daemon_sets.items():
+        for n in daemonset_controller.desired_nodes(c, d):
+            if not daemonset_controller.pods_on(c, d, n):
+                yield f"DaemonSet/{d}", daemon_set.template, c.scope.daemon_sets[d].pods[n], 1
+    for j, job in c.jobs.items():
+        if not job.finished and not any(is_active(pod) for _, pod in job_controller.pods_of(c, j)):
+            yield j, j, c.scope.jobs[j].pods, 1
 
 
 def pods_refused(c: Cluster) -> Iterator[Diagnosis]:
     """A diagnosis for every workload whose new pods are refused."""
-    for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in refusals(c)).items():
+    for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in _refusals(c)).items():
         yield Diagnosis(happened=tuple(happened), change=tuple(dict.fromkeys(_changes(c, p, owner))))
 
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import cast
 
+from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unanswered, pod_stops_early
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
@@ -15,21 +16,31 @@ from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import (
     pods_stuck_on_lost_workers,
     pods_that_never_leave,
 )
-from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
-from clusterproof.models.kubernetes.explain.diagnosis.outages import control_plane_down
-from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
 from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys, wrong_references
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import paused_deployments
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.explain.diagnosis.settings import replicas_beside_autoscaler, short_deadline
-from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
+from clusterproof.models.kubernetes.explain.diagnosis.starting import (
+    pods_never_ready,
+    pods_never_started,
+    pods_without_dependencies,
+)
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, AutoscalerId, DeploymentId, ServiceId, TargetGroupId
 from clusterproof.system import BrokenClaim, Diagnosis
 
 SERVICE_PROPERTIES = frozenset({"entry-point-reachable", "service-available"})
 DRAIN_PROPERTIES = frozenset({"drain-terminates", "drain-is-not-blocked"})
+
+
+def control_plane_down(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for an API server that does not answer."""
+    if not apiserver.is_serving(c):
+        happened = "the API server does not answer, so no controller does anything"
+        yield Diagnosis(happened=(happened,), change=("bring the control plane back",))
+
+
 _WORKLOADS: tuple[Callable[[Cluster], Iterable[Diagnosis]], ...] = (
     control_plane_down,
     pods_without_node,

@@ -8,6 +8,7 @@ from math import ceil
 
 import attrs
 
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import DaemonSet, Deployment, NodeSpec, Pod, PodSpec, Service, StatefulSet
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
@@ -28,26 +29,15 @@ from clusterproof.models.kubernetes.state.storage_scope import ClaimScope
 
 def changes_against_outages(c: Cluster, service: Service, pods: Sequence[PodId]) -> Iterator[str]:
     """A line for each workload behind a Service of which no pod answers."""
-    for workload, own in _owners(c, pods):
+    owners = {p: each for p in pods if p in c.pods and (each := workload_of(c.scope, p, c.pods[p].owner))}
+    for own in grouped((each.name, p) for p, each in owners.items()).values():
+        workload = owners[own[0]]
         if POD_NAME in (service.selector or {}) and (workload.replicas or 0) > 1:
             text = f"remove {POD_NAME} from spec.selector, or accept this if clients can use another pod"
-            yield change(
-                service.source,
-                str(Ref.to(service)),
-                edit(head_of_service(service), "spec.selector", {POD_NAME: None}, text),
-            )
-            continue
-        yield from _changes(c, service, workload, own)
-
-
-def _owners(c: Cluster, pods: Sequence[PodId]) -> Iterator[tuple[PodOwner, list[PodId]]]:
-    """Each workload that owns some of these pods, with its existing pods among them."""
-    found: dict[str, tuple[PodOwner, list[PodId]]] = {}
-    for p in pods:
-        workload = workload_of(c.scope, p, c.pods[p].owner) if p in c.pods else None
-        if workload is not None:
-            found.setdefault(workload.name, (workload, []))[1].append(p)
-    yield from found.values()
+            removed = edit(head_of_service(service), "spec.selector", {POD_NAME: None}, text)
+            yield change(service.source, str(Ref.to(service)), removed)
+        else:
+            yield from _changes(c, service, workload, own)
 
 
 def _changes(c: Cluster, service: Service, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:

@@ -9,11 +9,7 @@ import attrs
 from clusterproof.models.kubernetes.api import LabelSelector, PodSpec
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components import node_objects, scheduler
-from clusterproof.models.kubernetes.decisions.scheduler import (
-    explain,
-    find_nodes_that_fit,
-    fit_error,
-)
+from clusterproof.models.kubernetes.decisions.scheduler import explain, find_nodes_that_fit, fit_error
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import LABEL_MISSING
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod

@@ -5,18 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.explain.diagnosis.needs import pods_without_dependencies
 from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import (
     changes_against_outages,
     is_hit_by_fault,
     on_one_lost_node,
     workers_for,
 )
-from clusterproof.models.kubernetes.explain.diagnosis.readiness import pods_never_ready
 from clusterproof.models.kubernetes.explain.diagnosis.references import pods_without_keys, wrong_references
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import paused_deployments
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import pods_without_node
-from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_never_started
+from clusterproof.models.kubernetes.explain.diagnosis.starting import (
+    pods_never_ready,
+    pods_never_started,
+    pods_without_dependencies,
+)
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import pods_text
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId

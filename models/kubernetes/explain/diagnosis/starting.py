@@ -1,19 +1,31 @@
-"""Pods that never start on their node: their volume is on another one, or the kubelet rejects them."""
+"""Pods that have a node, and yet never start or never become ready."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from clusterproof.models.kubernetes.components import kubelet_admission, volumes
+from clusterproof.models.kubernetes.api.needs import Effect, Need
+from clusterproof.models.kubernetes.components import kubelet_admission, prober, volumes
+from clusterproof.models.kubernetes.components.needs import unavailable
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
 from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice
+from clusterproof.models.kubernetes.explain.diagnosis.references import listened_ports
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, advice, workload_of
-from clusterproof.models.kubernetes.state import Cluster, Pod
+from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.system import Diagnosis
 
 SHARE = "use a volume with accessModes: [ReadWriteMany]"
 ON_ONE_NODE = "keep the pods that share the volume on one node, with a required podAffinity"
+
+_SYMPTOMS: Mapping[Effect, str] = {
+    "startup": "fails its startup probe",
+    "liveness": "fails its liveness probe",
+    "readiness": "fails its readiness probe",
+    "init-waits": "waits in an init container",
+    "init-fails": "fails in an init container",
+    "exits": "exits at its start",
+}
 
 
 def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
@@ -48,3 +60,46 @@ def _shares_with_another_workload(c: Cluster, p: PodId, pod: Pod) -> bool:
     claims, own = set(c.scope.claims_of(p, pod.owner)), workload_of(c.scope, p, pod.owner)
     others = ((q, c.pods[q].owner) for q in c.pods.ids if q in c.pods)  # a drill lists only the pods of one Service
     return any(claims & {*c.scope.claims_of(q, owner)} and workload_of(c.scope, q, owner) != own for q, owner in others)
+
+
+def pods_never_ready(c: Cluster) -> Iterator[Diagnosis]:
+    """A diagnosis for every pod with a startup or readiness probe for a port on which its container does not listen."""
+    for p, pod in c.pods.items():
+        container = c.containers.get(p)
+        if container is None or container.state is not ContainerState.RUNNING or pod.deleting:
+            continue
+        configuration = container.configuration or ()  # missing if it makes no difference to what is checked
+        if len(configuration) != len(c.scope.config_maps_of(p, pod.owner)):
+            continue
+        probe = "" if prober.passes_readiness(c, p, pod, configuration) else "readinessProbe"
+        probe = probe if prober.passes_startup(c.scope.template(p, pod.owner).spec) else "startupProbe"
+        if probe:
+            ports = " or ".join(map(str, listened_ports(c, p)))
+            text = f"let {probe} ask " + (f"port {ports}" if ports else "the port on which the container listens")
+            yield about_pod(c, p, f"never becomes ready: its {probe} asks a port where nothing listens", text)
+
+
+def pods_without_dependencies(c: Cluster, pods: Iterable[PodId] | None = None) -> Iterator[Diagnosis]:
+    """A diagnosis for every workload that an unavailable dependency affects. pods: None for all pods."""
+    if not c.scope.needed:
+        return
+    reported: set[tuple[str | None, Need]] = set()
+    for p in c.pods if pods is None else pods:
+        pod, container = c.pods.get(p), c.containers.get(p)
+        if pod is None or container is None or pod.deleting:
+            continue
+        spec = c.scope.template(p, pod.owner).spec
+        for need in spec.needs:
+            is_unavailable = need.target in unavailable(c, spec, need.effect, need.container)
+            if is_unavailable and _is_affected(container, need) and (pod.owner, need) not in reported:
+                reported.add((pod.owner, need))
+                what = need.target if need.target.startswith("Service/") else f"{need.pods} running pods"
+                yield about_pod(c, p, f"{_SYMPTOMS[need.effect]}, because it needs {what}", _change(need))
+
+
+def _is_affected(container: Container, need: Need) -> bool:
+    return container.state is not ContainerState.RUNNING or need.effect in container.silent
+
+
+def _change(need: Need) -> str:
+    return f"let livenessProbe ask only the container, not {need.target}" if need.effect == "liveness" else ""
