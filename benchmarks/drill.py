@@ -1,4 +1,4 @@
-"""Benchmark of the drill: CPU seconds and memory with all events and fixes, beside those of an earlier release."""
+"""Benchmark of the drill: CPU seconds and memory with all events and fixes, beside an earlier release if asked to."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def drilled(program: str, words: list[str]) -> Measured:
 def main() -> None:
     """Print the table."""
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("earlier", help="the program clusterproof of the release to compare with")
+    parser.add_argument("earlier", nargs="?", help="the program clusterproof of the release to compare with")
     parser.add_argument("-f", dest="folders", action="append", default=[], help="also these manifests")
     parser.add_argument("--largest", action="store_true", help=f"also {LARGEST[0]:,} Deployments")
     options = parser.parse_args()
@@ -49,9 +49,11 @@ def main() -> None:
         for size in (*SIZES, *([LARGEST] if options.largest else [])):
             inputs["{:,} Deployments on {} nodes".format(*size)] = generated(*size, Path(folder))
         for name, words in inputs.items():
-            now, then = drilled(program, words), drilled(options.earlier, words)
-            figures = f"{now.cpu_seconds:.1f} | {now.peak_mib:.0f} | {then.cpu_seconds:.1f}"
-            print(f"| {name} | {figures} | {now.cpu_seconds / then.cpu_seconds:.2f} |", flush=True)
+            now, compared = drilled(program, words), "- | -"
+            if options.earlier:
+                then = drilled(options.earlier, words)
+                compared = f"{then.cpu_seconds:.1f} | {now.cpu_seconds / then.cpu_seconds:.2f}"
+            print(f"| {name} | {now.cpu_seconds:.1f} | {now.peak_mib:.0f} | {compared} |", flush=True)
 
 
 if __name__ == "__main__":

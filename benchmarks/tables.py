@@ -11,14 +11,15 @@ RIGHT_OF = 2
 """The first column with numbers."""
 
 RATIOS = {"spin-bfs": "x Spin BFS", "minicheck": "x minicheck", "reference": "x reference"}
-SIDE_BY_SIDE = ["model", "peer", "CPU s", "wall s", "peak MiB", "B/state", "states/s", "generated/s", *RATIOS.values()]
+SIDE_BY_SIDE = ["model", "peer", "CPU s", "wall s", "peak MiB", "B/state", "states/s", "generated/s"]
 CORES = ["model", "peer", "cores", "CPU s", "wall s", "% busy", "x one core"]
 QUESTIONS = ("what happens", "replicas")
 
 
 def side_by_side(rows: Sequence[Row], titles: Mapping[str, str]) -> list[Cells]:
     """Return the headings and a line for each row; states and generated steps are per CPU second."""
-    lines = [SIDE_BY_SIDE]
+    ratios = {peer: heading for peer, heading in RATIOS.items() if any(row.peer == peer for row in rows)}
+    lines = [[*SIDE_BY_SIDE, *ratios.values()]]
     for row in rows:
         measures = [
             number(row.cpu_seconds, 2),
@@ -27,7 +28,7 @@ def side_by_side(rows: Sequence[Row], titles: Mapping[str, str]) -> list[Cells]:
             number(row.bytes_per_state, 0),
             number(row.per_cpu_second(row.states), 0),
             number(row.per_cpu_second(row.generated), 0),
-            *(number(times(rows, row, peer), 2) for peer in RATIOS),
+            *(number(times(rows, row, peer), 2) for peer in ratios),
         ]
         lines.append([row.model, titles.get(row.peer, row.peer), *_or_note(row.note, measures)])
     return lines
