@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from clusterproof.checker.cli import main
-from clusterproof.models.kubernetes.kubectl.client.messages import connection_refused
 
 AROUND_IT = """\
 ---
@@ -37,7 +36,7 @@ webhooks:
   sideEffects: None
 """
 
-REFUSED = connection_refused("127.0.0.1:6443")
+REFUSED = "The connection to the server 127.0.0.1:6443 was refused - did you specify the right host or port?"
 
 
 def told(capsys: pytest.CaptureFixture[str], *words: str) -> str:
@@ -77,7 +76,6 @@ def test_the_control_plane_stops_and_the_containers_run_on(capsys: pytest.Captur
     _, _, outage = text.partition("The fault: stop-control-plane")
     during, _, after = outage.partition("It heals")
 
-    assert REFUSED.endswith("was refused - did you specify the right host or port?")
     assert during.count(REFUSED) == 2
     assert "3 of 3 containers keep running:" in during
     assert "200 OK, from one of hello-server-a, hello-server-b, hello-server-c" in during

@@ -12,7 +12,12 @@ from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from clusterproof.models.kubernetes.kubectl.client import messages
+from support.kubernetes.clusters import running_cluster, service
+
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
+from clusterproof.models.kubernetes.kubectl.client.client import REFUSED
+from clusterproof.models.kubernetes.kubectl.client.get import get
+from clusterproof.models.kubernetes.kubectl.client.request import request
 from clusterproof.models.kubernetes.kubectl.printers.durations import human_duration
 from clusterproof.models.kubernetes.kubectl.printers.kinds import (
     DAEMON_SET,
@@ -122,12 +127,10 @@ def kubectl_errors(given: Given, _: Expect) -> object:
     if "apiserver" in given:
         if given["apiserver"] != "port closed":
             not_modelled("an API server that does not answer at all")
-        line, code = messages.connection_refused(address), 1
-    elif given.get("object") == "missing":
-        line, code = messages.not_found("pods", "x"), 1
-    else:
-        line, code = messages.no_resources("default"), 0
-    return {"stderrLast": line, "exitCode": code}
+        return {"stderrLast": REFUSED.format(address), "exitCode": 1}
+    words = ["pods", "x"] if given.get("object") == "missing" else ["pods"]
+    answer = get(Instant(cluster=running_cluster(service())), request(words))
+    return {"stderrLast": answer.err.splitlines()[-1], "exitCode": answer.code}
 
 
 def age(given: Given, _: Expect) -> object:

@@ -8,9 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import execute
+from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import TemplateError
 from clusterproof.models.kubernetes.kubectl.jsonpath.parse import MAX_DEPTH, MAX_TEMPLATE_LENGTH, parse_template
-from clusterproof.models.kubernetes.kubectl.jsonpath.template import TemplateError
 
 SHELF: dict[str, Any] = {
     "kind": "Shelf",
@@ -25,7 +24,7 @@ SHELF: dict[str, Any] = {
 
 def printed(template: str, shelf: Any = SHELF) -> str:
     """Return what a template prints of the shelf."""
-    return execute(parse_template(template), shelf)
+    return parse_template(template)(shelf)
 
 
 @pytest.mark.parametrize(

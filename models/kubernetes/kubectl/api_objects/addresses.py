@@ -5,7 +5,6 @@ The networks are those of a kind cluster: nodes 172.18.0.0/16, pods 10.244.0.0/1
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from ipaddress import IPv4Address
 
 from clusterproof.models.kubernetes.state import Cluster
@@ -18,12 +17,12 @@ _SERVICES = IPv4Address("10.96.0.10")
 
 def node_ip(c: Cluster, n: NodeId) -> str:
     """The address of a machine."""
-    return str(_NODES + _place(n, c.scope.nodes))
+    return str(_NODES + [*c.scope.nodes].index(n))
 
 
 def pod_ip(c: Cluster, p: PodId, node: NodeId, *, host_network: bool) -> str:
     """The address of a pod: its node's address with hostNetwork, or else a fixed one for its name."""
-    return node_ip(c, node) if host_network else str(_PODS + _place(p, c.pods.ids))
+    return node_ip(c, node) if host_network else str(_PODS + [*c.pods.ids].index(p))
 
 
 def cluster_ips(c: Cluster, s: ServiceId) -> list[str]:
@@ -31,8 +30,4 @@ def cluster_ips(c: Cluster, s: ServiceId) -> list[str]:
     service = c.scope.services[s]
     if service.type == "ExternalName":
         return []
-    return [service.cluster_ip or str(_SERVICES + _place(s, c.scope.services))]
-
-
-def _place(name: str, names: Iterable[str]) -> int:
-    return list(names).index(name)
+    return [service.cluster_ip or str(_SERVICES + [*c.scope.services].index(s))]

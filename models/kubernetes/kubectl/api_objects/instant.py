@@ -5,8 +5,9 @@ A state contains neither ages nor the times at which containers ended; these com
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from datetime import datetime, timedelta
+from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
+from typing import Any
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.state import Cluster
@@ -25,11 +26,6 @@ class Timestamp(str):
     def of(cls, moment: datetime) -> Timestamp:
         """The timestamp of a moment, in seconds."""
         return cls(moment.strftime(TIME_FORMAT))
-
-    def later(self, by: timedelta) -> Timestamp:
-        """This timestamp plus a duration, in the same format."""
-        form = MICRO_TIME_FORMAT if "." in self else TIME_FORMAT
-        return Timestamp((datetime.fromisoformat(self) + by).strftime(form))
 
     def with_microseconds(self) -> Timestamp:
         """The form that the API requires in some fields (MicroTime)."""
@@ -84,16 +80,26 @@ class Instant:
 
     def last(self, happens: Callable[[PastStep], bool]) -> Timestamp | None:
         """The timestamp of the last step of a kind; None if there was none, or in an untimed run."""
-        times = [step.at_seconds for step in self.steps(happens)]
+        times = [step.at_seconds for step in self.past if happens(step)]
         return timestamp(times[-1]) if times and times[-1] is not None else None
 
     def last_or_start(self, happens: Callable[[PastStep], bool]) -> Timestamp | None:
         """Like `last`, but the start of the run if there was no such step."""
         return self.last(happens) or self.since(lambda _: True)
 
-    def steps(self, happens: Callable[[PastStep], bool]) -> Iterator[PastStep]:
-        """The steps of a kind, in their order."""
-        return (step for step in self.past if happens(step))
+
+def as_of_now(answer: Any, instant: Instant) -> Any:
+    """An answer in which the instant is now, for clients that calculate ages by themselves, as `kubectl describe`."""
+    return _moved(answer, timedelta(seconds=int((datetime.now(UTC) - instant.now).total_seconds())))
+
+
+def _moved(value: Any, by: timedelta) -> Any:
+    if isinstance(value, Timestamp):
+        form = MICRO_TIME_FORMAT if "." in value else TIME_FORMAT
+        return Timestamp((datetime.fromisoformat(value) + by).strftime(form))
+    if isinstance(value, dict):
+        return {name: _moved(each, by) for name, each in value.items()}
+    return [_moved(each, by) for each in value] if isinstance(value, list) else value
 
 
 def timestamp(at_seconds: int) -> Timestamp:

@@ -16,7 +16,7 @@ from clusterproof.models.kubernetes.api.rest import errors
 from clusterproof.models.kubernetes.api.rest.discovery import discovery_document
 from clusterproof.models.kubernetes.api.rest.errors import bad_request
 from clusterproof.models.kubernetes.api.rest.selection import Selects, selection_of
-from clusterproof.models.kubernetes.kubectl.api_server.dates import as_of_now
+from clusterproof.models.kubernetes.kubectl.api_objects.instant import as_of_now
 from clusterproof.models.kubernetes.kubectl.api_server.outages import ETCD_UNAVAILABLE, Outage, outage
 from clusterproof.models.kubernetes.kubectl.api_server.resources import (
     EVENTS_V1,
@@ -27,6 +27,7 @@ from clusterproof.models.kubernetes.kubectl.api_server.resources import (
 from clusterproof.models.kubernetes.kubectl.api_server.store import (
     Objects,
     RunStore,
+    key_of,
     revised,
     revision_of,
 )
@@ -60,19 +61,6 @@ class Request:
         return self.options.get("watch") in ("1", "true")
 
 
-@frozen(kw_only=True)
-class _PathTarget:
-    """The objects that a path names: a kind, optionally with a namespace and a name."""
-
-    resource: Resource
-    namespace: str | None
-    name: str
-
-    def has(self, one: ApiObject) -> bool:
-        metadata = one["metadata"]
-        return self.namespace in (None, metadata.get("namespace")) and self.name in ("", metadata["name"])
-
-
 @define(eq=False)
 class ApiServer:
     """Serves the steps of a run. Every method takes the number of a step, and raises StatusError."""
@@ -99,15 +87,13 @@ class ApiServer:
             return {"major": major, "minor": minor, "gitVersion": f"v{major}.{minor}.0", "platform": "linux/amd64"}
         if _DISCOVERY.fullmatch(request.path):
             return discovery_document(request.path.removeprefix("/"), self.resources)
-        target = self._target(step, request.path)
-        resource, selects = target.resource, _selection(target, request.options)
+        resource, name, selects = self._target(step, request)
         objects = [revised(one, step) for one in self.store.objects(resource, step).values() if selects(one)]
-        if target.name and not objects:
-            raise errors.not_found(resource.resource, target.name)
+        if name and not objects:
+            raise errors.not_found(resource.resource, name)
         if request.as_table:
-            included = request.options.get("includeObject", "Metadata")
-            return as_of_now(table(resource, objects, instant, revision_of(step), included), instant)
-        if target.name:
+            return as_of_now(table(resource, objects, instant, revision_of(step), request.options), instant)
+        if name:
             return as_of_now(objects[0], instant)
         listed = {
             "kind": f"{resource.kind}List",
@@ -119,19 +105,15 @@ class ApiServer:
 
     def watch(self, step: int, request: Request) -> Iterator[EventBatch]:
         """The answer to a watch: the changes from a step on."""
-        target = self._target(step, request.path)
-        watching = Watch(
-            store=self.store,
-            resource=target.resource,
-            selects=_selection(target, request.options),
-            options=request.options,
-            as_table=request.as_table,
-        )
-        return watching.batches(step)
+        resource, _, selects = self._target(step, request)
+        return Watch(store=self.store, resource=resource, selects=selects, request=request).batches(step)
 
-    def _target(self, step: int, path: str) -> _PathTarget:
-        """The objects that a path names. Raises StatusError if there is no such kind, or etcd is down."""
-        found = _PATH.fullmatch(path)
+    def _target(self, step: int, request: Request) -> tuple[Resource, str, Selects]:
+        """The kind and the name, if any, in a request's path, and a predicate for the objects that it asks for.
+
+        Raises StatusError if there is no such kind, or etcd is down.
+        """
+        found = _PATH.fullmatch(request.path)
         names = {} if found is None else {key: unquote(part or "") for key, part in found.groupdict().items()}
         asked = names.get("root"), names.get("plural")
         resource = next((each for each in self.resources if (each.root, each.plural) == asked), None)
@@ -139,16 +121,16 @@ class ApiServer:
             raise errors.no_such_path()
         if self._outage(step) is Outage.NO_STORE:
             raise errors.StatusError(500, "", ETCD_UNAVAILABLE)
-        return _PathTarget(resource=resource, namespace=names["namespace"] or None, name=names["name"])
+        return resource, names["name"], _selection(resource, names["namespace"], names["name"], request.options)
 
 
-def _selection(target: _PathTarget, options: Mapping[str, str]) -> Selects:
-    """A predicate for the objects at a path that match both selectors of a request."""
+def _selection(resource: Resource, namespace: str, name: str, options: Mapping[str, str]) -> Selects:
+    """A predicate for the objects that match both selectors, and a namespace and a name unless these are empty."""
     try:
-        selects = selection_of(target.resource, options.get("labelSelector", ""), options.get("fieldSelector", ""))
+        selects = selection_of(resource, options.get("labelSelector", ""), options.get("fieldSelector", ""))
     except errors.NotModelledError as error:
         raise errors.bad_request(str(error)) from None
-    return lambda one: target.has(one) and selects(one)
+    return lambda one: namespace in ("", key_of(one)[0]) and name in ("", key_of(one)[1]) and selects(one)
 
 
 # ---------------------------------------------------------------- watches
@@ -168,23 +150,21 @@ class Watch:
     store: RunStore
     resource: Resource
     selects: Selects
-    options: Mapping[str, str]
-    """The query parameters."""
-    as_table: bool
+    request: Request
 
     def batches(self, step: int) -> Iterator[EventBatch]:
         """The events, without end. Raises StatusError for a wrong resourceVersion.
 
         Clients that keep a copy of a whole list, such as k9s, stay at the step. All others see how the run goes on.
         """
-        revision = self.options.get("resourceVersion") or "0"
+        revision = self.request.options.get("resourceVersion") or "0"
         if not (revision.isascii() and revision.isdecimal() and len(revision) < 10):
             raise bad_request(f"invalid resource version: {revision!r}")
         shown: Objects = {}
         if revision != "0" and not self._wants_all:
             step = min(int(revision) - 1, self.store.last)
             shown = self._selected(step)
-        goes_on = not self._has_bookmarks or "metadata.name=" in self.options.get("fieldSelector", "")
+        goes_on = not self._has_bookmarks or "metadata.name=" in self.request.options.get("fieldSelector", "")
         return self._played(step, shown, self.store.last if goes_on else step)
 
     def _played(self, step: int, shown: Objects, last: int) -> Iterator[EventBatch]:
@@ -203,12 +183,12 @@ class Watch:
 
     @property
     def _has_bookmarks(self) -> bool:
-        return self.options.get("allowWatchBookmarks") in ("1", "true")
+        return self.request.options.get("allowWatchBookmarks") in ("1", "true")
 
     @property
     def _wants_all(self) -> bool:
         """Whether the client reads the initial list from the watch, too."""
-        return self.options.get("sendInitialEvents") in ("1", "true")
+        return self.request.options.get("sendInitialEvents") in ("1", "true")
 
     def _selected(self, step: int) -> Objects:
         return {key: one for key, one in self.store.objects(self.resource, step).items() if self.selects(one)}
@@ -225,9 +205,8 @@ class Watch:
 
     def _event(self, kind: str, one: ApiObject, step: int) -> dict[str, Any]:
         instant, sent = self.store.instant(step), revised(one, step)
-        if self.as_table:
-            included = self.options.get("includeObject", "Metadata")
-            sent = table(self.resource, [sent], instant, revision_of(step), included)
+        if self.request.as_table:
+            sent = table(self.resource, [sent], instant, revision_of(step), self.request.options)
         return {"type": kind, "object": as_of_now(sent, instant)}
 
     def _bookmark(self, step: int, annotations: Mapping[str, str]) -> dict[str, Any]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from threading import Lock
+from threading import RLock
 from typing import Any
 
 from attrs import field
@@ -31,12 +31,14 @@ class RunStore:
     """Gives the instant after a step."""
     _instants: dict[int, Instant] = field(init=False, factory=dict)
     _objects: dict[tuple[str, int], Objects] = field(init=False, factory=dict)
-    _lock: Any = field(init=False, factory=Lock)
+    _lock: Any = field(init=False, factory=RLock)
 
     def instant(self, step: int) -> Instant:
         """The moment after a step."""
         with self._lock:
-            return self._instant(step)
+            if step not in self._instants:
+                self._instants[step] = self.instant_after(step)
+            return self._instants[step]
 
     def objects(self, resource: Resource, step: int) -> Objects:
         """The objects of a kind after a step."""
@@ -45,16 +47,12 @@ class RunStore:
             if asked not in self._objects:
                 if len(self._objects) == MAX_KEPT:
                     self._objects.clear()
-                self._objects[asked] = {_key_of(one): one for one in resource.listed(self._instant(step))}
+                self._objects[asked] = {key_of(one): one for one in resource.listed(self.instant(step))}
             return self._objects[asked]
 
-    def _instant(self, step: int) -> Instant:
-        if step not in self._instants:
-            self._instants[step] = self.instant_after(step)
-        return self._instants[step]
 
-
-def _key_of(one: ApiObject) -> Key:
+def key_of(one: ApiObject) -> Key:
+    """The key of an object in the store."""
     return one["metadata"].get("namespace", ""), one["metadata"]["name"]
 
 

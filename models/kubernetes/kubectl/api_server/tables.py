@@ -5,7 +5,7 @@ Source: https://kubernetes.io/docs/reference/using-api/api-concepts/#receiving-r
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
@@ -16,9 +16,10 @@ GROUP_VERSION = "meta.k8s.io/v1"
 
 
 def table(
-    resource: Resource, objects: Iterable[ApiObject], instant: Instant, revision: str, included: str = "Metadata"
+    resource: Resource, objects: Iterable[ApiObject], instant: Instant, revision: str, query: Mapping[str, str]
 ) -> dict[str, Any]:
-    """A Table with all columns. included: how much of each object it contains: None, Metadata or Object."""
+    """A Table with all columns. includeObject in the query says how much of each object it contains."""
+    included = query.get("includeObject", "Metadata")
     options = Options(now=instant.now, wide=True, version=instant.cluster.scope.kubernetes_version)
     columns = [
         {

@@ -1,19 +1,24 @@
-"""Requests to the API server in one state, and the messages of kubectl on standard error."""
+"""Requests to the API server in one state, and the messages of kubectl on standard error.
+
+Source: staging/src/k8s.io/kubectl/pkg/cmd/util/helpers.go (StandardErrorMessage), pkg/cmd/get/get.go
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from attrs import field
 
 from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes.api.rest.errors import not_found
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_server.outages import ETCD_UNAVAILABLE, Outage, outage
-from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource
-from clusterproof.models.kubernetes.kubectl.client import messages
+from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource, served_by
+from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, Wanted, wanted
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
 
 API_SERVER = "127.0.0.1:6443"
+REFUSED = "The connection to the server {} was refused - did you specify the right host or port?"
 PAGE = 500
 """How many objects kubectl requests at a time."""
 DISCOVERY_SECONDS = 32
@@ -58,24 +63,37 @@ class Client:
             return ""
         self._log(f"/api?timeout={DISCOVERY_SECONDS}s", "")
         return {
-            Outage.REFUSED: messages.connection_refused(API_SERVER),
-            Outage.CLOSED: messages.connection_closed(),
+            Outage.REFUSED: REFUSED.format(API_SERVER),
+            Outage.CLOSED: "Unable to connect to the server: EOF",
             Outage.NO_STORE: f"Error from server: {ETCD_UNAVAILABLE}",
         }[why]
 
-    def list_all(self, resource: Resource) -> Sequence[ApiObject]:
-        """GET all objects of a kind, in the order of the store's keys."""
-        self._log(f"{resource.path(self.namespace or '')}?limit={PAGE}", "200 OK")
-        return self._objects(resource)
+    def discover(self, words: Sequence[str]) -> list[Wanted]:
+        """The kinds and names in the arguments. Raises KubectlError, first of all if no server tells its kinds."""
+        if refusal := self.refusal():
+            raise KubectlError(refusal)
+        return wanted(words, served_by(self.instant.cluster))
 
-    def get(self, resource: Resource, name: str) -> ApiObject | None:
+    def find(self, kind: Wanted) -> Sequence[ApiObject]:
+        """GET each object by its name, else all of the kind, in the order of the store's keys."""
+        if kind.names:
+            return [one for name in kind.names if (one := self._get(kind.resource, name)) is not None]
+        self._log(f"{kind.resource.path(self.namespace or '')}?limit={PAGE}", "200 OK")
+        return self._objects(kind.resource)
+
+    def _get(self, resource: Resource, name: str) -> ApiObject | None:
         """GET one object by its name; report it if it does not exist."""
         found = next((one for one in self._objects(resource) if one["metadata"]["name"] == name), None)
         self._log(f"{resource.path(self.namespace or '')}/{name}", "404 Not Found" if found is None else "200 OK")
         if found is None:
-            self.stderr.append(messages.not_found(resource.resource, name))
+            self.stderr.append(f"Error from server (NotFound): {not_found(resource.resource, name)}")
             self.failed = True
         return found
+
+    def report_nothing_found(self, namespace: str | None) -> None:
+        """Say that a list is empty. namespace: None for all of them, and for kinds that have none."""
+        if not self.failed:
+            self.stderr.append("No resources found" + ("" if namespace is None else f" in {namespace} namespace."))
 
     def answer(self, out: str) -> KubectlOutput:
         """The output, with all messages."""
@@ -96,23 +114,18 @@ class Client:
         return [one for one in everything if one["metadata"]["namespace"] == self.namespace]
 
     def _log(self, path: str, status: str) -> None:
-        version = self.instant.cluster.scope.kubernetes_version
-        url = f"https://{API_SERVER}{path}"
-        self.stderr += _log_lines(self.verbosity, url, status, as_table=self.as_table, version=version)
+        """Show a request as -v 6 does; status is empty without an answer. Requests take no time in the model.
 
-
-# ---------------------------------------------------------------- the requests that -v 6 shows
-# Requests take no time in the model. Source: staging/src/k8s.io/client-go/transport/round_trippers.go
-def _log_lines(verbosity: int, url: str, status: str, *, as_table: bool, version: str) -> Iterator[str]:
-    """A request and its answer; status is empty without an answer. version: kubectl's."""
-    answered = f"{status} in 0 milliseconds"
-    if verbosity < SHOWS_REQUESTS:
-        return
-    if verbosity < SHOWS_HEADERS:
-        yield f"GET {url} {answered}"
-        return
-    yield f"GET {url}"
-    yield "Request Headers:"
-    yield f"    Accept: {AS_TABLE if as_table else AS_OBJECTS}"
-    yield f"    User-Agent: kubectl/v{version}"
-    yield f"Response Status: {answered}"
+        Source: staging/src/k8s.io/client-go/transport/round_trippers.go
+        """
+        request, answered = f"GET https://{API_SERVER}{path}", f"{status} in 0 milliseconds"
+        if self.verbosity >= SHOWS_HEADERS:
+            self.stderr += [
+                request,
+                "Request Headers:",
+                f"    Accept: {AS_TABLE if self.as_table else AS_OBJECTS}",
+                f"    User-Agent: kubectl/v{self.instant.cluster.scope.kubernetes_version}",
+                f"Response Status: {answered}",
+            ]
+        elif self.verbosity >= SHOWS_REQUESTS:
+            self.stderr.append(f"{request} {answered}")

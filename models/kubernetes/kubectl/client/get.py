@@ -9,24 +9,16 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource, served_by
-from clusterproof.models.kubernetes.kubectl.client import messages
+from clusterproof.models.kubernetes.kubectl.api_server.resources import Resource
 from clusterproof.models.kubernetes.kubectl.client.client import Client, KubectlOutput
-from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, Request, Wanted, wanted
-from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import execute
-from clusterproof.models.kubernetes.kubectl.jsonpath.template import TemplateError
+from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, Request, Wanted
+from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import TemplateError
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject, Options, lay_out
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 
-
-@frozen(kw_only=True)
-class _Found:
-    """The objects of a kind that were found."""
-
-    resource: Resource
-    objects: Sequence[ApiObject]
+_Found = Sequence[tuple[Resource, Sequence[ApiObject]]]
+"""The objects that were found, for each kind that has some."""
 
 
 def get(instant: Instant, request: Request) -> KubectlOutput:
@@ -37,16 +29,13 @@ def get(instant: Instant, request: Request) -> KubectlOutput:
         verbosity=request.verbosity,
         as_table=request.output in ("", "wide"),
     )
-    if refusal := client.refusal():  # first of all, because the server knows the kinds
-        return client.fail(refusal)
     try:
-        kinds = wanted(request.words, served_by(instant.cluster))
+        kinds = client.discover(request.words)
     except KubectlError as error:
         return client.fail(str(error), error.code)
-    found = [each for each in (_find(client, kind) for kind in kinds) if each.objects]
-    if not found and not client.failed and request.output in ("", "wide", "name"):
-        namespaced = any(kind.resource.namespaced for kind in kinds)
-        client.stderr.append(messages.no_resources(request.namespace if namespaced else None))
+    found = [(kind.resource, objects) for kind in kinds if (objects := client.find(kind))]
+    if not found and request.output in ("", "wide", "name"):
+        client.report_nothing_found(request.namespace if any(kind.resource.namespaced for kind in kinds) else None)
     try:
         return client.answer(_printed(instant, request, kinds, found))
     except TemplateError as error:
@@ -54,79 +43,40 @@ def get(instant: Instant, request: Request) -> KubectlOutput:
         return client.fail(f"error: {why}")
 
 
-def _find(client: Client, kind: Wanted) -> _Found:
-    """GET each object by its name, else the list."""
-    if not kind.names:
-        return _Found(resource=kind.resource, objects=client.list_all(kind.resource))
-    named = [client.get(kind.resource, name) for name in kind.names]
-    return _Found(resource=kind.resource, objects=[one for one in named if one is not None])
-
-
-def _printed(instant: Instant, request: Request, kinds: Sequence[Wanted], found: Sequence[_Found]) -> str:
-    objects = [one for each in found for one in each.objects]
+def _printed(instant: Instant, request: Request, kinds: Sequence[Wanted], found: _Found) -> str:
     if request.output in ("json", "yaml", "jsonpath"):
+        objects = [one for _, each in found for one in each]
         by_name = sum(len(kind.names) for kind in kinds)
         if by_name and not objects:
             return ""
-        return _written(request, objects[0] if by_name == 1 else as_list(objects))
+        listed = {"apiVersion": "v1", "items": objects, "kind": "List", "metadata": {"resourceVersion": ""}}
+        write = {"json": as_json, "yaml": as_yaml, "jsonpath": request.template}[request.output]
+        return write(objects[0] if by_name == 1 else listed)
     if request.output == "name":
-        names = [
-            f"{each.resource.qualified_singular}/{one['metadata']['name']}" for each in found for one in each.objects
-        ]
-        return "".join(f"{name}\n" for name in names)
+        return "".join(f"{kind.qualified_singular}/{one['metadata']['name']}\n" for kind, each in found for one in each)
+    options = Options(now=instant.now, wide=request.output == "wide", version=instant.cluster.scope.kubernetes_version)
     tables, with_namespace = [], False
-    for each in found:
-        with_namespace |= request.namespace is None and each.resource.namespaced  # from then on, as kubectl does
-        lines = _table(instant, request, each, several=len(kinds) > 1, with_namespace=with_namespace)
-        tables.append("".join(f"{line}\n" for line in lines))
+    for resource, each in found:
+        with_namespace |= request.namespace is None and resource.namespaced  # from then on, as kubectl does
+        rows = _rows(resource, each, options, with_namespace=with_namespace, with_kind=len(kinds) > 1)
+        tables.append("".join(f"{line}\n" for line in lay_out(rows if request.headers else rows[1:])))
     return ("\n" if request.headers else "").join(tables)
 
 
-def _written(request: Request, value: Any) -> str:
-    if request.output == "json":
-        return as_json(value)
-    return as_yaml(value) if request.output == "yaml" else execute(request.template, value)
-
-
-def _table(instant: Instant, request: Request, each: _Found, *, several: bool, with_namespace: bool) -> list[str]:
-    options = Options(now=instant.now, wide=request.output == "wide", version=instant.cluster.scope.kubernetes_version)
-    return table(
-        each.resource,
-        each.objects,
-        options,
-        with_namespace=with_namespace,
-        with_kind=several,
-        headers=request.headers,
-    )
-
-
-# ---------------------------------------------------------------- tables, YAML, JSON and names
+# ---------------------------------------------------------------- tables, YAML and JSON
 # Source: staging/src/k8s.io/cli-runtime/pkg/printers
-def table(
-    resource: Resource,
-    objects: Sequence[ApiObject],
-    options: Options,
-    *,
-    with_namespace: bool = False,
-    with_kind: bool = False,
-    headers: bool = True,
-) -> list[str]:
-    """The lines of a table. with_kind: names are `pod/web-a`, as where several kinds are shown."""
-    rows: list[list[str | int]] = []
-    if headers:
-        rows.append([*(["NAMESPACE"] if with_namespace else []), *resource.printer.headings(options)])
+def _rows(
+    resource: Resource, objects: Sequence[ApiObject], options: Options, *, with_namespace: bool, with_kind: bool
+) -> list[list[str | int]]:
+    """The headings and rows of a table. with_kind: names are `pod/web-a`, as where several kinds are shown."""
+    rows: list[list[str | int]] = [[*(["NAMESPACE"] if with_namespace else []), *resource.printer.headings(options)]]
     place = next((n for n, c in enumerate(resource.printer.columns(options)) if c.name == "Name"), None)
     for each in objects:
         cells = resource.printer.cells(each, options)
         if with_kind and place is not None and place < len(cells):
             cells[place] = f"{resource.qualified_singular}/{cells[place]}"
         rows.append([*([each["metadata"].get("namespace", "")] if with_namespace else []), *cells])
-    return lay_out(rows) if rows else []
-
-
-def as_list(objects: Sequence[ApiObject]) -> dict[str, Any]:
-    """Objects as the List that kubectl makes of them."""
-    return {"apiVersion": "v1", "items": list(objects), "kind": "List", "metadata": {"resourceVersion": ""}}
+    return rows
 
 
 def as_json(value: Any) -> str:

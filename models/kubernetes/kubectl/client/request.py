@@ -11,9 +11,8 @@ from itertools import chain
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.rest.kinds import built_in_kinds
 from clusterproof.models.kubernetes.kubectl.api_server.resources import ALL, BY_NAME, Resource
-from clusterproof.models.kubernetes.kubectl.client import messages
+from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import Template, TemplateError
 from clusterproof.models.kubernetes.kubectl.jsonpath.parse import parse_template
-from clusterproof.models.kubernetes.kubectl.jsonpath.template import Part, TemplateError
 
 FORMATS = ("json", "jsonpath", "name", "wide", "yaml")
 DEFAULT_NAMESPACE = "default"
@@ -41,21 +40,15 @@ class Request:
 
     words: tuple[str, ...]
     """The kinds and names, as typed."""
-    namespace: str | None = DEFAULT_NAMESPACE
+    namespace: str | None
     """None for all namespaces."""
-    output: str = ""
+    output: str
     """One of FORMATS; empty for a table."""
-    template_text: str = ""
-    template: tuple[Part, ...] = ()
-    """The parsed JSONPath template."""
-    headers: bool = True
-    verbosity: int = 0
+    template_text: str
+    template: Template
+    headers: bool
+    verbosity: int
     """The log level. Requests are logged from level 6."""
-
-    @property
-    def is_by_name(self) -> bool:
-        """Whether the request contains names of objects."""
-        return len(self.words) > 1 or any("/" in word for word in self.words)
 
 
 def request(
@@ -82,25 +75,21 @@ def request(
         raise KubectlError("error: template format specified but no template given")
     if form != "jsonpath" and template:
         raise KubectlError(f'error: the output format "{form}" takes no template')
-    made = Request(
+    try:
+        parsed = parse_template(template)
+    except TemplateError as error:
+        raise KubectlError(f"error: error parsing jsonpath {template}, {error}") from None
+    if namespace is None and (len(words) > 1 or "/" in words[0]):
+        raise KubectlError("error: a resource cannot be retrieved by name across all namespaces")
+    return Request(
         words=tuple(words),
         namespace=namespace,
         output=form,
         template_text=template,
-        template=_parsed(template),
+        template=parsed,
         headers=headers,
         verbosity=verbosity,
     )
-    if namespace is None and made.is_by_name:
-        raise KubectlError("error: a resource cannot be retrieved by name across all namespaces")
-    return made
-
-
-def _parsed(template: str) -> tuple[Part, ...]:
-    try:
-        return parse_template(template)
-    except TemplateError as error:
-        raise KubectlError(f"error: error parsing jsonpath {template}, {error}") from None
 
 
 def wanted(words: Sequence[str], served: Mapping[str, Resource] = BY_NAME) -> list[Wanted]:
@@ -140,7 +129,7 @@ def _resource(word: str, served: Mapping[str, Resource]) -> Resource:
         known = ", ".join(dict.fromkeys(each.plural for each in served.values()))
         raise KubectlError(f"clusterproof: {word}: not shown here, where there are {known}", code=2)
     if found is None:
-        raise KubectlError(messages.unknown_resource(word))
+        raise KubectlError(f'error: the server doesn\'t have a resource type "{word}"')
     return found
 
 

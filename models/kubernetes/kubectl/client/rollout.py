@@ -11,14 +11,13 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.components.kubectl import rollback
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
-from clusterproof.models.kubernetes.kubectl.api_server.resources import served_by
-from clusterproof.models.kubernetes.kubectl.client import messages
 from clusterproof.models.kubernetes.kubectl.client.client import Client, KubectlOutput
-from clusterproof.models.kubernetes.kubectl.client.request import KubectlError, wanted
+from clusterproof.models.kubernetes.kubectl.client.request import KubectlError
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject
 from clusterproof.models.kubernetes.state.names import DeploymentId
 
 ROLLING_UPDATE = "RollingUpdate"
+ONLY_ROLLING_UPDATES = f"rollout status is only available for {ROLLING_UPDATE} strategy type"
 
 
 @frozen(kw_only=True)
@@ -45,26 +44,22 @@ def answer_for_each(
     """The answer for each named object, up to the first error. no_viewer: the message for an unsupported kind."""
     if not words:
         return client.fail("error: required resource not specified")
-    if refusal := client.refusal():
-        return client.fail(refusal)
     try:
-        kinds = wanted(words, served_by(client.instant.cluster))
+        kinds = client.discover(words)
     except KubectlError as error:
         return client.fail(str(error), error.code)
     lines = []
     for kind in kinds:
-        named = [client.get(kind.resource, name) for name in kind.names]
-        found = [one for one in named if one is not None] if named else client.list_all(kind.resource)
         viewer = viewers.get(kind.resource.singular)
-        for each in found:
+        for each in client.find(kind):
             if viewer is None:
                 return client.fail(f"error: no {no_viewer.format(kind.resource.kind)}")
             status = viewer(each)
             if status.error:
                 return client.fail(f"error: {status.error}")
             lines.append(status.message)
-    if not lines and not client.failed:
-        client.stderr.append(messages.no_resources(client.namespace))
+    if not lines:
+        client.report_nothing_found(client.namespace)
     return client.answer("".join(lines))
 
 
@@ -104,7 +99,7 @@ def daemon_set_status(daemon_set: ApiObject) -> RolloutStatus:
     """Source: DaemonSetStatusViewer.Status"""
     name, status = daemon_set["metadata"]["name"], _status(daemon_set)
     if daemon_set["spec"]["updateStrategy"]["type"] != ROLLING_UPDATE:
-        return RolloutStatus(done=True, error=_only_for_rolling_updates())
+        return RolloutStatus(done=True, error=ONLY_ROLLING_UPDATES)
     if not _is_observed(daemon_set):
         return RolloutStatus(message="Waiting for daemon set spec update to be observed...\n")
     counters = ("desiredNumberScheduled", "updatedNumberScheduled", "numberAvailable")
@@ -124,7 +119,7 @@ def stateful_set_status(stateful_set: ApiObject) -> RolloutStatus:
     spec, status = stateful_set["spec"], _status(stateful_set)
     strategy, desired = spec["updateStrategy"], spec.get("replicas")
     if strategy["type"] != ROLLING_UPDATE:
-        return RolloutStatus(done=True, error=_only_for_rolling_updates())
+        return RolloutStatus(done=True, error=ONLY_ROLLING_UPDATES)
     if not status.get("observedGeneration") or not _is_observed(stateful_set):
         return RolloutStatus(message="Waiting for statefulset spec update to be observed...\n")
     ready, updated = (status.get(field) or 0 for field in ("readyReplicas", "updatedReplicas"))
@@ -143,10 +138,6 @@ def stateful_set_status(stateful_set: ApiObject) -> RolloutStatus:
     if (status.get("updateRevision") or "") != (status.get("currentRevision") or ""):
         return RolloutStatus(message=f"waiting for statefulset rolling update to complete {at_revision}")
     return RolloutStatus(message=f"statefulset rolling update complete {at_revision}", done=True)
-
-
-def _only_for_rolling_updates() -> str:
-    return f"rollout status is only available for {ROLLING_UPDATE} strategy type"
 
 
 VIEWERS: Mapping[str, Viewer] = {

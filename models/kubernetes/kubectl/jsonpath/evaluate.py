@@ -1,26 +1,17 @@
-"""Evaluates a template for an object."""
+"""What the parts of a template do: the parser builds a template from these functions."""
 
 from __future__ import annotations
 
 import json
 import operator
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from functools import reduce
 from typing import Any
 
-from clusterproof.models.kubernetes.kubectl.jsonpath.template import (
-    Descent,
-    Expression,
-    Field,
-    Filter,
-    Literal,
-    Part,
-    Path,
-    Range,
-    Slice,
-    TemplateError,
-    Union,
-    Wildcard,
-)
+Step = Callable[[list[Any]], list[Any]]
+"""A step of a path, a whole path or a constant: it turns the values found so far into the next ones."""
+Template = Callable[[Any], str]
+"""A template, or a part of one: it gives the output for an object. A missing field prints nothing, as with kubectl."""
 
 _COMPARE: Mapping[str, Callable[[Any, Any], bool]] = {
     "==": operator.eq,
@@ -32,18 +23,23 @@ _COMPARE: Mapping[str, Callable[[Any, Any], bool]] = {
 }
 
 
-def execute(parts: Sequence[Part], current: Any) -> str:
-    """The output of a template for an object. Several results of one expression are separated by a space.
+class TemplateError(ValueError):
+    """A template that is invalid, or that cannot be evaluated; the text is one line."""
 
-    A missing field prints nothing, as with kubectl. Raises TemplateError, e.g. for an index out of bounds.
-    """
-    printed = []
-    for part in parts:
-        if isinstance(part, Range):
-            printed += [execute(part.body, each) for each in _results(part.over, current)]
-        else:
-            printed.append(" ".join(map(_text, _results(part, current))))
-    return "".join(printed)
+
+def joined(parts: Sequence[Template]) -> Template:
+    """One part after the other."""
+    return lambda current: "".join(part(current) for part in parts)
+
+
+def repeated(over: Step, body: Template) -> Template:
+    """`{range over}body{end}`."""
+    return lambda current: "".join(map(body, over([current])))
+
+
+def printed(expression: Step) -> Template:
+    """The results of an expression, separated by a space."""
+    return lambda current: " ".join(map(_text, expression([current])))
 
 
 def _text(value: Any) -> str:
@@ -54,48 +50,54 @@ def _text(value: Any) -> str:
     return json.dumps(value, separators=(",", ":"), sort_keys=True, ensure_ascii=False)
 
 
-def _results(expression: Expression, current: Any) -> list[Any]:
-    if isinstance(expression, Literal):
-        return [expression.value]
-    return _along(expression, [current])
+def constant(value: str | float | bool) -> Step:
+    """A number, true, false or text."""
+    return lambda _: [value]
 
 
-def _along(path: Path, values: list[Any]) -> list[Any]:
-    """The values at the end of a path."""
-    for step in path.steps:
-        if isinstance(step, Union):
-            values = [found for member in step.members for found in _along(member, values)]
-        else:
-            values = [found for value in values for found in _taken(step, value)]
-    return values
+def path(steps: Sequence[Step]) -> Step:
+    """One step after the other. An empty path is the object itself."""
+    return lambda start: reduce(lambda values, step: step(values), steps, start)
 
 
-def _taken(step: Field | Wildcard | Descent | Slice | Filter, value: Any) -> Iterator[Any]:
-    """The values after one step of a path."""
-    if isinstance(step, Field):
-        if isinstance(value, Mapping) and step.name in value:
-            yield value[step.name]
-    elif isinstance(step, Wildcard):
-        yield from _inside(value)
-    elif isinstance(step, Descent):
-        yield from _descent(value)
-    elif isinstance(step, Slice):
-        yield from _items(step, value)
-    else:
-        yield from (each for each in _list(value, "filtered") if _holds(step, each))
+def union(members: Sequence[Step]) -> Step:
+    """Several paths from the same values, with their results concatenated: `[0,2]`, `['a.b','c']`."""
+    return lambda values: [found for member in members for found in member(values)]
+
+
+def named(name: str) -> Step:
+    """A field by its name: `.metadata`."""
+    return lambda values: [value[name] for value in values if isinstance(value, Mapping) and name in value]
+
+
+def wildcard(values: list[Any]) -> list[Any]:
+    """Everything in an object or a list: `.*`, `[*]`."""
+    return [each for value in values for each in _inside(value)]
+
+
+def descent(values: list[Any]) -> list[Any]:
+    """An object or list and everything below it: `..`."""
+    return [each for value in values if (inside := _inside(value)) for each in (value, *descent(inside))]
+
+
+def subscript(which: int | slice) -> Step:
+    """Some items of a list: `[0]`, `[-1]`, `[0:2]`, `[::2]`."""
+    return lambda values: [item for value in values for item in _items(_list(value, "subscripted"), which)]
+
+
+def filtered(left: Step, sign: str, right: Step | None) -> Step:
+    """The items of a list for which a comparison holds; without a right side, those that have the left one."""
+
+    def holds(item: Any) -> bool:
+        return bool(left([item])) if right is None else _holds(left([item]), sign, right([item]))
+
+    return lambda values: [item for value in values for item in _list(value, "filtered") if holds(item)]
 
 
 def _inside(value: Any) -> list[Any]:
     if isinstance(value, Mapping):
         return [each for _, each in sorted(value.items())]
     return list(value) if isinstance(value, list) else []
-
-
-def _descent(value: Any) -> Iterator[Any]:
-    if inside := _inside(value):
-        yield value
-        for each in inside:
-            yield from _descent(each)
 
 
 def _list(value: Any, what: str) -> list[Any]:
@@ -106,27 +108,20 @@ def _list(value: Any, what: str) -> list[Any]:
     return value
 
 
-def _items(step: Slice, value: Any) -> list[Any]:
-    items = _list(value, "subscripted")
-    if step.index is None:
-        if step.step is not None and step.step < 1:
+def _items(items: list[Any], which: int | slice) -> list[Any]:
+    if isinstance(which, slice):
+        if which.step is not None and which.step < 1:
             raise TemplateError("step must be >= 1")
-        return items[slice(step.start, step.end, step.step)]
-    if not -len(items) <= step.index < len(items):
-        raise TemplateError(f"array index out of bounds: index {step.index}, length {len(items)}")
-    return [items[step.index]]
+        return items[which]
+    if not -len(items) <= which < len(items):
+        raise TemplateError(f"array index out of bounds: index {which}, length {len(items)}")
+    return [items[which]]
 
 
-def _holds(condition: Filter, item: Any) -> bool:
-    left = _results(condition.left, item)
-    if condition.right is None:
-        return bool(left)
-    right = _results(condition.right, item)
+def _holds(left: list[Any], sign: str, right: list[Any]) -> bool:
     if len(left) > 1 or len(right) > 1:
         raise TemplateError("can only compare one element at a time")
-    if not left or not right:
-        return False
-    return _compared(left[0], condition.operator, right[0])
+    return bool(left and right) and _compared(left[0], sign, right[0])
 
 
 def _compared(left: Any, sign: str, right: Any) -> bool:

@@ -7,21 +7,8 @@ import re
 from attrs import field
 
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.kubectl.jsonpath.template import (
-    Descent,
-    Expression,
-    Field,
-    Filter,
-    Literal,
-    Part,
-    Path,
-    Range,
-    Slice,
-    Step,
-    TemplateError,
-    Union,
-    Wildcard,
-)
+from clusterproof.models.kubernetes.kubectl.jsonpath import evaluate
+from clusterproof.models.kubernetes.kubectl.jsonpath.evaluate import Step, Template, TemplateError
 
 MAX_TEMPLATE_LENGTH = 10_000
 MAX_DEPTH = 50
@@ -36,13 +23,11 @@ _ESCAPES = {"a": "\a", "b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v
 _SPACE = re.compile(r"\s*")
 
 
-def parse_template(text: str) -> tuple[Part, ...]:
-    """The parts of a template. Raises TemplateError with one line."""
+def parse_template(text: str) -> Template:
+    """The template of a text. Reading it and calling it raise TemplateError, e.g. for an index out of bounds."""
     if len(text) > MAX_TEMPLATE_LENGTH:
         raise TemplateError(f"the template has {len(text)} characters, and {MAX_TEMPLATE_LENGTH} at most are read")
-    parser = _Parser(text)
-    parts = parser.parts(inside_range=False)
-    return tuple(parts)
+    return _Parser(text).template(inside_range=False)
 
 
 @define
@@ -56,14 +41,14 @@ class _Parser:
     """The number of open brackets and ranges."""
 
     # ---------------------------------------------------------------- the template
-    def parts(self, *, inside_range: bool) -> list[Part]:
+    def template(self, *, inside_range: bool) -> Template:
         """Text and actions up to the end, or up to `{end}` inside a range."""
-        found: list[Part] = []
+        found: list[Template] = []
         while self.at < len(self.text):
             opening = self.text.find("{", self.at)
             if opening != self.at:
                 plain = self.text[self.at : opening if opening >= 0 else len(self.text)]
-                found.append(Literal(plain))
+                found.append(evaluate.printed(evaluate.constant(plain)))
                 self.at += len(plain)
                 continue
             self.at += 1
@@ -71,25 +56,25 @@ class _Parser:
                 self._close()
                 if not inside_range:
                     raise TemplateError("{end} without {range}")
-                return found
+                return evaluate.joined(found)
             found += self._action()
         if inside_range:
             raise TemplateError("{range} without {end}")
-        return found
+        return evaluate.joined(found)
 
-    def _action(self) -> list[Part]:
+    def _action(self) -> list[Template]:
         """The content between braces: a range, or several expressions."""
         if self._take_word("range"):
             self._enter()
             self._skip_space()
             over = self._path()
             self._close()
-            body = tuple(self.parts(inside_range=True))
+            body = self.template(inside_range=True)
             self.depth -= 1
-            return [Range(over, body)]
-        found: list[Part] = []
+            return [evaluate.repeated(over, body)]
+        found = []
         while self.at < len(self.text) and not self._peek("}"):
-            found.append(self._expression())
+            found.append(evaluate.printed(self._expression()))
         self._close()
         return found
 
@@ -97,53 +82,51 @@ class _Parser:
         self._expect("}", "unclosed action")
 
     # ---------------------------------------------------------------- expressions
-    def _expression(self) -> Expression:
+    def _expression(self) -> Step:
         self._skip_space()
         if quoted := self._match(_QUOTED):
-            return Literal(_unquoted(quoted))
+            return evaluate.constant(_unquoted(quoted))
         if number := self._match(_NUMBER):
-            return Literal(float(number) if "." in number else int(number))
+            return evaluate.constant(float(number) if "." in number else int(number))
         for word in ("true", "false"):
             if self._take_word(word):
-                return Literal(word == "true")
+                return evaluate.constant(word == "true")
         return self._path()
 
-    def _path(self) -> Path:
+    def _path(self) -> Step:
         steps: list[Step] = []
         begun = self.at
         if not self._take("$"):
             self._take("@")
         while True:
             if self._take(".."):
-                steps.append(Descent())
+                steps.append(evaluate.descent)
                 if self._peek("[") or self._peek("*"):
                     continue
                 steps.append(self._field())
             elif self._take(".*") or self._take("*"):
-                steps.append(Wildcard())
-            elif self._take(".["):
+                steps.append(evaluate.wildcard)
+            elif self._take(".[") or self._take("["):
                 steps.append(self._brackets())
             elif self._take("."):
                 if self._is_over():
                     break
                 steps.append(self._field())
-            elif self._take("["):
-                steps.append(self._brackets())
             else:
                 break
         if self.at == begun:
             raise TemplateError(f"unrecognized text {self._rest()}")
-        return Path(tuple(steps))
+        return evaluate.path(steps)
 
     def _is_over(self) -> bool:
         """Whether a path ends here, so that `.` alone is the object itself."""
         return self.at >= len(self.text) or self.text[self.at] in "} )=!<>"
 
-    def _field(self) -> Field:
+    def _field(self) -> Step:
         name = self._match(_NAME)
         if not name:
             raise TemplateError(f"a field's name is missing before {self._rest()}")
-        return Field(re.sub(r"\\(.)", r"\1", name, flags=re.DOTALL))
+        return evaluate.named(re.sub(r"\\(.)", r"\1", name, flags=re.DOTALL))
 
     # ---------------------------------------------------------------- brackets
     def _brackets(self) -> Step:
@@ -155,15 +138,15 @@ class _Parser:
             members.append(self._member())
         self._expect("]", "unterminated array")
         self.depth -= 1
-        return members[0].steps[0] if len(members) == len(members[0].steps) == 1 else Union(tuple(members))
+        return evaluate.union(members)
 
-    def _member(self) -> Path:
+    def _member(self) -> Step:
         self._skip_space()
         if quoted := self._match(_QUOTED):
             return _Parser(f".{quoted[1:-1]}").whole_path()
-        return Path((self._item(),))
+        return self._item()
 
-    def whole_path(self) -> Path:
+    def whole_path(self) -> Step:
         """A path and nothing after it, as in quotes within brackets."""
         path = self._path()
         if self.at < len(self.text):
@@ -172,7 +155,7 @@ class _Parser:
 
     def _item(self) -> Step:
         if self._take("*"):
-            return Wildcard()
+            return evaluate.wildcard
         if self._take("?("):
             return self._filter()
         found = _SLICE.match(self.text, self.at)
@@ -182,10 +165,10 @@ class _Parser:
         self.at = found.end()
         start, colon, end, step = (found[number] or "" for number in range(1, 5))
         if not colon:
-            return Slice(index=_whole(start))
-        return Slice(*(None if not text else _whole(text) for text in (start, end, step)))
+            return evaluate.subscript(_whole(start))
+        return evaluate.subscript(slice(*(_whole(text) if text else None for text in (start, end, step))))
 
-    def _filter(self) -> Filter:
+    def _filter(self) -> Step:
         left = self._expression()
         self._skip_space()
         operator = self._match(_OPERATOR)
@@ -194,7 +177,7 @@ class _Parser:
         if any(self._peek(word) for word in ("&&", "||", "=~", "=")):
             raise TemplateError(f"a filter makes one comparison with == != < <= > >=, not {self._rest()}")
         self._expect(")", "unterminated filter")
-        return Filter(left, operator, right)
+        return evaluate.filtered(left, operator, right)
 
     # ---------------------------------------------------------------- characters
     def _enter(self) -> None:
