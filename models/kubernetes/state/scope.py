@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 from functools import cached_property
+from itertools import chain
 from typing import Literal, TypeVar
 
 from attrs import Factory
 
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import LimitRangeItem
 from clusterproof.models.kubernetes.api.refs import qualified
@@ -83,10 +85,8 @@ def config_maps_read(spec: api.PodSpec, namespace: str) -> tuple[ConfigMapId, ..
 
 
 def _by_pod(selected: Mapping[_Id, tuple[PodId, ...]]) -> dict[PodId, tuple[_Id, ...]]:
-    found: dict[PodId, tuple[_Id, ...]] = {}
-    for selecting, pods in selected.items():
-        found |= {p: (*found.get(p, ()), selecting) for p in pods}
-    return found
+    found = grouped((p, selecting) for selecting, pods in selected.items() for p in pods)
+    return {p: tuple(selecting) for p, selecting in found.items()}
 
 
 @frozen(kw_only=True, eq=False)
@@ -255,11 +255,7 @@ class ClusterScope:
 
     @cached_property
     def _services_by_label(self) -> Mapping[tuple[str, str], list[ServiceId]]:
-        found: dict[tuple[str, str], list[ServiceId]] = {}
-        for s, service in self.services.items():
-            for label in (service.selector or {}).items():
-                found.setdefault(label, []).append(s)
-        return found
+        return grouped((label, s) for s, service in self.services.items() for label in (service.selector or {}).items())
 
     def services_with_any_of(self, labels: api.Labels) -> list[ServiceId]:
         """The Services that have one of these labels in their selector."""
@@ -268,6 +264,15 @@ class ClusterScope:
     def nodes_with_rules(self, s: ServiceId) -> Collection[NodeId]:
         """The nodes whose rules for a Service are in the state: all, or the representatives in a simulation."""
         return self.nodes if self.proxy_representatives is None else self.proxy_representatives.of(s)
+
+    @property
+    def all_pods(self) -> tuple[PodId, ...]:
+        """All possible pods."""
+        pools: list[Iterable[PodId]] = [*self.pods_of_deployment.values(), self.bare_pods]
+        pools += [each.pods for each in self.replica_sets.values()]
+        pools += [each.pods for each in self.controller_revisions.values()]
+        pools += [each.pods for each in self.custom_objects.values()]
+        return tuple(dict.fromkeys(chain(*pools, self.job_of)))
 
     def pods_of_workload(self, workload: WorkloadId) -> tuple[PodId, ...]:
         """The pods that a long-running workload may have."""

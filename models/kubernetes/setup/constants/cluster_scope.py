@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
-from itertools import accumulate, chain
-from typing import Any
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from functools import partial
+from itertools import accumulate
 
 import attrs
 from attrs import Factory
 
-from clusterproof.data_classes import define, frozen
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, stages
@@ -25,6 +25,7 @@ from clusterproof.models.kubernetes.manifests.limits import (
     refuse_many_objects,
     refuse_many_pods,
     refuse_many_replicas,
+    refuse_many_rules,
 )
 from clusterproof.models.kubernetes.manifests.pod_security import refuse_forbidden_pods
 from clusterproof.models.kubernetes.manifests.updates import refuse_changed_fields
@@ -51,27 +52,23 @@ from clusterproof.models.kubernetes.setup.constants.pod_templates import admitte
 from clusterproof.models.kubernetes.setup.constants.selected_pods import (
     PodIndex,
     PossiblePod,
-    covered,
     found_at,
-    pods_of_services,
+    ids_of,
     served_by,
     starting_pods,
 )
 from clusterproof.models.kubernetes.setup.constants.sets import (
     PODS_PER_ORDINAL,
-    Sets,
-    build_sets,
     ordinals_of,
     pods_per_node,
+    with_sets,
 )
 from clusterproof.models.kubernetes.setup.constants.storage import build_storage
 from clusterproof.models.kubernetes.setup.workloads import full_name
 from clusterproof.models.kubernetes.state.names import (
     BudgetId,
-    CronJobId,
     CustomObjectId,
     DeploymentId,
-    JobId,
     NodeId,
     PodId,
     ProcessId,
@@ -83,9 +80,7 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope, SchedulerCh
 from clusterproof.models.kubernetes.state.static_pods import static_pods_of
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.models.kubernetes.state.workload_scopes import (
-    CronJobScope,
     CustomObjectScope,
-    JobScope,
     ReplicaSetScope,
 )
 
@@ -110,27 +105,6 @@ class CustomParts:
 _NO_CUSTOM_PARTS = CustomParts()
 
 
-@define
-class _Workloads:
-    """The workloads of the manifests, while the scope is being built."""
-
-    deployments: dict[DeploymentId, tuple[api.Deployment, ...]] = Factory(dict)
-    templates: dict[DeploymentId, tuple[str, ...]] = Factory(dict)
-    replica_sets: dict[ReplicaSetId, ReplicaSetScope] = Factory(dict)
-    replica_set_of: dict[tuple[DeploymentId, str], ReplicaSetId] = Factory(dict)
-    pods_of_deployment: dict[DeploymentId, tuple[PodId, ...]] = Factory(dict)
-    bare_pods: dict[PodId, api.Pod] = Factory(dict)
-    sets: Sets = Factory(Sets)
-    jobs: dict[JobId, JobScope] = Factory(dict)
-    cron_jobs: dict[CronJobId, CronJobScope] = Factory(dict)
-    existing: ByWorkload = Factory(dict)
-
-    def pods(self) -> tuple[PodId, ...]:
-        """The pods of all workloads except Jobs."""
-        pools = (*self.pods_of_deployment.values(), *(r.pods for r in self.replica_sets.values()))
-        return _unique(chain(chain.from_iterable(pools), self.bare_pods, self.sets.pods))
-
-
 def build_scope(
     applied: Sequence[api.Manifests],
     topology: api.Topology,
@@ -147,54 +121,35 @@ def build_scope(
     for_check: False for a simulation, which has no size limits.
     """
     everything, ranges = _accepted([*applied, *custom.known], topology.kubernetes_version)
-    nodes = {NodeId(spec.name): spec for spec in topology.nodes}
+    scope = attrs.evolve(_only_nodes(topology), user=actions, custom_objects=custom.custom_objects)
     autoscalers = build_autoscalers(everything, actions.demands, _user_sizes(actions))
     scaled = largest_sizes(autoscalers.values())
     if for_check:
         refuse_many_objects(everything)
         refuse_many_replicas(everything)
-        refuse_many_pods(_pools(everything, actions, len(nodes), scaled))
-    workloads = _workloads(everything, actions, nodes, scaled, custom)
-    possible_pods, existing = with_own_templates(_possible_pods(workloads, custom), workloads.existing)
-    services = {ServiceId(name_of(s)): s for m in everything for s in m.services}
-    budgets = {BudgetId(name_of(b)): b for m in everything for b in m.pod_disruption_budgets}
+        refuse_many_pods(_pools(everything, actions, len(scope.nodes), scaled))
+    running = with_ids(pod for each in everything for pod in each.existing_pods)
+    scope = _with_workloads(scope, everything, scaled, running)
+    possible_pods, existing = with_own_templates(_possible_pods(scope), running)
     namespaces = labels_of_namespaces(everything)
     refuse_forbidden_pods(everything, namespaces, topology.kubernetes_version)
     storage = build_storage(everything, topology, possible_pods)
-    index = PodIndex(possible_pods)
-    return ClusterScope(
-        **_node_fields(topology, nodes),
-        **_pods_by_template(possible_pods),
-        **_endpoints(everything, services, index, len(nodes) if for_check else 0),
-        deployments=workloads.deployments,
-        templates=workloads.templates,
-        replica_sets=workloads.replica_sets,
-        replica_set_of=workloads.replica_set_of,
-        stateful_sets=workloads.sets.stateful_sets,
-        daemon_sets=workloads.sets.daemon_sets,
-        controller_revisions=workloads.sets.controller_revisions,
-        jobs=workloads.jobs,
-        cron_jobs=workloads.cron_jobs,
-        bare_pods=workloads.bare_pods,
+    scope = _with_selected_pods(scope, everything, possible_pods, len(scope.nodes) if for_check else 0)
+    return attrs.evolve(
+        _with_pods_by_template(scope, possible_pods),
         existing_pods=existing,
-        services=services,
-        budgets=budgets,
         autoscalers=autoscalers,
         quotas=build_quotas(everything, possible_pods),
         limit_ranges=ranges,
-        webhooks=build_webhooks(everything, services, namespaces),
+        webhooks=build_webhooks(everything, scope.services, namespaces),
         namespace_labels=namespaces,
         claims=storage.claims,
         volumes=storage.volumes,
         pods_of_namespace=pods_of_namespaces(actions.targets.get("delete_namespace", ()), possible_pods),
-        pods_of_deployment=workloads.pods_of_deployment,
-        pods_of_budget={b: _unique(covered(budget, index)) for b, budget in budgets.items()},
         scheduler=scheduler,
-        neighbours=neighbours_of(possible_pods, list(nodes.values()), scheduler, namespaces, everyone=not for_check),
+        neighbours=neighbours_of(possible_pods, [*scope.nodes.values()], scheduler, namespaces, everyone=not for_check),
         documents=documents_of(applied),
         batches=tuple(accumulate(document_count(manifests) for manifests in applied)),
-        user=actions,
-        custom_objects=custom.custom_objects,
         most_creates=custom.most_creates,
     )
 
@@ -208,18 +163,18 @@ def _accepted(known: Sequence[api.Manifests], version: str) -> tuple[list[api.Ma
     return everything, ranges
 
 
-def _node_fields(topology: api.Topology, nodes: Mapping[NodeId, api.NodeSpec]) -> dict[str, Any]:
-    """The fields of the scope that follow from the topology alone."""
-    control_planes = _control_planes(topology)
-    return {
-        "nodes": nodes,
-        "control_planes": control_planes,
-        "zone_of": {n: ZoneId(zone_key(spec.labels).replace("\0", "") or "the only zone") for n, spec in nodes.items()},
-        "processes": _processes(nodes, control_planes),
-        "port_mappings": topology.port_mappings,
-        "kubernetes_version": topology.kubernetes_version,
-        "grace_seconds": node_monitor_grace_seconds(topology.kubernetes_version),
-    }
+def _only_nodes(topology: api.Topology) -> ClusterScope:
+    """The scope that follows from the topology alone."""
+    nodes, control_planes = {NodeId(spec.name): spec for spec in topology.nodes}, _control_planes(topology)
+    return ClusterScope(
+        nodes=nodes,
+        control_planes=control_planes,
+        zone_of={n: ZoneId(zone_key(spec.labels).replace("\0", "") or "the only zone") for n, spec in nodes.items()},
+        processes=_processes(nodes, control_planes),
+        port_mappings=topology.port_mappings,
+        kubernetes_version=topology.kubernetes_version,
+        grace_seconds=node_monitor_grace_seconds(topology.kubernetes_version),
+    )
 
 
 def _control_planes(topology: api.Topology) -> tuple[NodeId, ...]:
@@ -230,72 +185,128 @@ def _control_planes(topology: api.Topology) -> tuple[NodeId, ...]:
     return names or (NodeId(topology.nodes[0].name),)
 
 
-def _pods_by_template(possible_pods: Sequence[PossiblePod]) -> dict[str, Any]:
-    """The pods that may have each kind of probe, init containers, sidecars, and high priorities."""
-    return {
-        "preempting_pods": _preempting(possible_pods),
-        "probes": {kind: _unique(p for p, _, t in possible_pods if probes_of(t.spec, kind)) for kind in PROBE_KINDS},
-        "init_pods": _unique(p for p, _, t in possible_pods if stages(t.spec)),
-        "sidecar_pods": _unique(p for p, _, t in possible_pods if any(map(is_sidecar, t.spec.init_containers))),
-    }
+def _with_pods_by_template(scope: ClusterScope, possible_pods: Sequence[PossiblePod]) -> ClusterScope:
+    """The scope with the pods that may have each kind of probe, init containers, sidecars, and high priorities."""
+
+    def having(holds: Callable[[api.PodSpec], object]) -> tuple[PodId, ...]:
+        return ids_of(pod for pod in possible_pods if holds(pod[2].spec))
+
+    lowest = min((t.spec.priority for _, _, t in possible_pods), default=0)
+    return attrs.evolve(
+        scope,
+        preempting_pods=having(lambda spec: spec.priority > lowest and spec.preemption_policy != NEVER),
+        probes={kind: having(partial(probes_of, kind=kind)) for kind in PROBE_KINDS},
+        init_pods=having(stages),
+        sidecar_pods=having(lambda spec: any(map(is_sidecar, spec.init_containers))),
+    )
 
 
-def _endpoints(
-    everything: Sequence[api.Manifests],
-    services: Mapping[ServiceId, api.Service],
-    index: PodIndex,
-    nodes: int,
-) -> dict[str, Any]:
-    """The fields of the scope about the pods behind Services, and about what these pods need to start and answer.
+def _with_selected_pods(
+    scope: ClusterScope, everything: Sequence[api.Manifests], possible_pods: Sequence[PossiblePod], nodes: int
+) -> ClusterScope:
+    """The scope with its Services and budgets, the pods behind them, and what pods need to start and answer.
 
     nodes: the number of nodes that count towards the limit on kube-proxy rules.
     """
-    config_maps = build_config_maps(everything, index.possible_pods)
+    services = {ServiceId(name_of(s)): s for m in everything for s in m.services}
+    budgets = {BudgetId(name_of(b)): b for m in everything for b in m.pod_disruption_budgets}
+    config_maps, index = build_config_maps(everything, possible_pods), PodIndex(possible_pods)
     served = {s: served_by(service, index) for s, service in services.items()}
-    pods_of_service = pods_of_services(services, served, nodes)
-    needed = build_needed(index.possible_pods, pods_of_service)
-    return {
-        "pods_of_service": pods_of_service,
-        "needed": needed,
-        "asking_pods": asking_pods(index.possible_pods, needed),
-        "starting_pods": starting_pods(services, served),
-        "found_at": found_at(services, served, config_maps),
-        "config_maps": config_maps,
-        "others_make_pods": any(each.is_custom for manifests in everything for each in manifests.others),
-        "secrets": {name_of(each): each.keys for m in everything for each in m.secrets},
-    }
+    pods_of_service = {s: ids_of(pods) for s, pods in served.items()}
+    refuse_many_rules(nodes, [(service, len(pods_of_service[s])) for s, service in services.items()])
+    needed = build_needed(possible_pods, pods_of_service)
+    return attrs.evolve(
+        scope,
+        services=services,
+        pods_of_service=pods_of_service,
+        budgets=budgets,
+        pods_of_budget={b: ids_of(index.selected(of.metadata.namespace, of.selector)) for b, of in budgets.items()},
+        needed=needed,
+        asking_pods=asking_pods(possible_pods, needed),
+        starting_pods=starting_pods(services, served),
+        found_at={s: found_at(service, served[s], config_maps) for s, service in services.items()},
+        config_maps=config_maps,
+        others_make_pods=any(each.is_custom for manifests in everything for each in manifests.others),
+        secrets={name_of(each): each.keys for m in everything for each in m.secrets},
+    )
 
 
 # ---------------------------------------------------------------- workloads
 
 
-def _workloads(
+def _with_workloads(
+    scope: ClusterScope, applied: Sequence[api.Manifests], scaled: Mapping[Target, int], existing: ByWorkload
+) -> ClusterScope:
+    """The scope with its workloads. scaled: the largest size that an autoscaler may choose for each."""
+
+    def taken(scope: ClusterScope) -> set[PodId]:
+        """Objects of different kinds may have the same name, but their pods must not."""
+        return {*scope.all_pods, *(p for pods in existing.values() for p in pods)}
+
+    bare_pods = {
+        PodId(name): attrs.evolve(pod, spec=default_toleration_seconds(pod.spec))
+        for name, (pod, *_) in versions_of(each for m in applied for each in m.pods).items()
+    }
+    scope = attrs.evolve(with_sets(scope, applied, scaled, existing), bare_pods=bare_pods)
+    for with_kind in (_with_replica_sets, _with_deployments):
+        scope = with_kind(scope, applied, scaled, existing, taken(scope))
+    cron_jobs, created = build_cron_jobs(applied, taken(scope))
+    return attrs.evolve(scope, jobs=build_jobs(applied, taken(scope)) | created, cron_jobs=cron_jobs)
+
+
+def _with_replica_sets(
+    scope: ClusterScope,
     applied: Sequence[api.Manifests],
-    actions: UserActions,
-    nodes: Mapping[NodeId, api.NodeSpec],
     scaled: Mapping[Target, int],
-    custom: CustomParts,
-) -> _Workloads:
-    """The workloads. scaled: the largest size that an autoscaler may choose for each."""
-    found = _Workloads(existing=with_ids(pod for each in applied for pod in each.existing_pods))
-    found.sets = build_sets(applied, nodes, actions, scaled, found.existing)
-    for name, (pod, *_) in versions_of(each for m in applied for each in m.pods).items():
-        found.bare_pods[PodId(name)] = attrs.evolve(pod, spec=default_toleration_seconds(pod.spec))
-    # Objects of different kinds may have the same name, but their pods must not.
-    taken = {*found.pods(), *(p for each in custom.custom_objects.values() for p in each.pods)}
-    taken.update(p for pods in found.existing.values() for p in pods)
-    for name, sizes in versions_of(each for m in applied for each in m.replica_sets).items():
-        r = ReplicaSetId(name)
-        made = _bare_replica_set(r, sizes, scaled, actions.pods_per_replica, taken)
-        found.replica_sets[r] = attrs.evolve(made, pods=(*made.pods, *found.existing.get(f"ReplicaSet/{r}", ())))
-    taken.update(found.pods())
-    for name, versions in versions_of(each for m in applied for each in m.deployments).items():
-        _add_deployment(found, DeploymentId(name), versions, actions, scaled, taken)
-    taken.update(found.pods())
-    found.jobs = build_jobs(applied, taken)
-    found.cron_jobs, created = build_cron_jobs(applied, taken)
-    found.jobs |= created
-    return found
+    existing: ByWorkload,
+    taken: Container[PodId],
+) -> ClusterScope:
+    found = {}
+    for name, versions in versions_of(each for m in applied for each in m.replica_sets).items():
+        max_replicas = max(*(version.replicas for version in versions), scaled.get(("ReplicaSet", name), 0))
+        pool = pool_of(name, max_replicas, scope.user.pods_per_replica, taken)
+        found[ReplicaSetId(name)] = ReplicaSetScope(
+            deployment=None,
+            template=admitted(versions[0].template),
+            selector=versions[0].selector,
+            namespace=versions[0].metadata.namespace,
+            pods=(*pool, *existing.get(f"ReplicaSet/{name}", ())),
+            manifests=tuple(versions),
+            min_ready_seconds=versions[0].min_ready_seconds,
+        )
+    return attrs.evolve(scope, replica_sets=found)
+
+
+def _with_deployments(
+    scope: ClusterScope,
+    applied: Sequence[api.Manifests],
+    scaled: Mapping[Target, int],
+    existing: ByWorkload,
+    taken: Container[PodId],
+) -> ClusterScope:
+    by_name = versions_of(each for m in applied for each in m.deployments)
+    deployments = {DeploymentId(name): tuple(versions) for name, versions in by_name.items()}
+    user, replica_sets, replica_set_of, ids, pools = scope.user, dict(scope.replica_sets), {}, {}, {}
+    for d, versions in deployments.items():
+        templates, numbers = revisions_of((version.template for version in versions), user.rollouts.get(d, 0))
+        max_replicas = max([*(v.replicas for v in versions), *user.scales.get(d, ()), scaled.get(("Deployment", d), 0)])
+        pools[d] = (*pool_of(d, max_replicas, user.pods_per_replica, taken), *existing.get(full_name(versions[0]), ()))
+        ids[d] = tuple(f"revision {number + 1}" for number in numbers)
+        for number, template in enumerate(templates):
+            r = ReplicaSetId(f"{d}-{number + 1}")
+            while r in replica_sets:  # a ReplicaSet in the manifests has this name
+                r = ReplicaSetId(f"{r}x")
+            replica_set_of[d, f"revision {number + 1}"] = r
+            replica_sets[r] = ReplicaSetScope(
+                deployment=d,
+                template=admitted(template),
+                selector=versions[0].selector,
+                namespace=versions[0].metadata.namespace,
+                pods=pools[d],
+                min_ready_seconds=versions[-1].min_ready_seconds,
+            )
+    scope = attrs.evolve(scope, deployments=deployments, templates=ids, pods_of_deployment=pools)
+    return attrs.evolve(scope, replica_sets=replica_sets, replica_set_of=replica_set_of)
 
 
 def _user_sizes(actions: UserActions) -> dict[Target, tuple[int, ...]]:
@@ -333,76 +344,17 @@ def _pool_size(owner: Owner, scaled: int, per_replica: int, nodes: int) -> int:
     return job_pool_size(owner) if isinstance(owner, Job) else 1
 
 
-def _bare_replica_set(
-    r: ReplicaSetId,
-    versions: Sequence[api.ReplicaSet],
-    scaled: Mapping[Target, int],
-    per_replica: int,
-    taken: Container[PodId],
-) -> ReplicaSetScope:
-    max_replicas = max(*(version.replicas for version in versions), scaled.get(("ReplicaSet", r), 0))
-    return ReplicaSetScope(
-        deployment=None,
-        template=admitted(versions[0].template),
-        selector=versions[0].selector,
-        namespace=versions[0].metadata.namespace,
-        pods=pool_of(r, max_replicas, per_replica, taken),
-        manifests=tuple(versions),
-        min_ready_seconds=versions[0].min_ready_seconds,
-    )
-
-
-def _add_deployment(
-    found: _Workloads,
-    d: DeploymentId,
-    versions: list[api.Deployment],
-    actions: UserActions,
-    scaled: Mapping[Target, int],
-    taken: Container[PodId],
-) -> None:
-    templates, numbers = revisions_of((version.template for version in versions), actions.rollouts.get(d, 0))
-    max_replicas = max([*(v.replicas for v in versions), *actions.scales.get(d, ()), scaled.get(("Deployment", d), 0)])
-    existing = found.existing.get(full_name(versions[0]), ())
-    pool = (*pool_of(d, max_replicas, actions.pods_per_replica, taken), *existing)
-    found.deployments[d], found.pods_of_deployment[d] = tuple(versions), pool
-    found.templates[d] = tuple(f"revision {number + 1}" for number in numbers)
-    for number, template in enumerate(templates):
-        r = ReplicaSetId(f"{d}-{number + 1}")
-        while r in found.replica_sets:  # a ReplicaSet in the manifests has this name
-            r = ReplicaSetId(f"{r}x")
-        found.replica_set_of[d, f"revision {number + 1}"] = r
-        found.replica_sets[r] = ReplicaSetScope(
-            deployment=d,
-            template=admitted(template),
-            selector=versions[0].selector,
-            namespace=versions[0].metadata.namespace,
-            pods=pool,
-            min_ready_seconds=versions[-1].min_ready_seconds,
-        )
-
-
 # ---------------------------------------------------------------- possible pods
 
 
-def _possible_pods(workloads: _Workloads, custom: CustomParts) -> list[PossiblePod]:
+def _possible_pods(scope: ClusterScope) -> list[PossiblePod]:
     """Every possible pod with every template that it may have: (pod, namespace, template)."""
-    possible_pods = [(p, r.namespace, r.template) for r in workloads.replica_sets.values() for p in r.pods]
-    possible_pods += [
-        (p, r.namespace, t) for r in workloads.sets.controller_revisions.values() for p, t in r.templates.items()
-    ]
-    possible_pods += [(p, job.namespace, job.template) for job in workloads.jobs.values() for p in job.pods]
-    for o in custom.custom_objects.values():
+    possible_pods = [(p, r.namespace, r.template) for r in scope.replica_sets.values() for p in r.pods]
+    possible_pods += [(p, r.namespace, t) for r in scope.controller_revisions.values() for p, t in r.templates.items()]
+    possible_pods += [(p, job.namespace, job.template) for job in scope.jobs.values() for p in job.pods]
+    for o in scope.custom_objects.values():
         possible_pods += [(p, o.namespace, o.template) for p in o.pods if o.template is not None]
-    for p, bare in workloads.bare_pods.items():
-        template = api.PodTemplate(labels=bare.metadata.labels, spec=bare.spec)
-        possible_pods.append((p, bare.metadata.namespace, template))
-    return possible_pods
-
-
-def _preempting(possible_pods: Sequence[PossiblePod]) -> tuple[PodId, ...]:
-    """The pods that may preempt others, because they have a higher priority."""
-    lowest = min((t.spec.priority for _, _, t in possible_pods), default=0)
-    return _unique(p for p, _, t in possible_pods if t.spec.priority > lowest and t.spec.preemption_policy != NEVER)
+    return possible_pods + [(p, scope.namespace(p, None), scope.template(p, None)) for p in scope.bare_pods]
 
 
 def _processes(nodes: Iterable[NodeId], control_planes: Sequence[NodeId]) -> dict[ProcessId, tuple[str, str]]:
@@ -416,7 +368,3 @@ def _processes(nodes: Iterable[NodeId], control_planes: Sequence[NodeId]) -> dic
         found[ProcessId(f"containerd on {n}")] = ("container runtime", n)
         found[ProcessId(f"kube-proxy on {n}")] = ("proxy", n)
     return found
-
-
-def _unique(pods: Iterable[PodId]) -> tuple[PodId, ...]:
-    return tuple(dict.fromkeys(pods))

@@ -23,9 +23,5 @@ def build_config_maps(
                 versions.append(config_map)
     for template, namespace in {id(t): (t, namespace) for _, namespace, t in possible_pods}.values():
         for m in config_maps_read(template.spec, namespace):
-            found.setdefault(m, [_assumed(m)])
+            found.setdefault(m, [api.ConfigMap(metadata=api.ObjectMeta(name=m), source=api.Source(file="", line=0))])
     return {m: tuple(versions) for m, versions in found.items()}
-
-
-def _assumed(m: ConfigMapId) -> api.ConfigMap:
-    return api.ConfigMap(metadata=api.ObjectMeta(name=m), source=api.Source(file="", line=0))

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import product
 
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
-from clusterproof.models.kubernetes.manifests.limits import refuse_many_rules
 from clusterproof.models.kubernetes.state.names import ConfigMapId, PodId, ServiceId
 from clusterproof.models.kubernetes.state.scope import config_maps_read
 
@@ -25,16 +25,18 @@ class PodIndex:
 
     def __init__(self, possible_pods: Sequence[PossiblePod]) -> None:
         self.possible_pods = possible_pods
-        self._by_label: dict[tuple[str, str], list[PossiblePod]] = {}
-        for pod in possible_pods:
-            for label in pod[2].labels.items():
-                self._by_label.setdefault(label, []).append(pod)
+        self._by_label = grouped((label, pod) for pod in possible_pods for label in pod[2].labels.items())
 
     def selected(self, namespace: str, selector: api.LabelSelector | None) -> list[PossiblePod]:
         """The possible pods of a namespace that a selector matches, in order."""
         labels = () if selector is None else selector.match_labels.items()
         among = min((self._by_label.get(label, []) for label in labels), key=len, default=self.possible_pods)
         return [pod for pod in among if pod[1] == namespace and matches(selector, pod[2].labels)]
+
+
+def ids_of(pods: Iterable[PossiblePod]) -> tuple[PodId, ...]:
+    """The ids of possible pods, each once."""
+    return tuple(dict.fromkeys(p for p, _, _ in pods))
 
 
 def served_by(service: api.Service, index: PodIndex) -> list[PossiblePod]:
@@ -44,29 +46,12 @@ def served_by(service: api.Service, index: PodIndex) -> list[PossiblePod]:
     return index.selected(service.metadata.namespace, api.LabelSelector(match_labels=service.selector))
 
 
-def pods_of_services(
-    services: Mapping[ServiceId, api.Service], served: Served, nodes: int
-) -> dict[ServiceId, tuple[PodId, ...]]:
-    """The pods that each Service may select. Raises ManifestError if the nodes would have too many rules for them."""
-    found = {s: tuple(dict.fromkeys(p for p, _, _ in served[s])) for s in services}
-    refuse_many_rules(nodes, [(service, len(found[s])) for s, service in services.items()])
-    return found
-
-
 def found_at(
-    services: Mapping[ServiceId, api.Service],
-    served: Served,
-    config_maps: Mapping[ConfigMapId, tuple[api.ConfigMap, ...]],
-) -> dict[ServiceId, dict[PodId, tuple[Target, ...] | None]]:
-    """The result of a connection to each port of each Service, by pod; None if it depends on the pod's version."""
-    return {s: _found_at(service, served[s], config_maps) for s, service in services.items()}
-
-
-def _found_at(
     service: api.Service,
     possible_pods: Sequence[PossiblePod],
     config_maps: Mapping[ConfigMapId, tuple[api.ConfigMap, ...]],
 ) -> dict[PodId, tuple[Target, ...] | None]:
+    """The result of a connection to each port of a Service, by pod; None if it depends on the pod's version."""
     by_template: dict[int, set[tuple[Target, ...]]] = {}
     found: dict[PodId, set[tuple[Target, ...]]] = {}
     for p, namespace, template in possible_pods:
@@ -82,20 +67,13 @@ def starting_pods(services: Mapping[ServiceId, api.Service], served: Served) -> 
 
     One startup or readiness probe of any application container is enough, because all of them start together.
     """
-    return tuple(
-        dict.fromkeys(
-            p
-            for s, service in services.items()
-            for p, _, template in served[s]
-            if service.publish_not_ready_addresses or not any(map(_is_waited_for, template.spec.containers))
-        )
+    return ids_of(
+        pod
+        for s, service in services.items()
+        for pod in served[s]
+        if service.publish_not_ready_addresses or not any(map(_is_waited_for, pod[2].spec.containers))
     )
 
 
 def _is_waited_for(container: api.Container) -> bool:
     return container.startup_probe is not None or container.readiness_probe is not None
-
-
-def covered(budget: api.PodDisruptionBudget, index: PodIndex) -> tuple[PodId, ...]:
-    """The pods that a budget may cover, once for each template."""
-    return tuple(p for p, _, _ in index.selected(budget.metadata.namespace, budget.selector))

@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 
 import attrs
-from attrs import Factory
 
-from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions.daemonset import (
@@ -27,7 +25,7 @@ from clusterproof.models.kubernetes.state.names import (
     PodId,
     StatefulSetId,
 )
-from clusterproof.models.kubernetes.state.user_actions import UserActions
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.workload_scopes import (
     ControllerRevisionScope,
     DaemonSetScope,
@@ -41,28 +39,10 @@ PODS_PER_ORDINAL = 2
 """The number of pod ids for each ordinal: one for the current pod, and one for a deleted pod that is referenced."""
 
 
-@frozen(kw_only=True)
-class Sets:
-    """The StatefulSets and DaemonSets of a scope."""
-
-    stateful_sets: Mapping[StatefulSetId, StatefulSetScope] = Factory(dict)
-    daemon_sets: Mapping[DaemonSetId, DaemonSetScope] = Factory(dict)
-    controller_revisions: Mapping[ControllerRevisionId, ControllerRevisionScope] = Factory(dict)
-
-    @property
-    def pods(self) -> tuple[PodId, ...]:
-        """All pods that they may have."""
-        return tuple(p for revision in self.controller_revisions.values() for p in revision.pods)
-
-
-def build_sets(
-    applied: Sequence[api.Manifests],
-    nodes: Mapping[NodeId, api.NodeSpec],
-    actions: UserActions,
-    scaled: Mapping[tuple[str, str], int],
-    existing: ByWorkload,
-) -> Sets:
-    """The StatefulSets and DaemonSets of manifests that are applied one after the other.
+def with_sets(
+    scope: ClusterScope, applied: Sequence[api.Manifests], scaled: Mapping[tuple[str, str], int], existing: ByWorkload
+) -> ClusterScope:
+    """The scope with the StatefulSets and DaemonSets of manifests that are applied one after the other.
 
     scaled: the largest size that an autoscaler may choose, by kind and name.
     """
@@ -71,7 +51,7 @@ def build_sets(
     revisions: dict[ControllerRevisionId, ControllerRevisionScope] = {}
     for name, versions in versions_of(each for m in applied for each in m.stateful_sets).items():
         s = StatefulSetId(name)
-        sizes, rollouts = actions.stateful_set_scales.get(s, ()), actions.stateful_set_rollouts.get(s, 0)
+        sizes, rollouts = scope.user.stateful_set_scales.get(s, ()), scope.user.stateful_set_rollouts.get(s, 0)
         pods = _pods_of_ordinals(s, versions, (*sizes, scaled.get(("StatefulSet", s), 0)))
         for p, n in ordinals_by_pod(existing.get(f"StatefulSet/{s}", {}), versions[0].metadata.name, pods).items():
             later = (PodId(f"{q}#{PODS_PER_ORDINAL + 1}") if q == p else q for q in pods.get(Ordinal(n), ()))
@@ -81,13 +61,13 @@ def build_sets(
         stateful_sets[s] = StatefulSetScope(manifests=tuple(versions), revisions=ids, pods=pods)
     for name, daemon_versions in versions_of(each for m in applied for each in m.daemon_sets).items():
         d = DaemonSetId(name)
-        pods_of_node = _pods_of_nodes(d, daemon_versions, nodes)
+        pods_of_node = _pods_of_nodes(d, daemon_versions, scope.nodes)
         for p, each in existing.get(f"DaemonSet/{d}", {}).items():
             pods_of_node[NodeId(each.status.node)] = (*pods_of_node.get(NodeId(each.status.node), ()), p)
-        ids, written = _revisions(f"DaemonSet/{d}", daemon_versions, actions.daemon_set_rollouts.get(d, 0))
+        ids, written = _revisions(f"DaemonSet/{d}", daemon_versions, scope.user.daemon_set_rollouts.get(d, 0))
         revisions |= {r: _daemon_revision(d, daemon_versions, each, pods_of_node) for r, each in written.items()}
         daemon_sets[d] = DaemonSetScope(manifests=tuple(daemon_versions), revisions=ids, pods=pods_of_node)
-    return Sets(stateful_sets=stateful_sets, daemon_sets=daemon_sets, controller_revisions=revisions)
+    return attrs.evolve(scope, stateful_sets=stateful_sets, daemon_sets=daemon_sets, controller_revisions=revisions)
 
 
 def _revisions(

@@ -10,7 +10,7 @@ import random
 from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from heapq import heappop, heappush
-from typing import Protocol, TypeVar
+from typing import Any
 
 from attrs import field
 
@@ -34,8 +34,6 @@ MAX_SAMPLED_INSTANCES = 200_000
 
 MAX_STATES, MAX_UNREDUCED_STATES = 150_000, 1_000_000
 """The limits of one search for the stable states, with and without reductions."""
-
-T = TypeVar("T")
 
 
 @frozen
@@ -172,7 +170,7 @@ def canonical_steps(
     return found if found and waited_for else compiled.steps(row).steps  # the clock may have its turn
 
 
-def _shuffled(generator: random.Random, items: Sequence[T]) -> Sequence[T]:
+def _shuffled(generator: random.Random, items: Sequence[Any]) -> Sequence[Any]:
     return generator.sample(items, len(items))
 
 
@@ -193,14 +191,9 @@ def sampled_states(
     starts = compiled.initial_rows()
     quiescent: dict[str, None] = {}
     visited = 0
-    for number in range(min(samples, _affordable(compiled))):
-        generator = random.Random(number)  # noqa: S311  (a sample, not a secret)
-        run = FaultFreeRun(
-            compiled,
-            starts[number % len(starts)],
-            _scheduling(fault_free),
-            ordered=partial(_shuffled, generator),
-        )
+    for number in range(min(samples, max(1, MAX_SAMPLED_INSTANCES // len(compiled.instances)))):
+        shuffled = partial(_shuffled, random.Random(number))  # noqa: S311  (a sample, not a secret)
+        run = FaultFreeRun(compiled, starts[number % len(starts)], _scheduling(fault_free), shuffled)
         while run.take_step():
             visited += 1
             if not keep_going(visited):
@@ -209,20 +202,9 @@ def sampled_states(
     return StableStates([compiled.schema.state(row) for row in quiescent], visited)
 
 
-def _affordable(compiled: Compiled) -> int:
-    """How many placements fit into a short time: one in the largest clusters."""
-    return max(1, MAX_SAMPLED_INSTANCES // len(compiled.instances))
-
-
 # ---------------------------------------------------------------- one run without faults
 # After a step, only those actions are evaluated again that read something it changed. In a cluster with a hundred nodes
 # and pods there are a hundred thousand actions, and a step affects very few of them.
-class Ordering(Protocol):
-    """Chooses an order for things that may be taken in any order."""
-
-    def __call__(self, items: Sequence[T], /) -> Sequence[T]:
-        """The same things, in the order in which they are tried."""
-        ...
 
 
 @define(eq=False)
@@ -234,7 +216,7 @@ class FaultFreeRun:
     """The current row."""
     is_branched_on: Callable[[Instance], bool]
     """Selects the instances that run only if no other instance has a step."""
-    ordered: Ordering = field(default=list)
+    ordered: Callable[[Sequence[Any]], Sequence[Any]] = field(default=list)
     """The order in which these instances, and the outcomes of a choice, are tried."""
     _instances: list[Instance] = field(init=False)
     _branched: list[int] = field(init=False)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from itertools import chain
+from typing import Any
 
 from clusterproof import Map, SetOf, Table, Timer
 from clusterproof.models.kubernetes.components.leases import first_leases
@@ -38,7 +38,6 @@ from clusterproof.models.kubernetes.state.deployment_state import DeploymentFina
 from clusterproof.models.kubernetes.state.names import (
     REGISTRY,
     ConfigMapId,
-    PodId,
 )
 from clusterproof.models.kubernetes.state.needs import Presence
 from clusterproof.models.kubernetes.state.nodes import NodeMemory, Registry
@@ -53,17 +52,13 @@ _WITH_FINALIZER = (PropagationPolicy.FOREGROUND, PropagationPolicy.ORPHAN)
 
 def empty_cluster(scope: ClusterScope) -> Cluster:
     """The cluster before anything is applied."""
-    pools: list[Iterable[PodId]] = [*scope.pods_of_deployment.values(), scope.bare_pods]
-    pools += [each.pods for each in scope.replica_sets.values()]
-    pools += [each.pods for each in scope.controller_revisions.values()]
-    pools += [each.pods for each in scope.custom_objects.values()]
-    pools.append(scope.job_of)
-    pods = tuple(dict.fromkeys(chain.from_iterable(pools)))
+    pods = scope.all_pods
     orphaning = scope.deployments_deleted(PropagationPolicy.ORPHAN)
     with_owner = (r for how in _WITH_FINALIZER for r in scope.replica_sets_deleted(how))
-    without_rules = Proxy(rules=Map((s, SetOf(scope.pods_of_service[s])) for s in scope.services))
     return Cluster(
         scope=scope,
+        **_machines(scope),
+        **_controllers(scope),
         deployments=Table(scope.deployments),
         rollout_progress=Map((d, RolloutProgress()) for d in scope.deployments_with_deadline),
         deployment_finalizers=Map(dict.fromkeys(orphaning, DeploymentFinalizers())),
@@ -73,23 +68,8 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
         services=Map((s, Service(endpoints=Table(scope.pods_of_service[s]))) for s in scope.services),
         budgets=Map((b, PodDisruptionBudget()) for b in scope.budgets),
         config_maps=Map((m, ConfigMap(version=0 if _is_applied(scope, m) else 1)) for m in scope.config_maps),
-        nodes=Map((n, Node(unschedulable=spec.unschedulable)) for n, spec in scope.nodes.items()),
-        removable_nodes=Map((n, RemovableNode()) for n in scope.removable_nodes),
-        zones=Map((z, Timer()) for z in dict.fromkeys(scope.zone_of.values())),
-        machines=Map((n, Machine()) for n in dict.fromkeys((*scope.nodes, *scope.control_planes))),
-        static_pods=Map((s, StaticPod()) for s in scope.static_pods),
-        disks=Map(dict.fromkeys(scope.control_planes if scope.disks_may_be_lost else (), Disk.WRITTEN)),
-        leases=Map(first_leases(scope)),
         containers=Table(pods),
-        proxies=Map(dict.fromkeys(scope.nodes, without_rules)),
-        drains=Map((n, DrainState.NONE) for n in scope.nodes),
         kubectl=Kubectl(),
-        custom_objects=Map((o, CustomObject(status=Map(s.first_status))) for o, s in scope.custom_objects.items()),
-        controller_processes=Map(
-            dict.fromkeys((o.controller for o in scope.custom_objects.values()), ControllerProcess())
-        ),
-        work_items=Map((o, WorkItem(memory=Map(s.first_memory))) for o, s in scope.custom_objects.items()),
-        creates=Map(dict.fromkeys(scope.custom_objects if scope.most_creates is not None else (), 0)),
         stateful_sets=Table(scope.stateful_sets),
         daemon_sets=Table(scope.daemon_sets),
         controller_revisions=Table(scope.controller_revisions),
@@ -108,13 +88,41 @@ def empty_cluster(scope: ClusterScope) -> Cluster:
             (g, TargetGroup(targets=Table(scope.pods_of_service[of.service]))) for g, of in scope.traffic.groups.items()
         ),
         load_balancers=Map((b, LoadBalancer(lost_nodes=Table(scope.nodes))) for b in scope.traffic.load_balancers),
-        excluded=Map(dict.fromkeys(scope.excludable_nodes, False)),
         registries=Map({REGISTRY: Registry()} if scope.images_may_fail else {}),
-        memory=Map(dict.fromkeys(scope.nodes if scope.memory_may_run_out else (), NodeMemory())),
         failing=Map(dict.fromkeys(scope.failing_workloads, FailingPods())),
         needed=Map(dict.fromkeys(scope.needed, Presence.ASSUMED)),
         missed=Map(dict.fromkeys(scope.asking_pods, ())),
     )
+
+
+def _machines(scope: ClusterScope) -> dict[str, Any]:
+    """The fields about nodes and the control plane."""
+    without_rules = Proxy(rules=Map((s, SetOf(scope.pods_of_service[s])) for s in scope.services))
+    return {
+        "nodes": Map((n, Node(unschedulable=spec.unschedulable)) for n, spec in scope.nodes.items()),
+        "removable_nodes": Map((n, RemovableNode()) for n in scope.removable_nodes),
+        "zones": Map((z, Timer()) for z in dict.fromkeys(scope.zone_of.values())),
+        "machines": Map((n, Machine()) for n in dict.fromkeys((*scope.nodes, *scope.control_planes))),
+        "static_pods": Map((s, StaticPod()) for s in scope.static_pods),
+        "disks": Map(dict.fromkeys(scope.control_planes if scope.disks_may_be_lost else (), Disk.WRITTEN)),
+        "leases": Map(first_leases(scope)),
+        "proxies": Map(dict.fromkeys(scope.nodes, without_rules)),
+        "drains": Map((n, DrainState.NONE) for n in scope.nodes),
+        "excluded": Map(dict.fromkeys(scope.excludable_nodes, False)),
+        "memory": Map(dict.fromkeys(scope.nodes if scope.memory_may_run_out else (), NodeMemory())),
+    }
+
+
+def _controllers(scope: ClusterScope) -> dict[str, Any]:
+    """The fields about custom controllers."""
+    return {
+        "custom_objects": Map((o, CustomObject(status=Map(s.first_status))) for o, s in scope.custom_objects.items()),
+        "controller_processes": Map(
+            dict.fromkeys((o.controller for o in scope.custom_objects.values()), ControllerProcess())
+        ),
+        "work_items": Map((o, WorkItem(memory=Map(s.first_memory))) for o, s in scope.custom_objects.items()),
+        "creates": Map(dict.fromkeys(scope.custom_objects if scope.most_creates is not None else (), 0)),
+    }
 
 
 def _unused(quota: QuotaScope) -> ResourceQuota:

@@ -28,7 +28,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedP
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.needs import SERVICE
-from clusterproof.models.kubernetes.state.names import DeploymentId, OwnerId, PodId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, OwnerId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope, SchedulerChoice
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 
@@ -47,7 +47,6 @@ WITHOUT_EFFECT = (
     "warnings",
     "remarks",
     "omitted",
-    "folders",
     "status",
     "nodes",
     "made",
@@ -236,13 +235,8 @@ def _workloads(scope: ClusterScope) -> list[_Workload]:
 
 def _on_one_node(scope: ClusterScope, kind: str, owner: str) -> int:
     """How many pods of a DaemonSet a node may have; 0 for other kinds."""
-    per_node = (
-        len(pods)
-        for d, of in scope.daemon_sets.items()
-        if (kind, owner) == ("DaemonSet", d)
-        for pods in of.pods.values()
-    )
-    return max(per_node, default=0)
+    pools = scope.daemon_sets[DaemonSetId(owner)].pods.values() if kind == "DaemonSet" else ()
+    return max(map(len, pools), default=0)
 
 
 def _workload(
