@@ -21,6 +21,7 @@ from clusterproof.models.operators.steps.data_loss import DATA_RESOURCES
 from clusterproof.models.operators.steps.environment import is_at_rest
 from clusterproof.models.operators.world import World
 from clusterproof.system import BrokenClaim, Diagnosis
+from clusterproof.wording import counted, limited
 
 Invariant = Callable[..., object]
 
@@ -113,7 +114,7 @@ class Properties:
             return [f"every retry fails in the same way: {error}" for error in self.oracle.endless_retries(w)]
 
         def loops(w: World) -> list[str]:
-            forever = f"in a loop of {self.loop_length} reconcile{'s' * (self.loop_length > 1)}"
+            forever = f"in a loop of {counted(self.loop_length, 'reconcile')}"
             how = forever if self.loop_length else f"and still writes or fails after {MAX_TASKS} reconciles"
             if w != self.endless_world:
                 return []
@@ -166,9 +167,7 @@ class Properties:
     def diagnose(self, s: OperatorState, broken: BrokenClaim) -> Diagnosis:
         """List the differences or errors that break a property."""
         w = s.packed.world
-        lines = [*dict.fromkeys(self._checks[broken.property_name](w))]
-        if len(lines) > MAX_LINES:
-            lines[MAX_LINES - 1 :] = [f"and {len(lines) - MAX_LINES + 1} more differences"]
+        lines = limited([*dict.fromkeys(self._checks[broken.property_name](w))], MAX_LINES, "more differences")
         results = [f".status.{name} is missing" for name in self.oracle.model.handler_ids]
         is_result_lost = any(result in line for line in lines for result in results)
         change = (_LOST_RESULT,) * (is_result_lost and not w.delayed)

@@ -13,7 +13,7 @@ from attrs import field
 
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
-from clusterproof.models.kubernetes.api.rest.values import Body
+from clusterproof.models.kubernetes.api.rest.values import Body, group_and_kind
 from clusterproof.models.operators.advice import either, proposal
 from clusterproof.models.operators.api_server import ApiServer, CrdError, Request, Response
 
@@ -42,7 +42,7 @@ class Definitions:
             self._define(each)
             self.made_up[each["spec"]["group"], each["spec"]["names"]["kind"]] = each["metadata"]["name"]
         for each in objects:
-            group, kind = _group_and_kind(each)
+            group, kind = group_and_kind(each)
             if not get_close_matches(kind, [one.kind for one in known if one.group == group], cutoff=0.8):  # no typo
                 self._make_up(each, _plural(kind), is_namespaced=True)
 
@@ -105,7 +105,7 @@ class Definitions:
             raise SpecError(f"crds: {error}") from None
 
     def _make_up(self, body: Body, plural: str, *, is_namespaced: bool) -> bool:
-        group, kind = key = _group_and_kind(body)
+        group, kind = key = group_and_kind(body)
         if (
             "." not in group
             or self._is_known(key)
@@ -160,10 +160,6 @@ def _sent(request: Request) -> Body:
     with suppress(ValueError):
         body = json.loads(request.body)
     return body if isinstance(body, dict) else {}
-
-
-def _group_and_kind(body: Body) -> tuple[str, str]:
-    return body["apiVersion"].rpartition("/")[0], body["kind"]
 
 
 def _plural(kind: str) -> str:

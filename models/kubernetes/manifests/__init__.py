@@ -13,13 +13,11 @@ from pathlib import Path
 from types import MappingProxyType
 
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
-from clusterproof.models.kubernetes.manifests.admission import default_toleration_seconds
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import Readers
 from clusterproof.models.kubernetes.manifests.load import load_objects
 
-__all__ = ["ManifestError", "default_toleration_seconds", "listening_port", "load_manifests", "probe_port"]
+__all__ = ["ManifestError", "load_manifests"]
 
 
 def load_manifests(

@@ -13,7 +13,7 @@ from attrs import evolve
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.rest.errors import NotModelledError
 from clusterproof.models.kubernetes.api.rest.kinds import Kind
-from clusterproof.models.kubernetes.api.rest.values import Body, Json, value_at
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, group_and_kind, value_at
 from clusterproof.models.kubernetes.decisions.deletion import FOREGROUND_FINALIZER, ORPHAN_FINALIZER
 from clusterproof.models.kubernetes.decisions.garbage_collector import (
     Action,
@@ -66,7 +66,7 @@ def cleanups(objects: Objects, kinds: Mapping[tuple[str, str], Kind]) -> list[Re
     items: dict[Key, _Item] = {}
     for stored in objects:
         body = stored.body()
-        items[stored.key] = _Item(kinds[_group_and_kind(body)], body, body["metadata"])
+        items[stored.key] = _Item(kinds[group_and_kind(body)], body, body["metadata"])
     requests: list[Request] = []
     for item in items.values():
         dependents = [
@@ -85,15 +85,11 @@ def cleanups(objects: Objects, kinds: Mapping[tuple[str, str], Kind]) -> list[Re
     return list(dict.fromkeys(requests))
 
 
-def _group_and_kind(body: Body) -> tuple[str, str]:
-    return body["apiVersion"].rpartition("/")[0], body["kind"]
-
-
 def _reference_state(
     item: _Item, reference: Body, items: Mapping[Key, _Item], kinds: Mapping[tuple[str, str], Kind]
 ) -> ReferenceState | None:
     """The state of an owner reference; None if the collector cannot look it up, and so never collects the item."""
-    kind = kinds.get(_group_and_kind(reference))
+    kind = kinds.get(group_and_kind(reference))
     if kind is None or (kind.namespaced and not item.kind.namespaced):
         return None
     key = kind.resource, item.metadata["namespace"] if kind.namespaced else "", reference["name"]

@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.api.rest.custom_validation import schema_cau
 from clusterproof.models.kubernetes.api.rest.errors import Cause, forbidden_value, invalid_value, required_value
 from clusterproof.models.kubernetes.api.rest.kinds import Kind
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
-from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at, without_fields
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -161,10 +161,6 @@ def _immutable(kind: Kind, path: str, new: Body) -> Cause:
     return invalid_value(path, value_at(new, path), "field is immutable")
 
 
-def _without(body: Body, names: tuple[str, ...]) -> Body:
-    return {name: value for name, value in body.items() if name not in names}
-
-
 def _secret_causes(secret: Body) -> Iterator[Cause]:
     needed = _SECRET_KEYS.get(secret["type"], ())
     return (required_value(f"data[{key}]") for key in needed if key not in secret.get("data", ()))
@@ -195,13 +191,13 @@ def _ingress_causes(ingress: Body) -> Iterator[Cause]:
 def _pod_update_causes(new: Body, old: Body) -> Iterator[Cause]:
     def fixed(spec: Body) -> Body:
         lists = {name: spec.get(name, ()) for name in ("containers", "initContainers")}
-        return _without(spec, _MUTABLE_IN_POD) | {
-            name: [_without(each, ("image",)) for each in containers] for name, containers in lists.items()
+        return without_fields(spec, *_MUTABLE_IN_POD) | {
+            name: [without_fields(each, "image") for each in containers] for name, containers in lists.items()
         }
 
     before, after = old["spec"], new["spec"]
-    tolerations = [_without(each, ("tolerationSeconds",)) for each in after.get("tolerations", ())]
-    if any(_without(each, ("tolerationSeconds",)) not in tolerations for each in before.get("tolerations", ())):
+    tolerations = [without_fields(each, "tolerationSeconds") for each in after.get("tolerations", ())]
+    if any(without_fields(each, "tolerationSeconds") not in tolerations for each in before.get("tolerations", ())):
         yield forbidden_value(
             "spec.tolerations", "existing toleration can not be modified except its tolerationSeconds"
         )
@@ -217,7 +213,7 @@ def _job_update_causes(new: Body, old: Body) -> Iterator[Cause]:
         changed.append("completions")
     templates = [spec["template"] for spec in (before, after)]
     if before["suspend"] and "startTime" not in old["status"]:
-        templates = [_without(each["spec"], _MUTABLE_IN_SUSPENDED_JOB) for each in templates]
+        templates = [without_fields(each["spec"], *_MUTABLE_IN_SUSPENDED_JOB) for each in templates]
     if templates[0] != templates[1]:
         changed.append("template")
     return (invalid_value(f"spec.{name}", after.get(name), "field is immutable") for name in changed)

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator
 from attrs import Factory
 
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
+from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at, without_fields
 from clusterproof.models.operators.api_server import ApiServer, Objects, Request, Response, Stored
 from clusterproof.models.operators.api_server.messages import MERGE_PATCH
 from clusterproof.models.operators.confirming.real_server import RealServerError
@@ -47,9 +47,9 @@ class Comparison:
         for stored in sorted(objects, key=lambda each: (bool(each.namespace), "ownerReferences" in each.text)):
             body = stored.body()
             kind = self.model.kind(stored.resource, body["apiVersion"])
-            new = body | {"metadata": _without(body["metadata"], *_SERVER_FIELDS)}
+            new = body | {"metadata": without_fields(body["metadata"], *_SERVER_FIELDS)}
             if stored.resource == "services" and body["spec"].get("clusterIP") != "None":
-                new["spec"] = _without(body["spec"], "clusterIP", "clusterIPs")
+                new["spec"] = without_fields(body["spec"], "clusterIP", "clusterIPs")
             response = self._send(Request.of("POST", kind.path(stored.namespace), new, agent="kubectl"))
             if response.code == 201 and "status" in kind.subresources and "status" in body:
                 path = kind.path(stored.namespace, stored.name, "status")
@@ -126,10 +126,6 @@ class Comparison:
 
 def _namespaced_name(body: Body) -> str:
     return f"{body['metadata'].get('namespace', '')}/{body['metadata']['name']}"
-
-
-def _without(body: Body, *names: str) -> Body:
-    return {name: value for name, value in body.items() if name not in names}
 
 
 def _differences(wanted: Json, found: Json, path: str) -> Iterator[str]:

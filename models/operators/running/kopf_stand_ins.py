@@ -4,17 +4,16 @@
 from __future__ import annotations
 
 import inspect
-import json
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-import aiohttp
 import kopf
 
 from clusterproof.models.operators.api_server import Request, Response
 from clusterproof.models.operators.running.kopf_versions import kopf_version
 from clusterproof.models.operators.running.sandbox import entered_sandbox
+from clusterproof.models.operators.transports.http_libraries import AiohttpResponse
 from clusterproof.models.operators.world import BEGINNING
 
 MAX_RETRIES = 5
@@ -33,33 +32,13 @@ class Context:
     def __init__(self, send: Callable[[Request], Response]) -> None:
         self.session, self._send = self, send
 
-    async def request(self, *, method: str, url: str, json: Any, headers: Any, **_others: object) -> _Reply:
+    async def request(self, *, method: str, url: str, json: Any, headers: Any, **_others: object) -> AiohttpResponse:
         """Send a request to the model."""
         content_type = (headers or {}).get("Content-Type", "application/json")
-        return _Reply(self._send(Request.of(method.upper(), url, json, content_type, "kopf")))
+        return AiohttpResponse(method, url, self._send(Request.of(method.upper(), url, json, content_type, "kopf")))
 
 
-class _Reply:
-    def __init__(self, response: Response) -> None:
-        self.status, self._text, self.headers = response.code, response.text, dict[str, str]()
-
-    async def json(self) -> object:
-        return json.loads(self._text)
-
-    async def text(self) -> str:
-        return self._text
-
-    def raise_for_status(self) -> None:
-        raise aiohttp.ClientResponseError(None, (), status=self.status)  # type: ignore[arg-type]
-
-    async def __aenter__(self) -> None:
-        return None
-
-    async def __aexit__(self, *_error: object) -> None:
-        return None
-
-
-class TimelessProgress(kopf.ProgressStorage):
+class TimelessProgress(kopf.MultiProgressStorage):
     """The operator's own storage, with records that repeat if a handler fails in the same way again.
 
     A record holds how long the handler has been tried, and only whether it sleeps. Retries count only as far as the
@@ -67,6 +46,7 @@ class TimelessProgress(kopf.ProgressStorage):
     """
 
     def __init__(self, storage: kopf.ProgressStorage, handlers: Mapping[str, Any], *, is_due: bool) -> None:
+        super().__init__([storage])
         self._storage, self._handlers, self._is_due = storage, handlers, is_due
 
     def fetch(self, *, key: Any, body: Any) -> Any:
@@ -103,18 +83,6 @@ class TimelessProgress(kopf.ProgressStorage):
         }
         timeless: Any = {**record, **times, "retries": retries, "message": None}
         self._storage.store(key=key, record=timeless, body=body, patch=patch)
-
-    def purge(self, *, key: Any, body: Any, patch: Any) -> None:
-        """Remove a record."""
-        self._storage.purge(key=key, body=body, patch=patch)
-
-    def touch(self, *, body: Any, patch: Any, value: str | None) -> None:
-        """Set or remove the field with which kopf causes an event."""
-        self._storage.touch(body=body, patch=patch, value=value)
-
-    def clear(self, *, essence: Any) -> Any:
-        """An object without the records."""
-        return self._storage.clear(essence=essence)
 
 
 def _parsed(text: str) -> datetime:

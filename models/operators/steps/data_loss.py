@@ -24,9 +24,8 @@ def with_losses(m: Model, before: World, w: World, run: Run, asked: Call) -> Wor
             continue
         if new is None or is_being_deleted(new):
             w = w._replace(loss=Loss(key, overwritten=False))
-        elif (
-            asked.used_random and not w.clock_jumps and _is_regenerated(m, old, new, run)
-        ):  # at a deadline, it is a rotation
+        # At a deadline, it is a rotation.
+        elif asked.used_random and not w.clock_jumps and _is_regenerated(m, old, new, run):
             w = w._replace(loss=Loss(key, overwritten=True))
     present = {each.key for each in w.objects} if w.implicit_owners else ()
     return w._replace(implicit_owners=tuple(each for each in w.implicit_owners if each[0] in present))
@@ -34,19 +33,17 @@ def with_losses(m: Model, before: World, w: World, run: Run, asked: Call) -> Wor
 
 def _has_living_owner(m: Model, w: World, stored: Stored) -> bool:
     """Whether the owner of an object exists. A StatefulSet's claim has no owner, so that of the StatefulSet counts."""
-    owners = {each["uid"] for each in stored.body()["metadata"].get("ownerReferences", ())}
-    owners = owners or {uid for key, uid in w.implicit_owners if key == stored.key}
+    owners = _owners(stored) or {uid for key, uid in w.implicit_owners if key == stored.key}
     living = [each for each in w.objects if not is_being_deleted(each)]
-    if owners:
-        return any(m.uid_in(each.text) in owners for each in living)
-    stem = stored.name.rpartition("-")[0]
-    sets = [each for each in living if each.resource == "statefulsets.apps" and stem.endswith(f"-{each.name}")]
-    return stored.resource != "secrets" and bool(sets) and _owner_lives(m, living, sets[0])
-
-
-def _owner_lives(m: Model, living: list[Stored], stored: Stored) -> bool:
-    owners = {each["uid"] for each in stored.body()["metadata"].get("ownerReferences", ())}
+    if not owners and stored.resource != "secrets":
+        stem = stored.name.rpartition("-")[0]
+        sets = (each for each in living if each.resource == "statefulsets.apps" and stem.endswith(f"-{each.name}"))
+        owners = next(map(_owners, sets), owners)
     return any(m.uid_in(each.text) in owners for each in living)
+
+
+def _owners(stored: Stored) -> set[str]:
+    return {each["uid"] for each in stored.body()["metadata"].get("ownerReferences", ())}
 
 
 def _is_regenerated(m: Model, old: Stored, new: Stored, run: Run) -> bool:

@@ -92,7 +92,7 @@ def patch_urllib(request_module: Any) -> None:
     replace(request_module.AbstractHTTPHandler, "do_open", do_open)
 
 
-class _AiohttpResponse:
+class AiohttpResponse:
     """The parts of aiohttp's ClientResponse that do not need a connection."""
 
     def __init__(self, method: str, url: Any, response: Response) -> None:
@@ -147,14 +147,14 @@ def patch_aiohttp_connector(connector: Any) -> None:
 def patch_aiohttp(aiohttp: Any) -> None:
     """Patch the module `aiohttp`."""
 
-    async def request(_: Any, session: Any, method: str, address: Any, **options: Any) -> _AiohttpResponse:
+    async def request(_: Any, session: Any, method: str, address: Any, **options: Any) -> AiohttpResponse:
         url = session._build_url(address).extend_query(options.get("params") or {})  # noqa: SLF001
         headers, body = {**session.headers, **(options.get("headers") or {})}, options.get("data")
         if options.get("json") is not None:
             headers, body = HEADERS | headers, session._json_serialize(options["json"])  # noqa: SLF001
         elif isinstance(body, dict):
             headers, body = {"Content-Type": "application/x-www-form-urlencoded"} | headers, urlencode(body)
-        response = _AiohttpResponse(method, url, connections[-1].answer(method, str(url), headers, _content(body)))
+        response = AiohttpResponse(method, url, connections[-1].answer(method, str(url), headers, _content(body)))
         raises = options.get("raise_for_status")
         if (session.raise_for_status if raises is None else raises) is True:
             response.raise_for_status()

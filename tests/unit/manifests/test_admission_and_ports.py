@@ -16,7 +16,8 @@ from clusterproof.models.kubernetes.api import (
     Source,
     Toleration,
 )
-from clusterproof.models.kubernetes.manifests import default_toleration_seconds, listening_port, probe_port
+from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
+from clusterproof.models.kubernetes.manifests.admission import default_toleration_seconds
 
 NOT_READY = Toleration(
     key="node.kubernetes.io/not-ready", operator="Exists", effect="NoExecute", toleration_seconds=300

@@ -6,7 +6,8 @@ import pytest
 
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.api import Probe
-from clusterproof.models.kubernetes.manifests import listening_port, load_manifests, probe_port
+from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
+from clusterproof.models.kubernetes.manifests import load_manifests
 
 
 def test_the_examples_are_known_by_name():

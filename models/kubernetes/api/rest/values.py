@@ -20,6 +20,16 @@ def value_at(value: Json, path: str) -> Json:
     return value
 
 
+def without_fields(body: Body, *names: str) -> Body:
+    """A copy without some fields."""
+    return {name: value for name, value in body.items() if name not in names}
+
+
+def group_and_kind(body: Body) -> tuple[str, str]:
+    """The API group and the kind of an object, or of a reference to one."""
+    return body["apiVersion"].rpartition("/")[0], body["kind"]
+
+
 def copy_field(source: Body, target: Body, name: str) -> None:
     """Make a field of the target equal to that of the source, also if it is missing there."""
     if name in source:
