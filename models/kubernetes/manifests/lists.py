@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, is_null, node_at
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 
 
 def flatten(node: Node, file: str) -> Iterator[Node]:
@@ -44,25 +43,3 @@ def text_at(node: Node, *path: str) -> str | None:
     """The string at a path, or None if there is none."""
     found = node_at(node, *path)
     return found.value if isinstance(found, ScalarNode) and isinstance(found.value, str) else None
-
-
-def in_namespace(nodes: Iterable[Node], namespace: str) -> Iterator[Node]:
-    """The objects of one namespace, and the cluster-scoped ones. Objects without a namespace are put into it.
-
-    An empty namespace gives all objects unchanged.
-    """
-    for node in nodes:
-        named = text_at(node, "metadata", "namespace")
-        if not namespace or named == namespace or text_at(node, "kind") in CLUSTER_SCOPED:
-            yield node
-        elif not named:
-            yield _put_into(node, namespace)
-
-
-def _put_into(node: Node, namespace: str) -> Node:
-    metadata = node.entries.get("metadata") if isinstance(node, MapNode) else None
-    if not isinstance(node, MapNode) or metadata is None or not isinstance(metadata.node, MapNode):
-        return node  # a mistake, which its reader will report
-    named = Entry(metadata.line, ScalarNode(namespace, namespace, metadata.line))
-    inner = evolve(metadata.node, entries={**metadata.node.entries, "namespace": named})
-    return evolve(node, entries={**node.entries, "metadata": Entry(metadata.line, inner)})

@@ -35,8 +35,8 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_l
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import read_text, resolved
 from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
-from clusterproof.models.kubernetes.manifests.kinds import Readers, read_object
-from clusterproof.models.kubernetes.manifests.lists import flatten, in_namespace
+from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED, Readers, read_object
+from clusterproof.models.kubernetes.manifests.lists import flatten, text_at
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, read_policy
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import GeneratedObjects, generate_objects
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
@@ -156,14 +156,21 @@ class _Loader:
         self.status.add(resource.node, resource.file)
         if (resource.group, resource.kind) == ("", "Node") and resource.keys("status"):
             self.nodes[resource.name] = resource
-        for node in self.stored.written(in_namespace([resource.node], self.namespace), resource.file):
-            try:
-                self._read(evolve(resource, node=node), is_stored=bool(resource.text("metadata", "uid")))
-            except ManifestError as error:
-                set_at = setter_of(resource.setters, tuple(re.sub(r"\[.*?]", "", error.field).split(".")))
-                moved = set_at and ManifestError(set_at.file, set_at.line, error.field, error.message)
-                name = resource.name or resource.text("metadata", "generateName") or "without a name"
-                self._refuse(moved or error, resource.kind or "object", name, resource.file)
+        placed = resource.node
+        if self.namespace and resource.kind not in CLUSTER_SCOPED:
+            if not (named := text_at(placed, "metadata", "namespace")):
+                placed = with_text(placed, ("metadata", "namespace"), self.namespace)
+            elif named != self.namespace:
+                return
+        if (node := self.stored.written(placed, resource.file)) is None:
+            return
+        try:
+            self._read(evolve(resource, node=node), is_stored=bool(resource.text("metadata", "uid")))
+        except ManifestError as error:
+            set_at = setter_of(resource.setters, tuple(re.sub(r"\[.*?]", "", error.field).split(".")))
+            moved = set_at and ManifestError(set_at.file, set_at.line, error.field, error.message)
+            name = resource.name or resource.text("metadata", "generateName") or "without a name"
+            self._refuse(moved or error, resource.kind or "object", name, resource.file)
 
     def add_generated(self, kinds: Table) -> None:
         """Add the objects that operators would create for the custom objects read so far."""

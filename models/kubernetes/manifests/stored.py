@@ -6,18 +6,19 @@ API server adds, such as uid and status, are dropped, because they do not descri
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
-from attrs import Factory, evolve
+from attrs import Factory
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, node_at
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode, node_at
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.kinds import REMOVED
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.metadata import SERVER_FIELDS
+from clusterproof.models.kubernetes.manifests.resources import with_text
 from clusterproof.models.kubernetes.manifests.volumes import ROOT_CERTIFICATE
 
 WORKLOADS = ("CronJob", "DaemonSet", "Deployment", "Job", "ReplicaSet", "StatefulSet")
@@ -47,23 +48,20 @@ class StoredObjects:
     owners: dict[KindAndName, KindAndName] = Factory(dict)
     """The controller of each dropped object that has one."""
 
-    def written(self, nodes: Iterable[Node], file: str) -> Iterator[Node]:
-        """The objects that a person wrote and that are not finished, without the API server's additions."""
-        for node in nodes:
-            if text_at(node, "kind") == "PodMetrics" or text_at(node, "metadata", "annotations", STATUS_ONLY):
-                continue
-            if not isinstance(node, MapNode) or not is_stored(node):
-                yield node
-                continue
-            name = text_at(node, "kind") or "", text_at(node, "metadata", "name") or ""
-            owner = _controller_of(node)
-            if owner is not None and is_made_by_owner(node):
-                self.owners[name] = _deployment_of(node, owner)
-                self.left_out[name] = str(Source(file, node.line))
-            elif name[0] in MADE_BY_CONTROLLERS or name in MADE_IN_EACH_NAMESPACE or _is_finished(node):
-                self.left_out[name] = str(Source(file, node.line))
-            else:
-                yield _as_written(node)
+    def written(self, node: Node, file: str) -> Node | None:
+        """An object without the API server's additions; None if no person wrote it, or if it is finished."""
+        if text_at(node, "kind") == "PodMetrics" or text_at(node, "metadata", "annotations", STATUS_ONLY):
+            return None
+        if not isinstance(node, MapNode) or not is_stored(node):
+            return node
+        name = text_at(node, "kind") or "", text_at(node, "metadata", "name") or ""
+        owner = _controller_of(node)
+        if owner is not None and is_made_by_owner(node):
+            self.owners[name] = _deployment_of(node, owner)
+        elif not (name[0] in MADE_BY_CONTROLLERS or name in MADE_IN_EACH_NAMESPACE or _is_finished(node)):
+            return _as_written(node)
+        self.left_out[name] = str(Source(file, node.line))
+        return None
 
     def omissions(self, kept: Iterable[KindAndName]) -> list[Omission]:
         """An omission for each controller of pods that is not in the files."""
@@ -128,30 +126,22 @@ def _is_finished(node: Node) -> bool:
     return text_at(node, "kind") == "Job" and text_at(node, "status", "completionTime") is not None
 
 
-def _as_written(node: MapNode) -> MapNode:
+def _as_written(node: Node) -> Node:
     """An object without its status, and without what the API server and the scheduler wrote into it."""
-    node = _in_current_api(_without(node, "status"))
-    made = MADE_IN_SPEC.get(text_at(node, "kind") or "", ())
-    for field, names in (("metadata", (*SERVER_FIELDS, "creationTimestamp", "generateName")), ("spec", made)):
-        entry = node.entries.get(field)
-        if entry is not None and isinstance(entry.node, MapNode):
-            node = evolve(node, entries={**node.entries, field: Entry(entry.line, _without(entry.node, *names))})
-    return node
+    made = [("metadata", name) for name in (*SERVER_FIELDS, "creationTimestamp", "generateName")]
+    made += [("spec", name) for name in MADE_IN_SPEC.get(text_at(node, "kind") or "", ())]
+    for path in (("status",), *made):
+        node = with_text(node, path, None)
+    return _in_current_api(node)
 
 
-def _in_current_api(node: MapNode) -> MapNode:
+def _in_current_api(node: Node) -> Node:
     """An object that an old cluster serves in an API which was removed since, as a newer cluster would serve it."""
-    version, spec = text_at(node, "apiVersion") or "", node.entries.get("spec")
-    removed = REMOVED.get((version, text_at(node, "kind") or ""))
-    if removed is None or spec is None or not isinstance(spec.node, MapNode):
+    removed = REMOVED.get((text_at(node, "apiVersion") or "", text_at(node, "kind") or ""))
+    if removed is None or not isinstance(node_at(node, "spec"), MapNode):
         return node
     # Metrics had another form, and an empty selector of a budget selected no pod.
-    selector = node_at(spec.node, "selector")
-    dropped = ("metrics", *(["selector"] if isinstance(selector, MapNode) and not selector.entries else []))
-    current = Entry(node.line, ScalarNode(removed[1], removed[1], node.line))
-    kept = Entry(spec.line, _without(spec.node, *dropped))
-    return evolve(node, entries={**node.entries, "apiVersion": current, "spec": kept})
-
-
-def _without(node: MapNode, *names: str) -> MapNode:
-    return evolve(node, entries={name: entry for name, entry in node.entries.items() if name not in names})
+    selector = node_at(node, "spec", "selector")
+    if isinstance(selector, MapNode) and not selector.entries:
+        node = with_text(node, ("spec", "selector"), None)
+    return with_text(with_text(node, ("spec", "metrics"), None), ("apiVersion",), removed[1])

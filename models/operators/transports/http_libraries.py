@@ -102,26 +102,30 @@ class AiohttpResponse:
         self.closed = True
 
     async def read(self) -> bytes:
+        """The body."""
         return self._text.encode()
 
     async def text(self, *_: Any, **__: Any) -> str:
+        """The body as text."""
         return self._text
 
     async def json(self, **_: Any) -> Any:
+        """The parsed body; None if it is empty."""
         return json.loads(self._text or "null")
 
     def raise_for_status(self) -> None:
+        """Raises ClientResponseError for a status of 400 or more."""
         if not self.ok:
             request = SimpleNamespace(url=self.url, real_url=self.url, method=self.method, headers={})
             raise sys.modules["aiohttp"].ClientResponseError(request, (), status=self.status, message=self.reason)
 
     def release(self) -> None:
-        pass
+        """There is no connection to give back."""
 
     close = release
 
     async def wait_for_close(self) -> None:
-        pass
+        """There is no connection to wait for."""
 
     async def __aenter__(self) -> Self:
         return self
