@@ -8,19 +8,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import NewType
 
-from clusterproof import (
-    Claims,
-    Component,
-    Map,
-    System,
-    Table,
-    always,
-    choose,
-    claim,
-    require,
-    state,
-    unbounded,
-)
+from clusterproof import Claims, Component, Map, System, Table, always, choose, claim, require, state, unbounded
 
 # --- state
 

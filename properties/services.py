@@ -8,11 +8,7 @@ from __future__ import annotations
 from clusterproof import Claims, StepInfo, always, always_eventually, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import kube_proxy
-from clusterproof.models.kubernetes.components.endpoints import (
-    entry_ports,
-    is_answered,
-    port_targets,
-)
+from clusterproof.models.kubernetes.components.endpoints import entry_ports, is_answered, port_targets
 from clusterproof.models.kubernetes.components.wanted_pods import is_wanted
 from clusterproof.models.kubernetes.decisions.service_ports import Target
 from clusterproof.models.kubernetes.setup.initial.settled_services import is_settled

@@ -21,11 +21,7 @@ from clusterproof.models.kubernetes.decisions.autoscaler_replicas import (
     group_pods,
 )
 from clusterproof.models.kubernetes.state import Cluster, Pod
-from clusterproof.models.kubernetes.state.names import (
-    AutoscalerId,
-    PodId,
-    WorkloadId,
-)
+from clusterproof.models.kubernetes.state.names import AutoscalerId, PodId, WorkloadId
 
 
 def scaled_pods(c: Cluster, a: AutoscalerId) -> list[tuple[PodId, Pod]]:

@@ -12,11 +12,7 @@ from collections.abc import Sequence
 from clusterproof import Component, require, weak
 from clusterproof.models.kubernetes.components import apiserver, ownership
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
-from clusterproof.models.kubernetes.decisions.deletion import (
-    FOREGROUND_FINALIZER,
-    ORPHAN_FINALIZER,
-    PropagationPolicy,
-)
+from clusterproof.models.kubernetes.decisions.deletion import FOREGROUND_FINALIZER, ORPHAN_FINALIZER, PropagationPolicy
 from clusterproof.models.kubernetes.decisions.garbage_collector import (
     Action,
     Decision,

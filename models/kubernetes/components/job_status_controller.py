@@ -40,12 +40,7 @@ from clusterproof.models.kubernetes.decisions.job_indexes import (
     parse_indexes_from_string,
     with_ordered_indexes,
 )
-from clusterproof.models.kubernetes.decisions.job_status import (
-    COMPLETE,
-    JobOutcome,
-    is_end_enacted,
-    outcome,
-)
+from clusterproof.models.kubernetes.decisions.job_status import COMPLETE, JobOutcome, is_end_enacted, outcome
 from clusterproof.models.kubernetes.decisions.job_sync import count_pods, has_ended
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import Job, JobEnd, PodCount

@@ -11,10 +11,7 @@ from clusterproof.models.kubernetes.components.control_plane import controllers_
 from clusterproof.models.kubernetes.components.kubectl import may, user
 from clusterproof.models.kubernetes.components.namespaces import Content
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import (
-    NamespaceId,
-    PodId,
-)
+from clusterproof.models.kubernetes.state.names import NamespaceId, PodId
 from clusterproof.models.kubernetes.state.objects import IN_TABLES, objects_of
 
 controller = Component("namespace-controller", runs_when=controllers_run, fair=weak)

@@ -13,11 +13,7 @@ from clusterproof.models.kubernetes.components import apiserver, controller_revi
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import controller_revisions as revision_decisions
 from clusterproof.models.kubernetes.decisions import statefulset as decisions
-from clusterproof.models.kubernetes.decisions.statefulset import (
-    StatefulPod,
-    StatefulSetView,
-    Write,
-)
+from clusterproof.models.kubernetes.decisions.statefulset import StatefulPod, StatefulSetView, Write
 from clusterproof.models.kubernetes.state import Cluster, Pod, StatefulSet
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, Ordinal, PodId, StatefulSetId
 from clusterproof.models.kubernetes.state.pods import is_available

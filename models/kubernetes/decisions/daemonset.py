@@ -11,14 +11,7 @@ from collections.abc import Mapping, Sequence
 from attrs import evolve
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import (
-    NodeSelectorTerm,
-    NodeSpec,
-    PodSpec,
-    Requirement,
-    Taint,
-    Toleration,
-)
+from clusterproof.models.kubernetes.api import NodeSelectorTerm, NodeSpec, PodSpec, Requirement, Taint, Toleration
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 

@@ -9,11 +9,7 @@ import enum
 from collections.abc import Iterable, Sequence
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.decisions.deletion import (
-    FOREGROUND_FINALIZER,
-    ORPHAN_FINALIZER,
-    PropagationPolicy,
-)
+from clusterproof.models.kubernetes.decisions.deletion import FOREGROUND_FINALIZER, ORPHAN_FINALIZER, PropagationPolicy
 
 
 @frozen(kw_only=True)

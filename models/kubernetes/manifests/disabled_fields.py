@@ -7,13 +7,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.api import (
-    Container,
-    Manifests,
-    PodAffinityTerm,
-    PodSpec,
-    WeightedPodAffinityTerm,
-)
+from clusterproof.models.kubernetes.api import Container, Manifests, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm
 from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.manifests.pod_specs import with_pod_specs
 

@@ -24,10 +24,7 @@ from clusterproof.models.kubernetes.manifests.quotas import read_limit_range, re
 from clusterproof.models.kubernetes.manifests.services import read_service
 from clusterproof.models.kubernetes.manifests.sets import read_daemon_set, read_stateful_set
 from clusterproof.models.kubernetes.manifests.storage import read_claim, read_storage_class, read_volume
-from clusterproof.models.kubernetes.manifests.webhooks import (
-    read_namespace,
-    read_webhook_configuration,
-)
+from clusterproof.models.kubernetes.manifests.webhooks import read_namespace, read_webhook_configuration
 from clusterproof.models.kubernetes.manifests.workloads import read_deployment, read_replica_set
 
 Readers = Mapping[tuple[str, str], Callable[[Fields], ModelledObject | OtherObject]]

@@ -5,12 +5,7 @@ is visible to properties, and to each component only for its own part.
 """
 
 from clusterproof.models.kubernetes.state.cluster import Cluster
-from clusterproof.models.kubernetes.state.custom import (
-    ControllerProcess,
-    CustomObject,
-    Value,
-    WorkItem,
-)
+from clusterproof.models.kubernetes.state.custom import ControllerProcess, CustomObject, Value, WorkItem
 from clusterproof.models.kubernetes.state.nodes import (
     ConditionStatus,
     Disk,

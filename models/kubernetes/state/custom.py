@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from clusterproof import Map, Serial, Timer, field, state
-from clusterproof.models.kubernetes.state.names import (
-    FieldPath,
-)
+from clusterproof.models.kubernetes.state.names import FieldPath
 
 Value = int | str | bool | None
 """A scalar of a custom object's status, or of its controller's memory."""

@@ -5,10 +5,7 @@ from __future__ import annotations
 from enum import Enum
 
 from clusterproof import Serial, Timer, field, state
-from clusterproof.models.kubernetes.state.names import (
-    DeploymentId,
-    StaticPodId,
-)
+from clusterproof.models.kubernetes.state.names import DeploymentId, StaticPodId
 
 
 class ConditionStatus(Enum):

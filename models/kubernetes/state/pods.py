@@ -6,10 +6,7 @@ from enum import Enum
 
 from clusterproof import Serial, Timer, field, state
 from clusterproof.models.kubernetes.decisions.probes import ProbeKind
-from clusterproof.models.kubernetes.state.names import (
-    NodeId,
-    OwnerId,
-)
+from clusterproof.models.kubernetes.state.names import NodeId, OwnerId
 
 
 class PodPhase(Enum):

@@ -7,10 +7,7 @@ from functools import cached_property
 
 from clusterproof import Map, Serial, SetOf, Table, field, state
 from clusterproof.models.kubernetes.decisions.endpointslice import EndpointConditions
-from clusterproof.models.kubernetes.state.names import (
-    PodId,
-    ServiceId,
-)
+from clusterproof.models.kubernetes.state.names import PodId, ServiceId
 from clusterproof.values import Latch
 
 

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 from clusterproof import Serial, field, state
-from clusterproof.models.kubernetes.state.names import (
-    ControllerRevisionId,
-)
+from clusterproof.models.kubernetes.state.names import ControllerRevisionId
 
 
 @state

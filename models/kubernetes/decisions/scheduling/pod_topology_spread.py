@@ -12,13 +12,7 @@ from collections.abc import Callable, Sequence
 
 from attrs import evolve
 
-from clusterproof.models.kubernetes.api import (
-    Labels,
-    LabelSelector,
-    PodSpec,
-    Requirement,
-    TopologySpreadConstraint,
-)
+from clusterproof.models.kubernetes.api import Labels, LabelSelector, PodSpec, Requirement, TopologySpreadConstraint
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal

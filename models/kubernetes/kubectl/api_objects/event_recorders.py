@@ -15,9 +15,7 @@ from clusterproof.models.kubernetes.components import initialization, node_objec
 from clusterproof.models.kubernetes.decisions.scheduler import explain
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import PastStep
 from clusterproof.models.kubernetes.kubectl.api_objects.jobs import MESSAGES
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
-    plain_name,
-)
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import plain_name
 from clusterproof.models.kubernetes.state import Cluster, Container
 from clusterproof.models.kubernetes.state.job_state import JobEnd
 from clusterproof.models.kubernetes.state.names import JobId, PodId

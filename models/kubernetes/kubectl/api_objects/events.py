@@ -12,11 +12,7 @@ from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.kubectl.api_objects.event_recorders import RECORDERS, Event
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import given
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant, timestamp
-from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
-    API_VERSIONS,
-    synthetic_uid,
-    typed,
-)
+from clusterproof.models.kubernetes.kubectl.api_objects.metadata import API_VERSIONS, synthetic_uid, typed
 
 
 def events(instant: Instant) -> Iterator[dict[str, Any]]:

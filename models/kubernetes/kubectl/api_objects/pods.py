@@ -33,11 +33,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.nodes import kubelet_rep
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_spec
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.missing_keys import missing_keys
-from clusterproof.models.kubernetes.state.names import (
-    JobId,
-    OwnerId,
-    PodId,
-)
+from clusterproof.models.kubernetes.state.names import JobId, OwnerId, PodId
 from clusterproof.models.kubernetes.state.template_hashes import hash_label
 from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, CustomObjectScope, JobScope
 

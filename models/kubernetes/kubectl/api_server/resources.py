@@ -20,9 +20,7 @@ from clusterproof.models.kubernetes.kubectl.api_objects.deployments import deplo
 from clusterproof.models.kubernetes.kubectl.api_objects.disruption_budgets import disruption_budgets
 from clusterproof.models.kubernetes.kubectl.api_objects.endpoint_slices import endpoint_slices
 from clusterproof.models.kubernetes.kubectl.api_objects.events import events, events_v1
-from clusterproof.models.kubernetes.kubectl.api_objects.horizontal_pod_autoscalers import (
-    horizontal_pod_autoscalers,
-)
+from clusterproof.models.kubernetes.kubectl.api_objects.horizontal_pod_autoscalers import horizontal_pod_autoscalers
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.api_objects.jobs import jobs
 from clusterproof.models.kubernetes.kubectl.api_objects.leases import leases

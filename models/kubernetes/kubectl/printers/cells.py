@@ -11,11 +11,7 @@ from typing import Any
 
 from clusterproof.models.kubernetes.api.rest.values import value_at
 from clusterproof.models.kubernetes.api.versions import has
-from clusterproof.models.kubernetes.kubectl.printers.durations import (
-    UNKNOWN,
-    human_duration,
-    seconds_between,
-)
+from clusterproof.models.kubernetes.kubectl.printers.durations import UNKNOWN, human_duration, seconds_between
 from clusterproof.models.kubernetes.kubectl.printers.labels import NONE
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject, Options
 

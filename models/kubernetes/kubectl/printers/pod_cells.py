@@ -11,9 +11,7 @@ from typing import Any
 
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.rest.values import value_at
-from clusterproof.models.kubernetes.kubectl.printers.durations import (
-    translate_timestamp_since,
-)
+from clusterproof.models.kubernetes.kubectl.printers.durations import translate_timestamp_since
 from clusterproof.models.kubernetes.kubectl.printers.labels import NONE
 from clusterproof.models.kubernetes.kubectl.printers.table import ApiObject, Options
 

@@ -15,12 +15,7 @@ from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.setup.constants.documents import name_of, versions_of
 from clusterproof.models.kubernetes.state.autoscaler_scope import AutoscalerScope
-from clusterproof.models.kubernetes.state.autoscaler_state import (
-    AutoscalerMemory,
-    Period,
-    RecentChange,
-    Size,
-)
+from clusterproof.models.kubernetes.state.autoscaler_state import AutoscalerMemory, Period, RecentChange, Size
 from clusterproof.models.kubernetes.state.names import AutoscalerId
 
 Scalable = api.Deployment | api.StatefulSet | api.ReplicaSet

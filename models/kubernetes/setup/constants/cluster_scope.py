@@ -57,12 +57,7 @@ from clusterproof.models.kubernetes.setup.constants.selected_pods import (
     served_by,
     starting_pods,
 )
-from clusterproof.models.kubernetes.setup.constants.sets import (
-    PODS_PER_ORDINAL,
-    ordinals_of,
-    pods_per_node,
-    with_sets,
-)
+from clusterproof.models.kubernetes.setup.constants.sets import PODS_PER_ORDINAL, ordinals_of, pods_per_node, with_sets
 from clusterproof.models.kubernetes.setup.constants.storage import build_storage
 from clusterproof.models.kubernetes.setup.workloads import full_name
 from clusterproof.models.kubernetes.state.names import (
@@ -79,10 +74,7 @@ from clusterproof.models.kubernetes.state.names import (
 from clusterproof.models.kubernetes.state.scope import ClusterScope, SchedulerChoice
 from clusterproof.models.kubernetes.state.static_pods import static_pods_of
 from clusterproof.models.kubernetes.state.user_actions import UserActions
-from clusterproof.models.kubernetes.state.workload_scopes import (
-    CustomObjectScope,
-    ReplicaSetScope,
-)
+from clusterproof.models.kubernetes.state.workload_scopes import CustomObjectScope, ReplicaSetScope
 
 MANAGED_CONTROL_PLANE = NodeId("managed-control-plane")
 """The machine on which a provider runs the control plane. It has no Node, takes no pods, and constraints ignore it.

@@ -35,10 +35,7 @@ from clusterproof.models.kubernetes.state.admission_state import (
 )
 from clusterproof.models.kubernetes.state.autoscaler_state import CpuDemand, HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.state.deployment_state import DeploymentFinalizers, OwnedReplicaSet, RolloutProgress
-from clusterproof.models.kubernetes.state.names import (
-    REGISTRY,
-    ConfigMapId,
-)
+from clusterproof.models.kubernetes.state.names import REGISTRY, ConfigMapId
 from clusterproof.models.kubernetes.state.needs import Presence
 from clusterproof.models.kubernetes.state.nodes import NodeMemory, Registry
 from clusterproof.models.kubernetes.state.pods import FailingPods
