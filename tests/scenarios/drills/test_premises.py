@@ -225,7 +225,7 @@ def test_a_time_that_needs_several_fixes_says_so() -> None:
     ],
 )
 def test_a_class_that_no_manifest_has(name: str, remedy: str | None, assumed: str) -> None:
-    """Its name may tell that no volume is ever attached. Either way, the report says what it assumed."""
+    """The report says what it assumed, also where the name tells that no volume is ever attached."""
     data = claim("data", accessModes=ONE_NODE, storageClassName=name)
     found = drill_cells("worker-lost", app("web", pod=mounts("data")), data)
 

@@ -274,7 +274,7 @@ def _kustomized(folder, name):
 
 
 def test_a_folder_that_the_list_above_leaves_out(drill):
-    """It is switched off. An overlay of a listed folder is not, and the user can still ask for it."""
+    """It is switched off unless the user asks for it, while an overlay of a listed folder is not."""
     for name in ("a", "b", "old"):
         write(_kustomized(f"apps/{name}", name))
     write({"apps/kustomization.yaml": "resources:\n- a\n- b\n# - old"})
