@@ -28,7 +28,7 @@ from clusterproof.checker.check.selection import (
     selected,
     with_traces,
 )
-from clusterproof.checker.check.single_faults import TIME_SHARE, Results, SingleFaults, search_stepwise
+from clusterproof.checker.check.single_faults import TIME_SHARE, Results, SingleFaults, decides, search_stepwise
 from clusterproof.checker.check.summary import explorations_of
 from clusterproof.checker.results.reasons import Hint, joined_reasons
 from clusterproof.checker.results.result import Exploration, PropertyResult
@@ -219,7 +219,7 @@ class Run:
         confirmed = [each for each in run.answers if holds_in(self.whole, each)]
         if is_reduced and len(confirmed) < len(run.answers):
             return self._search_calmly(property_instances, fault, may_reduce=False)
-        decided = [each for each in confirmed if each.verdict in (Verdict.PROVED, Verdict.REFUTED)]
+        decided = [each for each in confirmed if each.verdict is Verdict.PROVED or decides(each)]
         self.time.note(refuted=any(each.verdict is Verdict.REFUTED for each in decided), resumed=False)
         results = {each.instance: self._with_traces(each, run.states_behind(each)) for each in decided}
         report_refuted(results.values(), self.on_refuted)
@@ -249,12 +249,14 @@ class Run:
         if is_reduced and not all(holds_in(self.whole, each) for each in run.answers):
             return self._search(property_instances, faults, may_reduce=False)
         self.unmerged += run.unmerged
-        self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in run.answers), resumed=run.resumed)
+        has_all_faults = faults is None or len(faults) == len(self.single_faults.names)
+        final = [answer for answer in run.answers if has_all_faults or decides(answer)]
+        self.time.note(refuted=any(a.verdict is Verdict.REFUTED for a in final), resumed=run.resumed)
         earlier, self.last, self.explorations = self.explorations, run, explorations_of(self.whole, run)
         if stopped_by(run.cut) in LIMITS and earlier and earlier[-1].states > run.states:  # report the largest search
             self.explorations = [attrs.evolve(earlier[-1], cut=run.cut)]
         results = {answer.instance: self._with_traces(answer, run.states_behind(answer)) for answer in run.answers}
-        report_refuted(results.values(), self.on_refuted)
+        report_refuted((results[answer.instance] for answer in final), self.on_refuted)
         return run, results
 
     def _ask_engine(

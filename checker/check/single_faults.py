@@ -169,7 +169,7 @@ def search_stepwise(
             for instance, result in calm.items():
                 if result.verdict is Verdict.PROVED:
                     held_calmly[instance].append(fault)
-                elif instance.prop.kind != "reachable":
+                else:
                     results[instance] = result
                     left.remove(instance)
         if not left or stopped_by(run.cut) in _ENDS_ALL or (stop_at_first and len(left) < len(instances)):

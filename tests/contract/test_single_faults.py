@@ -226,3 +226,28 @@ def test_random_runs_follow_a_bound(check):
 
     assert result.verdict is Verdict.REFUTED
     assert "audit" not in result.reason
+
+
+@reachable
+def both_break(s: Tanks) -> Claims:
+    """Both valves may be broken."""
+    yield claim(s.first_broken and s.second_broken, "both are broken")
+
+
+@pytest.mark.parametrize("stop_at_first", [False, True])
+def test_a_goal_that_needs_more_faults_is_not_reported_early(check, stop_at_first):
+    """A search with fewer faults does not refute a goal, neither in the result nor before it."""
+    reported = []
+
+    (result,) = check(stepwise(both_break), on_refuted=reported.extend, stop_at_first=stop_at_first).properties
+
+    assert (result.verdict, reported) == (Verdict.PROVED, [])
+
+
+def test_calm_executions_refute_no_goal(check):
+    """The first states of a system with an obstacle say nothing about a goal that needs two faults."""
+    system = attrs.evolve(stepwise(both_break), obstacle="it may fail", calm_switch=("first_broken", "one is broken"))
+
+    (result,) = check(system).properties
+
+    assert result.verdict is Verdict.ERROR
