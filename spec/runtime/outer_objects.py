@@ -17,7 +17,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from fractions import Fraction
 from functools import partial
-from operator import attrgetter
+from operator import attrgetter, methodcaller
 from types import (
     BuiltinFunctionType,
     FunctionType,
@@ -37,11 +37,11 @@ from clusterproof.data_classes import define
 from clusterproof.runtime.external_inputs import CONTAINERS, is_built_in
 from clusterproof.runtime.records import SIMPLE, contents_of, is_ordinary, parts_of
 from clusterproof.runtime.rewriting import instructions_in, names_in, outer_names
-from clusterproof.runtime.user_code import is_of_library, reached_from, user_functions
+from clusterproof.runtime.user_code import is_generated, is_of_library, reached_from, user_functions
 
 _STATELESS = frozenset({
     "attr", "bisect", "builtins", "collections", "contextlib", "copy", "dataclasses", "functools", "heapq", "itertools",
-    "json", "math", "operator", "re", "statistics", "string", "textwrap", "typing",
+    "json", "math", "operator", "re", "statistics", "textwrap", "typing",
 })  # fmt: skip
 """The libraries whose functions leave nothing behind that a later call could find, except those in `_REACH_ANY`."""
 
@@ -51,11 +51,10 @@ _IMMUTABLE = frozenset({
 })  # fmt: skip
 """The types whose objects never change, beside the plain ones. A hash is no evidence: a ContextVar has one."""
 
-_INSIDES = frozenset(dir(FunctionType) + dir(type)) - {*dir(object), "__name__", "__qualname__", "__module__", "mro"}
-"""The attributes that lead to objects which a function does not name, such as `__globals__` and `__dict__`."""
-
-_REACH_ANY = (globals, eval, exec, __import__)
-_TAKE_ANY_ATTRIBUTE = frozenset(map(id, (getattr, vars, attrgetter)))
+_PLAIN_ATTRIBUTES = frozenset({"__class__", "__init__", "__module__", "__name__", "__qualname__"})
+"""Any other special attribute may lead to objects that a function does not name, as `__globals__` does."""
+_REACH_ANY = frozenset(map(id, (globals, eval, exec, __import__, getattr, setattr, vars, attrgetter, methodcaller)))
+"""These take a name that may be computed, and so may be that of a special attribute."""
 _CODE = (ModuleType, type, FunctionType, MethodType, BuiltinFunctionType, MethodWrapperType, partial)
 _EMPTY_BASES = (object, ABC, Generic, Protocol)
 _MISSING = object()
@@ -73,8 +72,6 @@ class OuterObjects:
     _functions: list[FunctionType] = field(init=False)
     _names: list[str] = field(init=False)
     """The attributes that the functions may take from a module or a class."""
-    _takes_any: bool = field(init=False)
-    """Whether they may also take others, by a name that they compute."""
     _owners: list[Any] = field(init=False, factory=list)
     """The watched objects."""
     _contents: list[Any] = field(init=False, factory=list)
@@ -85,9 +82,11 @@ class OuterObjects:
     def __attrs_post_init__(self) -> None:
         self._functions = user_functions([self.function])
         self._names = sorted({name for each in self._functions for name in names_in(each.__code__)})
+        written = (each.__code__ for each in self._functions if not is_generated(each.__code__))
+        self.can_be_watched = {
+            name for code in written for name in names_in(code) if name[:2] == "__"
+        } <= _PLAIN_ATTRIBUTES
         named = reached_from(self.function) if self._functions else ()
-        self._takes_any = not _TAKE_ANY_ATTRIBUTE.isdisjoint(map(id, named))
-        self.can_be_watched = _INSIDES.isdisjoint(self._names)
         self.add([*self._functions, *(each for each in named if isinstance(each, type))])
 
     def add(self, values: Iterable[Any]) -> None:
@@ -118,12 +117,13 @@ class OuterObjects:
 
     def _look_into_code(self, value: Any) -> Iterable[Any] | None:
         """Watch a function, a class or a module, and return what it leads to; None if it is opaque."""
+        if id(value) in _REACH_ANY:
+            return None
         if isinstance(value, (ModuleType, type)):
-            if is_own := (is_ordinary(value) if isinstance(value, type) else _is_own_module(value)):
+            if is_ordinary(value) if isinstance(value, type) else _is_own_module(value):
                 self._watch(value, vars(value))
-            names = vars(value) if is_own and self._takes_any else self._names
             bases = [each for each in value.__bases__ if not is_of_library(each)] if isinstance(value, type) else []
-            return [*bases, *(vars(value)[name] for name in names if name in vars(value) and name[:2] != "__")]
+            return [*bases, *(vars(value)[name] for name in self._names if name in vars(value) and name[:2] != "__")]
         if isinstance(value, FunctionType) and value in self._functions:
             return [vars(value), *_named_by(value)]
         if isinstance(value, partial):
@@ -132,7 +132,7 @@ class OuterObjects:
         if owner is not None and not isinstance(owner, ModuleType):
             return [owner]
         module = value.__globals__.get("__name__") if isinstance(value, FunctionType) else value.__module__
-        is_stateless = str(module).partition(".")[0].lstrip("_") in _STATELESS and value not in _REACH_ANY
+        is_stateless = str(module).partition(".")[0].lstrip("_") in _STATELESS
         return () if is_stateless or is_built_in(value) else None
 
     def _look_into_data(self, value: Any) -> Iterable[Any] | None:

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 
 from clusterproof.runtime.records import SIMPLE, everything_in
 from clusterproof.runtime.rewriting import names_in
-from clusterproof.runtime.user_code import is_own_module, user_functions, visible_to
+from clusterproof.runtime.user_code import is_generated, is_own_module, user_functions, visible_to
 
 T = TypeVar("T")
 
@@ -127,8 +127,7 @@ class Tracer:
 
     def _is_own(self, code: CodeType, names: dict[str, Any]) -> bool:
         """Whether some code with these globals is the user's."""
-        is_generated = code.co_filename.startswith("<") and code.co_name.startswith("__")  # by attrs or dataclasses
-        return not is_generated and is_own_module(str(names.get("__name__")), self._package)
+        return not is_generated(code) and is_own_module(str(names.get("__name__")), self._package)
 
     def _meet(self, code: CodeType, names: dict[str, Any]) -> Any:
         is_own = self._is_own(code, names)

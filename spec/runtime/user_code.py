@@ -65,8 +65,13 @@ def _is_own(value: Any, package: str) -> bool:
     """Whether a function or a class is the user's. package: that of the specification, which may be installed."""
     is_function = isinstance(value, FunctionType)
     module = str(value.__globals__.get("__name__") if is_function else value.__module__)
-    is_generated = is_function and value.__code__.co_filename.startswith("<attrs")
-    return not is_generated and is_own_module(module, package)
+    is_of_attrs = is_function and value.__code__.co_filename.startswith("<attrs")
+    return not is_of_attrs and is_own_module(module, package)
+
+
+def is_generated(code: CodeType) -> bool:
+    """Whether this is a method that attrs or dataclasses has written."""
+    return code.co_filename.startswith("<") and code.co_name.startswith("__")
 
 
 def is_own_module(module: str, package: str) -> bool:

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import array
+import dataclasses
 import decimal
 import functools
+import operator
+import string
 from collections.abc import Callable, Iterator
 from types import ModuleType, SimpleNamespace
 from typing import Any, ClassVar
@@ -70,6 +73,10 @@ def count_calls(depth: int) -> None:
 
 def note(owner: Any, number: int) -> None:
     owner.number = number
+
+
+def inside(name: str) -> str:
+    return f"__{name}__"
 
 
 def exchange(cell: list[int], number: int) -> int:
@@ -180,6 +187,31 @@ def through_the_globals_of_a_function(s: Counter) -> None:
     s.target = note.__globals__["CELL"][0]
 
 
+def through_a_computed_name(s: Counter) -> None:
+    getattr(note, inside("globals"))["CELL"][0] = s.source
+    s.target = getattr(note, inside("globals"))["CELL"][0]
+
+
+def through_a_computed_name_and_a_method(s: Counter) -> None:
+    note.__getattribute__(inside("globals"))["CELL"][0] = s.source
+    s.target = note.__getattribute__(inside("globals"))["CELL"][0]
+
+
+def through_a_computed_name_and_an_operator(s: Counter) -> None:
+    operator.methodcaller(inside("getattribute"), inside("globals"))(note)["CELL"][0] = s.source
+    s.target = operator.methodcaller(inside("getattribute"), inside("globals"))(note)["CELL"][0]
+
+
+def through_a_computed_name_and_a_formatter(s: Counter) -> None:
+    string.Formatter().get_field("0.__globals__[CELL]", [note], {})[0][0] = s.source
+    s.target = int("{0.__globals__[CELL][0]}".format(note))  # noqa: UP030, UP032
+
+
+def through_the_name_of_a_function(s: Counter) -> None:
+    setattr(inside, inside("qualname"), str(s.source))
+    s.target = int(inside.__qualname__)
+
+
 def through_an_array(s: Counter) -> None:
     ARRAY[0] = s.source
     s.target = ARRAY[0]
@@ -248,12 +280,19 @@ class Settings:
     limits: Any = attrs.field(factory=lambda: {"low": [1, range(2)], "high": decimal.Decimal(3)})
 
 
+@dataclasses.dataclass(frozen=True)
+class Limit:
+    """Python generates its methods."""
+
+    value: int = 1
+
+
 def test_constants_can_be_watched() -> None:
     """Ordinary constants and helpers do not keep a function in one piece."""
     settings = Settings()
 
     def limit(s: Counter) -> None:
-        s.target = functools.reduce(max, settings.limits["low"][1], len(CELL), (1, 2).count(1))
+        s.target = functools.reduce(max, settings.limits["low"][1], len(CELL), (1, 2).count(Limit().value))
         count_up(s)
 
     assert OuterObjects(limit).can_be_watched
