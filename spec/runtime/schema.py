@@ -26,10 +26,10 @@ from clusterproof.runtime.foreign_objects import ForeignObjects
 from clusterproof.runtime.ordered_sets import OrderedSet, normalised, ordered, sort_key, with_shared_members
 from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.recorder import current_recorder
-from clusterproof.runtime.records import everything_in, hints_of_fields, identity_of, refuse_lookalikes, types_in
+from clusterproof.runtime.records import everything_in, hints_of_fields, identity_of, types_in
 from clusterproof.runtime.serial_numbers import SerialNumber, SerialText
 from clusterproof.runtime.shapes import Kind, Shape, assign, short_text
-from clusterproof.runtime.slot_roles import Role, id_type_of, role_of
+from clusterproof.runtime.slot_roles import Role, field_type
 from clusterproof.runtime.tracing import StoredCode
 from clusterproof.state_class import display_name, is_state_class
 from clusterproof.values import Latch, Timer, WatchedTimer, is_fresh
@@ -85,7 +85,7 @@ class Schema:
         self.foreign = ForeignObjects()
         self.code = StoredCode()
         self._presence_slot = -1
-        self.ids_in: dict[int, set[Any]] = {}
+        self.ids_in: dict[int, frozenset[Any]] = {}
         """For each slot with the role "value": the id types in its type hint."""
         self.split: dict[int, dict[Any, int]] = {}
         """For the slot of each split set: the slots of its members."""
@@ -308,21 +308,15 @@ class Schema:
             return self._object(hint, value, path=path, object_name=shown.lstrip("."), field_path="")
         if is_state_class(hint):
             return self._object(hint, value, path=path, object_name=object_name, field_path=field_path + shown)
-        role = role_of(hint, value, path)
-        refuse_lookalikes(hint, path)
+        _, role, id_type, ids = field_type(hint, value, path)
         slot = self.add_slot(
-            path=path,
-            object_name=object_name,
-            field_path=field_path + shown,
-            role=role,
-            id_type=id_type_of(hint),
-            hint=hint,
+            path=path, object_name=object_name, field_path=field_path + shown, role=role, id_type=id_type, hint=hint
         )
         self.types.hints[slot] = hint
         if hint == Latch:
             self.latches.add(slot)
         if role == "value":
-            self.ids_in[slot] = {part for part in types_in(hint) if isinstance(part, typing.NewType)}
+            self.ids_in[slot] = ids
         return Shape(kind="scalar", path=path, slot=slot)
 
     def _collection(self, value: Any, hint: Any, path: str, object_name: str, field_path: str, shown: str) -> Shape:

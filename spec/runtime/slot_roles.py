@@ -6,11 +6,11 @@ import enum
 import types
 import typing
 from collections.abc import Iterator
-from typing import Any, Literal
+from typing import Any, Literal, NamedTuple
 
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.errors import SpecError
-from clusterproof.runtime.records import hints_of_fields, types_in
+from clusterproof.runtime.records import hints_of_fields, refuse_lookalikes, types_in
 from clusterproof.state_class import is_state_class
 from clusterproof.values import Timer, _SerialKind
 
@@ -24,8 +24,31 @@ def _parts(hint: Any) -> Iterator[Any]:
         yield from _parts(part)
 
 
-def role_of(hint: Any, value: Any, path: str) -> Role:
-    """The role of a slot. Raises SpecError for type hints that would hide ids, timers or serial numbers."""
+class FieldType(NamedTuple):
+    """What the type hint of a field says about its slots."""
+
+    hint: Any
+    role: Role
+    id_type: Any
+    ids: frozenset[Any]
+    """The id types anywhere in the hint."""
+
+
+_known: dict[int, FieldType] = {}
+"""A cache by the `id` of the hint, which the entry keeps alive. Not every hint can be hashed."""
+
+
+def field_type(hint: Any, value: Any, path: str) -> FieldType:
+    """Analyse the hint of a scalar. Raises SpecError if it would hide ids, timers or serial numbers."""
+    if id(hint) not in _known or isinstance(value, (Map, SetOf)):
+        role = _role_of(hint, value, path)
+        refuse_lookalikes(hint, path)
+        ids = frozenset(part for part in types_in(hint) if isinstance(part, typing.NewType))
+        _known[id(hint)] = FieldType(hint, role, _id_type_of(hint), ids)
+    return _known[id(hint)]
+
+
+def _role_of(hint: Any, value: Any, path: str) -> Role:
     for record in filter(is_state_class, types_in(hint)):
         for name, inner in hints_of_fields(record).items():
             if any(part in (Map, Table, SetOf, Timer) or _is_special(part) for part in _parts(inner)):
@@ -68,7 +91,7 @@ def enumerated(hint: Any) -> tuple[Any, ...] | None:
     return typing.get_args(hint) if typing.get_origin(hint) is Literal else None
 
 
-def id_type_of(hint: Any) -> Any:
+def _id_type_of(hint: Any) -> Any:
     """PodId for the hints PodId and PodId | None, where PodId is a NewType; else None."""
     optional = typing.get_origin(hint) in (typing.Union, types.UnionType)
     candidates = [a for a in typing.get_args(hint) if a is not type(None)] if optional else [hint]

@@ -230,3 +230,35 @@ def test_misplaced_returns_are_refused(function: Any, says: str) -> None:
     """A result must be declared, and must be a value other than the state."""
     with pytest.raises(SpecError, match=says):
         Component("tester").action(function).outcomes(room().initial)
+
+
+@state
+class Shelf:
+    """Its ids differ from state to state."""
+
+    counts: Map[str, int]
+    first: str = ""
+
+
+shelves = Component("shelves")
+
+
+@shelves.action
+def note_first(s: Shelf) -> None:
+    s.first = next(iter(s.counts))
+
+
+def test_outcomes_follow_the_ids_of_each_state() -> None:
+    """An earlier call changes no answer, whether its state had the same ids, their other order, or other ids."""
+    for ids in ("ab", "ab", "ba", "c"):
+        before = Shelf(counts=Map(dict.fromkeys(ids, len(ids))))
+
+        assert note_first.outcomes(before) == {"": attrs.evolve(before, first=ids[0])}
+
+
+def test_outcomes_analyse_a_state_class_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Tests of a large model call `outcomes` thousands of times, on states with the same ids."""
+    note_first.outcomes(Shelf(counts=Map({"a": 0})))
+    monkeypatch.delattr("clusterproof.runtime.action_outcomes.Schema")
+
+    assert note_first.outcomes(Shelf(counts=Map({"a": 1})))[""].counts["a"] == 1
