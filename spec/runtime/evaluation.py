@@ -104,6 +104,16 @@ class Judgement:
         """Whether all claims hold."""
         return all(made.holds for made, _ in self.claims)
 
+    @property
+    def good(self) -> bool:
+        """Whether the goal of a liveness property is met: its claims, or `then` of a response."""
+        return self.holds if self.response is None else self.response.then
+
+    @property
+    def given(self) -> bool:
+        """Whether a response is called for."""
+        return self.response is not None and self.response.given
+
 
 def _yielded(prop: Property[Any], clauses: Any) -> Iterator[Any]:
     """Yield the clauses of a property. Raises SpecError if its generator returns one, which Python would drop."""

@@ -34,9 +34,7 @@ SEARCHES = {"eventually_always": 1, "always_eventually": 1, "leads_to": 2, "agai
 def expected_loop(search: str, graph: CompressedGraph, fairness: Promises, *sets: Flags) -> FairLoop | None:
     """Return the answer of the same search in plain Python."""
     plain, numbers = plain_graph(graph)
-    found = getattr(in_python, f"find_{search}_violation")(
-        plain, fairness, *(holds[numbers].tolist() for holds in sets)
-    )
+    found = in_python.find_violation(search, plain, fairness, *(holds[numbers].tolist() for holds in reversed(sets)))
 
     def renumbered(steps: Any) -> Any:
         return tuple((label, int(numbers[state])) for label, state in steps)

@@ -18,10 +18,7 @@ from support.strategies.graphs import explore, graphs, promises, state_sets
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.liveness import (
     FairLoop,
-    find_again_and_again_violation,
-    find_always_eventually_violation,
-    find_eventually_always_violation,
-    find_leads_to_violation,
+    find_violation,
 )
 from clusterproof.fairness import Fairness
 
@@ -65,19 +62,19 @@ def check_all(
     eternal, edges = set(eternal_sets(graph, fairness)), all_edges(graph)
     bad = {state for state in range(graph.expanded) if not one[state]}
 
-    settles = find_eventually_always_violation(graph, fairness, one)
+    settles = find_violation("eventually_always", graph, fairness, one)
     assert (settles is not None) == any(states & bad for states in eternal)
     if settles:
         check_is_fair_run(edges, fairness, settles)
         assert set(settles.states) & bad
 
-    returns = find_always_eventually_violation(graph, fairness, one)
+    returns = find_violation("always_eventually", graph, fairness, one)
     assert (returns is not None) == any(states <= bad for states in eternal)
     if returns:
         check_is_fair_run(edges, fairness, returns)
         assert set(returns.states) <= bad
 
-    recurs = find_again_and_again_violation(graph, fairness, one, other)
+    recurs = find_violation("again_and_again", graph, fairness, other, one)
     expected = (any(one[s] for s in states) and not any(other[s] for s in states) for states in eternal)
     assert (recurs is not None) == any(expected)
     if recurs:
@@ -85,7 +82,7 @@ def check_all(
         assert any(one[state] for state in recurs.states)
         assert not any(other[state] for state in recurs.states)
 
-    answers = find_leads_to_violation(graph, fairness, one, other)
+    answers = find_violation("leads_to", graph, fairness, other, one)
     waiting = [not holds for holds in other]
     starts = [state for state in range(graph.expanded) if one[state]]
     pursued = [reachable(edges, start, waiting) for start in starts]
@@ -147,13 +144,9 @@ def test_a_violation_of_a_truncated_graph_is_one_of_the_whole():
         fairness = {label: source.choice(list(Fairness)) for label in range(4) if source.random() < 0.8}
         good, goal = ([source.random() < 0.5 for _ in range(6)] for _ in range(2))
         part, whole = explore(steps, expand_at_most=limit), explore(steps)
-        for search, sets in (
-            (find_eventually_always_violation, (good,)),
-            (find_always_eventually_violation, (good,)),
-            (find_leads_to_violation, (good, goal)),
-            (find_again_and_again_violation, (good, goal)),
-        ):
-            early, late = search(part, fairness, *sets), search(whole, fairness, *sets)
+        for kind in ("eventually_always", "always_eventually", "leads_to", "again_and_again"):
+            sets = (good,) if "always" in kind else (goal, good)
+            early, late = (find_violation(kind, each, fairness, *sets) for each in (part, whole))
             if early:
                 check_is_fair_run(all_edges(whole), fairness, early)
                 assert late is not None

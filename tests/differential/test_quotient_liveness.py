@@ -14,10 +14,10 @@ from support.strategies.process_tables import Quotient, SymmetricSystem, about_a
 
 from clusterproof.checker.search.engines.learned.graphs import quotient_liveness
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
-from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import FullRun, UnreachedLoopError
+from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import UnreachedLoopError
 from clusterproof.checker.search.graphs import liveness as full_liveness
 from clusterproof.checker.search.graphs.graph import Graph
-from clusterproof.checker.search.graphs.liveness import FairLoop
+from clusterproof.checker.search.graphs.liveness import FairLoop, FairRun
 
 KINDS = ("eventually_always", "always_eventually", "leads_to")
 UNDETERMINED = "undetermined"
@@ -25,11 +25,11 @@ UNDETERMINED = "undetermined"
 
 def answer_in_full(quotient: Quotient, graph: Graph, kind: str, states: list) -> FairLoop | None:
     """Return the answer of the search in plain Python, which takes the labels of a graph as they are."""
-    sets = [list(map(quotient.given, states))] * (kind == "leads_to") + [list(map(quotient.good, states))]
-    return getattr(full_liveness, f"find_{kind}_violation")(graph, quotient.system.fairness, *sets)
+    good, given = list(map(quotient.good, states)), list(map(quotient.given, states))
+    return full_liveness.find_violation(kind, graph, quotient.system.fairness, good, given)
 
 
-def answer_on_quotient(quotient: Quotient, graph: CompressedGraph, kind: str) -> FullRun | str | None:
+def answer_on_quotient(quotient: Quotient, graph: CompressedGraph, kind: str) -> FairRun | str | None:
     """Return the answer of a search on the reduced graph."""
     sets = [flags(map(quotient.given, quotient.stored))] * (kind == "leads_to")
     sets.append(flags(map(quotient.good, quotient.stored)))
@@ -39,7 +39,7 @@ def answer_on_quotient(quotient: Quotient, graph: CompressedGraph, kind: str) ->
         return UNDETERMINED
 
 
-def check_shown(quotient: Quotient, full: Graph, kind: str, run: FullRun) -> None:
+def check_shown(quotient: Quotient, full: Graph, kind: str, run: FairRun) -> None:
     """Assert that the run has real steps from a reachable state, is fair, and violates the property."""
     states = quotient.states
     number = {state: at for at, state in enumerate(states)}

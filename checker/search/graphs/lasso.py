@@ -52,7 +52,7 @@ def short_fair_loop(graph: LabelledEdges, constraints: FairnessConstraints, comp
 
     component: as found by `fair_components`, so that such a loop exists.
     """
-    return fair_loop(graph, constraints, partial(_nearest, graph, component), start)
+    return fair_loop(graph, constraints, partial(nearest_within, graph, component), start)
 
 
 def fair_loop(graph: LabelledEdges, constraints: FairnessConstraints, nearest: Nearest, start: int) -> Steps:
@@ -85,7 +85,7 @@ def rotated(loop: Steps, entry: int) -> Steps:
     return loop[after:] + loop[:after]
 
 
-def _nearest(graph: LabelledEdges, component: set[int], source: int, goal: Goal) -> Steps:
+def nearest_within(graph: LabelledEdges, component: set[int], source: int, goal: Goal) -> Steps:
     """The shortest path inside the component whose last step meets the goal."""
     parents: dict[int, tuple[int, int]] = {}
     queue = [source]

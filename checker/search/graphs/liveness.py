@@ -16,6 +16,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from heapq import nsmallest
 from itertools import pairwise
+from typing import Generic, TypeVar
 
 from attrs import evolve
 
@@ -25,6 +26,8 @@ from clusterproof.checker.search.graphs.lasso import LabelledEdges, Steps, rotat
 from clusterproof.checker.search.graphs.strongly_connected import fair_components
 from clusterproof.data_classes import frozen
 from clusterproof.fairness import Fairness
+
+State = TypeVar("State")
 
 # A shorter counterexample is worth some attempts, but not one for each state of a huge component.
 LOOPS_TRIED = 16
@@ -47,17 +50,24 @@ class Starved:
 
 
 @frozen(kw_only=True)
-class FairLoop:
-    """A lasso: go from the start to `stem_state`, follow `path` to `entry`, then repeat `loop` forever."""
+class FairRun(Generic[State]):
+    """A lasso: go from the start to `stem_state`, follow `path`, then repeat `loop` forever."""
 
     stem_state: int
-    """For leads-to, the `given` state after which `then` never holds. Otherwise it is the entry."""
-    path: Steps
-    """The steps from `stem_state` to `entry`; empty except for leads-to."""
-    entry: int
-    loop: Steps
-    """The steps from `entry` back to it; empty if the run takes no more steps."""
+    """For leads-to, the `given` state after which `then` never holds."""
+    path: tuple[tuple[int, State], ...]
+    """The steps from `stem_state` to the loop, each as its label and the next state."""
+    loop: tuple[tuple[int, State], ...]
+    """Empty if the run takes no more steps."""
     starved: tuple[Starved, ...]
+
+
+@frozen(kw_only=True)
+class FairLoop(FairRun[int]):
+    """A lasso through the numbered states of a graph."""
+
+    entry: int
+    """The state in which the loop begins and ends."""
 
     @property
     def states(self) -> tuple[int, ...]:
@@ -77,43 +87,34 @@ class _Query:
     """The number of steps from the start to each allowed state."""
 
 
-def find_eventually_always_violation(graph: Graph, fairness: Mapping[int, Fairness], good: StateSet) -> FairLoop | None:
-    """Find a fair run that visits a bad state again and again."""
-    bad = _states_where(graph, good, False)
-    everything = bytearray(b"\x01") * graph.expanded
-    return _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=everything, wanted=bad, costs=graph.depths()))
-
-
-def find_always_eventually_violation(graph: Graph, fairness: Mapping[int, Fairness], good: StateSet) -> FairLoop | None:
-    """Find a fair run that visits no good state from some point on."""
-    bad = _states_where(graph, good, False)
-    return _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=bad, wanted=bad, costs=graph.depths()))
-
-
-def find_again_and_again_violation(
-    graph: Graph, fairness: Mapping[int, Fairness], given: StateSet, then: StateSet
+def find_violation(
+    kind: str, graph: Graph, fairness: Mapping[int, Fairness], good: StateSet, given: StateSet = ()
 ) -> FairLoop | None:
-    """Find a fair run that visits `given` states again and again, and no `then` state from some point on."""
-    without = _states_where(graph, then, False)
-    wanted = bytearray(map(int.__and__, without, _states_where(graph, given, True)))
-    return _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=without, wanted=wanted, costs=graph.depths()))
+    """Find a fair run that violates a property. For a response, `good` is `then`. Such a run visits:
 
-
-def find_leads_to_violation(
-    graph: Graph, fairness: Mapping[int, Fairness], given: StateSet, then: StateSet
-) -> FairLoop | None:
-    """Find a fair run that visits a `given` state, and from then on (including this state) no `then` state."""
-    waiting = _states_where(graph, then, False)
-    costs, parents = _waiting_states(graph, _states_where(graph, given, True), waiting)
-    reached = bytearray(cost >= 0 for cost in costs)
-    found = _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=reached, wanted=reached, costs=costs))
+    - eventually_always: a bad state infinitely often.
+    - always_eventually: no good state from some point on.
+    - again_and_again: the same, and `given` states infinitely often.
+    - leads_to: a `given` state, and from then on (including this state) no good state.
+    """
+    allowed = wanted = _states_where(graph, good, False)
+    costs, parents = graph.depths(), dict[int, int]()
+    if kind == "eventually_always":
+        allowed = bytearray(b"\x01") * graph.expanded
+    elif kind == "again_and_again":
+        wanted = bytearray(map(int.__and__, allowed, _states_where(graph, given, True)))
+    elif kind == "leads_to":
+        costs, parents = _waiting_states(graph, costs, _states_where(graph, given, True), allowed)
+        allowed = wanted = bytearray(cost >= 0 for cost in costs)
+    else:
+        assert kind == "always_eventually"
+    found = _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=allowed, wanted=wanted, costs=costs))
     if found is None:
         return None
     states = [found.entry]
-    while parents[states[-1]] != states[-1]:
-        states.append(parents[states[-1]])
-    states.reverse()
-    return evolve(found, stem_state=states[0], path=steps_along(graph, states))
+    while (parent := parents.get(states[-1], states[-1])) != states[-1]:
+        states.append(parent)
+    return evolve(found, stem_state=states[-1], path=steps_along(graph, states[::-1]))
 
 
 def _states_where(graph: Graph, holds: StateSet, wanted: bool) -> bytearray:
@@ -123,13 +124,14 @@ def _states_where(graph: Graph, holds: StateSet, wanted: bool) -> bytearray:
     return bytearray(bool(holds[state]) is wanted for state in range(graph.expanded))
 
 
-def _waiting_states(graph: Graph, given: bytearray, waiting: bytearray) -> tuple[list[int], dict[int, int]]:
+def _waiting_states(
+    graph: Graph, depths: Sequence[int], given: bytearray, waiting: bytearray
+) -> tuple[list[int], dict[int, int]]:
     """Find the states that a run can reach from a `given` state through waiting states only.
 
     Returns the distance of each from the start, -1 for other states, and the predecessor of each. A `given` state is
     its own predecessor, so that the violation begins as late as possible.
     """
-    depths = graph.depths()
     costs = [-1] * graph.expanded
     parents: dict[int, int] = {}
     starts: dict[int, list[int]] = {}

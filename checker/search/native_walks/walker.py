@@ -199,7 +199,7 @@ class NativeWalks:
         status = self._status_of(function)
         if status is not None and not has(self.walk.functions.sets[OF_ENDINGS], function):
             self._note(status.add(judgement))
-        return judgement.holds if judgement.response is None else judgement.response.then
+        return judgement.good
 
     def _stop_judging(self, status: PropertyStatus) -> None:
         function = len(self.context.instances) + self.context.monitor.statuses.index(status)

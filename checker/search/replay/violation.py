@@ -53,29 +53,24 @@ def _loop(found: Counterexample) -> tuple[str, ...]:
 
 def _require_bad_loop(compiled: Compiled, found: Counterexample) -> None:
     instance, kind = found.instance, found.instance.prop.kind
+    loop = [compiled.judge(instance, row) for row in _loop(found)]
+    good = [each.good for each in loop]
     if kind == "leads_to":
-        responses = [compiled.judge(instance, row).response for row in _loop(found)]
-        is_waiting = is_pending(compiled.judge(instance, row).response for row in found.path.rows)
-        broken = is_waiting and not any(each and each.then for each in responses)
-    elif kind == "promise":
-        broken = _breaks_promise(compiled, found)
+        broken = is_pending(compiled.judge(instance, row) for row in found.path.rows) and not any(good)
     elif kind == "again_and_again":
-        responses = [compiled.judge(instance, row).response for row in _loop(found)]
-        broken = any(each and each.given for each in responses) and not any(each and each.then for each in responses)
+        broken = any(each.given for each in loop) and not any(good)
     else:
-        holds = [compiled.judge(instance, row).holds for row in _loop(found)]
-        broken = not (all(holds) if kind == "eventually_always" else any(holds))
+        broken = not (all(good) if kind == "eventually_always" or instance.prop.strong else any(good))
+        broken = broken and not (kind == "promise" and _keeps_promise(compiled, found))
     if not broken:
         raise ReplayError("the steps are possible, but the property holds in the end")
 
 
-def _breaks_promise(compiled: Compiled, found: Counterexample) -> bool:
-    """Whether a fair step of an abstract system is enabled in the loop, and never taken."""
-    instance, rows, kept_by = found.instance, found.path.rows, found.instance.prop.kept_by
-    idle = [compiled.judge(instance, row).holds for row in _loop(found)]
-    steps = [] if found.loop_from is None else [*pairwise(rows[found.loop_from :])]
-    taken = kept_by is None or any(compiled.evaluator.judge(kept_by, (), *step).holds for step in steps)
-    return not taken and not (all(idle) if instance.prop.strong else any(idle))
+def _keeps_promise(compiled: Compiled, found: Counterexample) -> bool:
+    """Whether the loop takes the fair step of an abstract system."""
+    steps = () if found.loop_from is None else pairwise(found.path.rows[found.loop_from :])
+    kept_by = found.instance.prop.kept_by
+    return kept_by is None or any(compiled.evaluator.judge(kept_by, (), *step).holds for step in steps)
 
 
 def _require_fairness(compiled: Compiled, found: Counterexample) -> None:

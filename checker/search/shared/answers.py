@@ -179,17 +179,7 @@ class RunningSearch(Explored, Protocol):
         """The watchdog that stops the search at its limits."""
 
 
-@frozen
-class FairRun:
-    """A FairLoop whose steps contain rows instead of state numbers."""
-
-    stem_state: int
-    path: tuple[tuple[int, str], ...]
-    loop: tuple[tuple[int, str], ...]
-    starved: tuple[liveness.Starved, ...]
-
-
-FindLoop = Callable[[Finding], liveness.FairLoop | FairRun | None]
+FindLoop = Callable[[Finding], liveness.FairRun[Any] | None]
 """Looks for a fair run that violates a liveness property."""
 
 
@@ -206,7 +196,9 @@ def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) 
                 skipped = "the bound on seconds left no time to look for endless runs"
             else:
                 try:
-                    loops = _loops(search, finding, find_loop(finding))
+                    if (found := find_loop(finding)) is not None:
+                        stem = search.path(found.stem_state)
+                        loops = [lasso_of(search.compiled, finding.instance, stem, found, partial(_row_of, search))]
                 except KeyboardInterrupt:
                     skipped = INTERRUPTED
         answer = _answer(search, finding, loops, growing)
@@ -301,24 +293,30 @@ def alternatives(need: str) -> set[str]:
     return {dashed(name) for name in need.split(" or ")}
 
 
-def _loops(search: Explored, finding: Finding, found: liveness.FairLoop | FairRun | None) -> list[Counterexample]:
-    if found is None:
-        return []
-    path = search.path(found.stem_state)
-    loop_from = len(path.steps) + len(found.path)
+def _row_of(search: Explored, state: int | str) -> str:
+    return state if isinstance(state, str) else search.path(state).rows[-1]
+
+
+def lasso_of(
+    compiled: Compiled,
+    instance: PropertyInstance,
+    stem: Path,
+    found: liveness.FairRun[Any],
+    row_of: Callable[[Any], str],
+) -> Counterexample:
+    """The counterexample that continues a stem with a fair run. row_of: returns the row of a state of this run."""
+    path, loop_from = stem, len(stem.steps) + len(found.path)
     for label, target in (*found.path, *found.loop):
-        row = target if isinstance(target, str) else search.path(target).rows[-1]
-        path = path.then(_step_between(search, path.rows[-1], label, row), row)
-    return [
-        Counterexample(
-            instance=finding.instance,
-            says=statement_of(finding.instance),
-            path=path,
-            loop_from=loop_from if found.loop else None,
-            stutters=not found.loop,
-            starved=still_starved(search.compiled, found.starved, path.steps[loop_from:]),
-        )
-    ]
+        row = row_of(target)
+        path = path.then(_step_between(compiled, path.rows[-1], label, row), row)
+    return Counterexample(
+        instance=instance,
+        says=statement_of(instance),
+        path=path,
+        loop_from=loop_from if found.loop else None,
+        stutters=not found.loop,
+        starved=still_starved(compiled, found.starved, path.steps[loop_from:]),
+    )
 
 
 def statement_of(instance: PropertyInstance) -> str:
@@ -340,10 +338,10 @@ def still_starved(
     return tuple(one for one in starved if one.label not in labels)
 
 
-def _step_between(search: Explored, source: str, label: int, target: str) -> StepName:
+def _step_between(compiled: Compiled, source: str, label: int, target: str) -> StepName:
     """The step between two states, with the label of its choices."""
-    for step in search.compiled.steps(source).steps:
-        if label in search.compiled.fairness_labels(step.instance) and step.row == target:
+    for step in compiled.steps(source).steps:
+        if label in compiled.fairness_labels(step.instance) and step.row == target:
             return step.instance, step.label
     raise ImpureError("a step that was found before is no longer possible: a function is impure")
 

@@ -10,7 +10,7 @@ from attrs import Factory, field
 from clusterproof.checker.search.shared.breadth_first import Path, Search
 from clusterproof.checker.search.shared.fixed_claims import may_claim_more
 from clusterproof.checker.search.shared.memo import Projection
-from clusterproof.claims import RESPONSES, Claims, Kind, Property, StepInfo, Whenever, claim
+from clusterproof.claims import RESPONSES, Claims, Kind, Property, StepInfo, claim
 from clusterproof.data_classes import define, frozen
 from clusterproof.deadlines import Overdue
 from clusterproof.errors import ImpureError, UserCodeError
@@ -45,12 +45,11 @@ def needs_every_state(compiled: Compiled, property_instances: Iterable[PropertyI
     )
 
 
-def is_pending(responses: Iterable[Whenever | None]) -> bool:
-    """Whether `given` has been true on a path, and `then` not since. None stands for a state without a response."""
+def is_pending(path: Iterable[Judgement]) -> bool:
+    """Whether `given` has been true on a path, and `then` not since."""
     pending = False
-    for response in responses:
-        if response is not None:
-            pending = (pending or response.given) and not response.then
+    for judgement in path:
+        pending = (pending or judgement.given) and not judgement.good
     return pending
 
 
@@ -260,10 +259,6 @@ class Monitor:
             self._skip(finding)
             return
         judgement = self.judge(finding.instance, row)
-        if judgement.response is not None:
-            finding.given.append(judgement.response.given)
-            finding.good.append(judgement.response.then)
-            return
-        for made, _ in judgement.claims:
-            finding.claims.add(made.says)
-        finding.good.append(judgement.holds)
+        finding.claims.update(made.says for made, _ in judgement.claims)
+        finding.good.append(judgement.good)
+        finding.given.append(judgement.given)

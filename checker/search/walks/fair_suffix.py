@@ -14,7 +14,8 @@ from attrs import evolve, field
 
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
-from clusterproof.checker.search.shared.answers import Counterexample, statement_of, still_starved
+from clusterproof.checker.search.graphs.lasso import Goal, nearest_within
+from clusterproof.checker.search.shared.answers import Counterexample, lasso_of, statement_of
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, is_pending
 from clusterproof.checker.search.walks.context import WalkContext
@@ -77,8 +78,6 @@ class SuffixGraph:
     suffix: Path
     rows: list[str] = field(init=False)
     graph: Graph = field(init=False, factory=Graph)
-    _step_name: dict[tuple[int, int, int], StepName] = field(init=False, factory=dict)
-    """The step for each edge (source, label, target)."""
 
     def __attrs_post_init__(self) -> None:
         kept = self.suffix.rows[-MAX_STATES:]
@@ -87,9 +86,9 @@ class SuffixGraph:
         for number in range(len(self.rows)):
             self.graph.add_state(initial=number == 0)
         for source, row in enumerate(self.rows):
-            self.graph.expand(source, self._edges(source, row, numbers))
+            self.graph.expand(source, self._edges(row, numbers))
 
-    def _edges(self, source: int, row: str, numbers: dict[str, int]) -> list[tuple[int, int]]:
+    def _edges(self, row: str, numbers: dict[str, int]) -> list[tuple[int, int]]:
         found = self.context.compiled.steps(row)
         if found.beyond:  # as in an exhaustive search: a run may go on from here, with unknown steps
             return [(self.context.compiled.clock.number, self.graph.add_state())]
@@ -99,9 +98,7 @@ class SuffixGraph:
                 target = numbers.get(step.row)
                 if target is None:
                     target = numbers[step.row] = self.graph.add_state()
-                for label in self.context.compiled.fairness_labels(step.instance):
-                    self._step_name[source, label, target] = (step.instance, step.label)
-                    edges.append((label, target))
+                edges += ((label, target) for label in self.context.compiled.fairness_labels(step.instance))
         if found.exhausted:
             unknown = self.graph.add_state()
             hits = [i for i in self.context.compiled.instances if self.context.memo.evaluate(row, i).exhausted]
@@ -113,59 +110,17 @@ class SuffixGraph:
 
         pending: `given` was true before the first state, and `then` has not been true since.
         """
-        promises = self.context.promises
         judgements = [self.context.memo.judge(instance, row) for row in self.rows]
-        if instance.prop.kind in RESPONSES:
-            responses = [judgement.response for judgement in judgements]
-            given = [response is not None and response.given for response in responses]
-            then = [response is not None and response.then for response in responses]
-            given[0] = given[0] or pending
-            if instance.prop.kind == "leads_to":
-                found = liveness.find_leads_to_violation(self.graph, promises, given, then)
-            else:
-                found = liveness.find_again_and_again_violation(self.graph, promises, given, then)
-        else:
-            good = [judgement.holds for judgement in judgements]
-            search = {
-                "eventually_always": liveness.find_eventually_always_violation,
-                "always_eventually": liveness.find_always_eventually_violation,
-            }[instance.prop.kind]
-            found = search(self.graph, promises, good)
-        return None if found is None else self._counterexample(instance, found)
-
-    def _counterexample(self, instance: PropertyInstance, found: liveness.FairLoop) -> Counterexample:
-        stem = self._path_to(found.stem_state)
-        path = Path(steps=(), rows=(self.rows[0],))
-        at = 0
-        for label, target in (*stem, *found.path, *found.loop):
-            path = path.then(self._step_name[at, label, target], self.rows[target])
-            at = target
-        return Counterexample(
-            instance=instance,
-            says=statement_of(instance),
-            path=path,
-            loop_from=len(stem) + len(found.path) if found.loop else None,
-            stutters=not found.loop,
-            starved=still_starved(self.context.compiled, found.starved, path.steps[len(stem) + len(found.path) :]),
-        )
-
-    def _path_to(self, state: int) -> list[tuple[int, int]]:
-        """The shortest path inside the graph from its first state."""
-        parents: dict[int, tuple[int, int]] = {0: (-1, -1)}
-        queue = [0]
-        for here in queue:  # it grows during the iteration
-            if here == state:
-                break
-            for label, target in self.graph.edges(here):
-                if target < len(self.rows) and target not in parents:
-                    parents[target] = here, label
-                    queue.append(target)
-        steps: list[tuple[int, int]] = []
-        while state != 0:
-            before, label = parents[state]
-            steps.append((label, state))
-            state = before
-        return steps[::-1]
+        good, given = [each.good for each in judgements], [each.given for each in judgements]
+        given[0] = given[0] or pending
+        found = liveness.find_violation(instance.prop.kind, self.graph, self.context.promises, good, given)
+        if found is None:
+            return None
+        if found.stem_state:
+            stem = nearest_within(self.graph, {*range(len(self.rows))}, 0, Goal(state=found.stem_state))
+            found = evolve(found, stem_state=0, path=stem + found.path)
+        start = Path(steps=(), rows=(self.rows[0],))
+        return lasso_of(self.context.compiled, instance, start, found, self.rows.__getitem__)
 
 
 def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> list[Counterexample]:
@@ -229,23 +184,18 @@ def _recurring(rows: Sequence[str]) -> list[str]:
 
 def may_violate(context: WalkContext, instance: PropertyInstance, tail: Sequence[str]) -> bool:
     """Whether a run that stays in these states may violate a liveness property."""
-    judgements = [context.memo.judge(instance, row) for row in tail]
-    if instance.prop.kind in RESPONSES:
-        return not any(judgement.response is not None and judgement.response.then for judgement in judgements)
-    if instance.prop.kind == "always_eventually":
-        return not any(judgement.holds for judgement in judgements)
-    return not all(judgement.holds for judgement in judgements)
+    good = [context.memo.judge(instance, row).good for row in tail]
+    return not (all(good) if instance.prop.kind == "eventually_always" else any(good))
 
 
 def _may_owe(context: WalkContext, instance: PropertyInstance, rows: Sequence[str]) -> bool:
     """False for a response whose `given` is false in all these states, so that they need no graph."""
-    responses = (context.memo.judge(instance, row).response for row in rows)
-    return any(response is None or response.given for response in responses)
+    return instance.prop.kind not in RESPONSES or any(context.memo.judge(instance, row).given for row in rows)
 
 
 def is_pending_on(context: WalkContext, instance: PropertyInstance, rows: Sequence[str]) -> bool:
     """Whether `given` was true on the path and `then` has not been true since."""
-    return is_pending(context.memo.judge(instance, row).response for row in rows)
+    return is_pending(context.memo.judge(instance, row) for row in rows)
 
 
 def with_prefix(before: Path, violation: Counterexample) -> Counterexample:

@@ -19,7 +19,6 @@ from clusterproof.checker.search.engines.learned.graphs.compiled_components impo
 )
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import RENAMED, CompressedGraph
 from clusterproof.checker.search.engines.learned.graphs.fair_components import fair_components, fairness_codes
-from clusterproof.checker.search.engines.learned.graphs.livelocks import Livelock, livelocks
 from clusterproof.checker.search.graphs import strongly_connected as plain_components
 from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.fairness import Fairness
@@ -107,10 +106,9 @@ def test_sets_are_chosen_and_joined():
     assert len(Components.joined([])) == len(Components.joined([]).with_any(flags([1] * 6))) == 0
 
 
-def test_livelocks_are_cycles_of_urgent_steps():
-    """Only a cycle of urgent steps is a livelock, and its steps are named."""
+def test_a_graph_of_some_labels_has_only_their_cycles():
+    """A livelock is a cycle of urgent steps alone."""
     graph = compress({0: [(0, 1)], 1: [(2, 0), (0, 2)], 2: [(1, 3)], 3: [(0, 2), (3, 4)], 4: [(1, 0)]})
 
-    assert list(livelocks(graph, flags([1, 1, 0, 1]))) == [Livelock(states=5, labels=(0, 1, 3))]
-    assert list(livelocks(graph, flags([1, 1, 0, 0]))) == [Livelock(states=2, labels=(0, 1))]
-    assert list(livelocks(graph, flags([0, 1, 1, 1]))) == []
+    for urgent, sizes in (([1, 1, 0, 1], [5]), ([1, 1, 0, 0], [2]), ([0, 1, 1, 1], [])):
+        assert nontrivial_components(graph.only(flags(urgent))).sizes.tolist() == sizes

@@ -19,8 +19,8 @@ from clusterproof.checker.search.engines.learned.search.breadth_first import Lea
 from clusterproof.checker.search.engines.learned.search.constraint import constraint_findings
 from clusterproof.checker.search.engines.learned.search.fingerprints import chance_missed
 from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
-from clusterproof.checker.search.graphs.liveness import FairLoop
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, FairRun, answers, error_of, has_clock
+from clusterproof.checker.search.graphs.liveness import FairRun
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, answers, error_of, has_clock
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut
@@ -72,7 +72,7 @@ def explore(
     family_results = FamilyResults(set(), set()) if classes is None else share_findings(search, graph, classes)
     unmerged: set[PropertyInstance] = set()
 
-    def find_loop(finding: Finding) -> FairLoop | FairRun | None:
+    def find_loop(finding: Finding) -> FairRun[Any] | None:
         if (
             finding.instance in family_results.never_violated
             or finding.instance in family_results.unknown

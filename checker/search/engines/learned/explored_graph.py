@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property, partial
-from itertools import islice
 from typing import Any
 
 import numpy as np
@@ -16,17 +15,15 @@ from clusterproof.checker.search.engines.learned.full_states import FullRows
 from clusterproof.checker.search.engines.learned.graphs import compiled_liveness, quotient_liveness
 from clusterproof.checker.search.engines.learned.graphs.compiled_components import nontrivial_components
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph, EdgeChunk
-from clusterproof.checker.search.engines.learned.graphs.livelocks import livelocks
 from clusterproof.checker.search.engines.learned.loops import kernel
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
 from clusterproof.checker.search.engines.learned.search.level_expansion import ALL_DONE
 from clusterproof.checker.search.engines.learned.search.overflow import using_files
-from clusterproof.checker.search.engines.learned.trees.growing import stacked
 from clusterproof.checker.search.engines.learned.trees.judgements import GIVEN, GOOD
-from clusterproof.checker.search.engines.reference.diagnostics import MAX_LIVELOCKS, livelock_line, recurrence_line
-from clusterproof.checker.search.graphs.liveness import FairLoop
-from clusterproof.checker.search.shared.answers import FairRun, fairness_of, has_clock
+from clusterproof.checker.search.engines.reference.diagnostics import livelock_lines, recurrence_line
+from clusterproof.checker.search.graphs.liveness import FairRun
+from clusterproof.checker.search.shared.answers import fairness_of, has_clock
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.rows import Rows
 from clusterproof.checker.search.shared.stopping import Cut
@@ -48,7 +45,7 @@ class ExploredGraph:
     search: LearnedSearch
     _abstract_steps: dict[Property[Any], _AbstractSteps] = field(init=False, factory=dict)
 
-    def find_loop(self, finding: Finding) -> FairLoop | FairRun | None:
+    def find_loop(self, finding: Finding) -> FairRun[Any] | None:
         """A fair run that breaks a liveness property, if there is one.
 
         If states were merged, raises UnreachedLoopError, TooManyStatesError or SpecError when they cannot decide the
@@ -58,8 +55,7 @@ class ExploredGraph:
         good, given = self._good(finding), self._given(finding) if finding.kind in RESPONSES else None
         if self.search.orbits is not None and self.search.classes is not None:
             full = FullRows(self.search, self.search.classes, self.search.orbits, finding)
-            found = quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given)
-            return None if found is None else FairRun(found.stem_state, found.path, found.loop, found.starved)
+            return quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given)
         if (kept_by := finding.instance.prop.kept_by) is not None:
             assert kept_by.through is not None  # `implements` has made it
             promised, strong = self._edges_where(kept_by.through), finding.instance.prop.strong
@@ -126,8 +122,9 @@ class ExploredGraph:
         if has_clock(compiled):
             urgent = np.zeros(compiled.clock.number + 1 + len(compiled.groups), np.uint8)
             urgent[[instance.number for instance in compiled.instances if instance.urgent]] = 1
-            found = islice(livelocks(self.graph, urgent), MAX_LIVELOCKS)
-            lines += [livelock_line(compiled, livelock.states, livelock.labels) for livelock in found]
+            steps = self.graph.only(urgent)
+            cycles = nontrivial_components(steps)
+            lines += livelock_lines(compiled, steps, (cycles[number].tolist() for number in range(len(cycles))))
         return lines
 
     @cached_property
@@ -136,7 +133,7 @@ class ExploredGraph:
         search = self.search
         unknown = bool(search.exhausted)
         expanded = np.zeros(search.states + unknown, np.uint8)
-        marks = stacked(search.marks, np.uint8)
+        marks = np.concatenate([np.zeros(0, np.uint8), *search.marks])
         expanded[: len(marks)] = marks & ALL_DONE == ALL_DONE
         if unknown:
             expanded[-1] = 1

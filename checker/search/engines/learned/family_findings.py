@@ -18,6 +18,7 @@ from clusterproof.checker.search.engines.learned.orbits.property_families import
 )
 from clusterproof.checker.search.engines.learned.orbits.traces import renamed_trace
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
+from clusterproof.checker.search.replay.violation import claims_at_the_end
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding, Location, PathSource
@@ -107,26 +108,12 @@ def _copy_violation(search: LearnedSearch, nearest: Finding, finding: Finding, s
         return True
     renaming = renaming_between(nearest.instance, finding.instance, classes)
     found = renamed_trace(search.compiled, known.path(search), renaming, classes)
-    if found is None or not _is_witness(search.compiled, finding, says, found[0]):
+    wanted = finding.kind == "reachable"
+    if found is None or says not in claims_at_the_end(search.compiled, finding.instance, found[0], holds=wanted):
         return False  # the pool hands out another id, so the violation is about another object
     finding.claims.add(says)
     finding.locations[says] = RenamedLocation(distance=known.distance, state=known.state, real_path=found[0])
     return True
-
-
-def _is_witness(compiled: Compiled, finding: Finding, says: str, real_path: Path) -> bool:
-    """Whether a claim is false at the end of a path, or true there for `reachable`."""
-    instance, wanted, judgements = finding.instance, finding.kind == "reachable", []
-    if finding.kind != "step":
-        judgements.append(compiled.judge(instance, real_path.rows[-1]))
-    else:
-        (by, label), before = real_path.steps[-1], real_path.rows[-2]
-        info = by.info if finding.wants_step else None
-        taken = [
-            s for s in compiled.steps(before).steps if (s.instance, s.label, s.row) == (by, label, real_path.rows[-1])
-        ]
-        judgements += [compiled.judge(instance, before, step.raw, info) for step in taken]
-    return any(made.says == says and made.holds is wanted for each in judgements for made, _ in each.claims)
 
 
 def answer_renamed(

@@ -22,7 +22,6 @@ from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.evaluation import Judgement
 
 MIN_ROWS, STATES_PER_ROW = 2_000, 100
 """Each property may unfold this many rows, or one for every STATES_PER_ROW states, which take as long to search."""
@@ -95,15 +94,11 @@ class FullRows:
 
     def good(self, state: str) -> bool:
         """Whether a row satisfies the goal of the property."""
-        if state == UNKNOWN:
-            return True
-        judgement = self._judgement(state)
-        return judgement.holds if judgement.response is None else judgement.response.then
+        return state == UNKNOWN or self._memo.judge(self.finding.instance, state).good
 
     def given(self, state: str) -> bool:
         """Whether `given` holds in a row."""
-        response = None if state == UNKNOWN else self._judgement(state).response
-        return response is not None and response.given
+        return state != UNKNOWN and self._memo.judge(self.finding.instance, state).given
 
     # ---------------------------------------------------------------- helpers
     def _spend(self) -> None:
@@ -111,9 +106,6 @@ class FullRows:
         self._used_rows += 1
         if self._used_rows > self._max_rows:
             raise TooManyStatesError(f"more than {self._max_rows:,} states would have to be distinguished")
-
-    def _judgement(self, row: str) -> Judgement:
-        return self._memo.judge(self.finding.instance, row)
 
     def _steps(self, row: str) -> list[tuple[int, str]]:
         found = self._memoized.steps(row)

@@ -26,9 +26,8 @@ def broken_promise(
     """A fair run that breaks a promise, if there is one."""
     without = _redirected(search, graph, finding, judge)
     idle = [*map(bool, finding.good), *[True] * (without.states - len(finding.good))]
-    if finding.instance.prop.strong:
-        return liveness.find_eventually_always_violation(without, fairness, idle)
-    return liveness.find_always_eventually_violation(without, fairness, idle)
+    kind = "eventually_always" if finding.instance.prop.strong else "always_eventually"
+    return liveness.find_violation(kind, without, fairness, idle)
 
 
 def _redirected(search: Search, graph: Graph, finding: Finding, judge: JudgeFunction) -> Graph:

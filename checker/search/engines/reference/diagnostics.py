@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
 
+from clusterproof.checker.search.graphs.lasso import LabelledEdges
 from clusterproof.runtime.compiled import Compiled
 
 MAX_LIVELOCKS = 3
@@ -15,11 +17,10 @@ def recurrence_line(sizes: Sequence[int]) -> list[str]:
     return [f"states that recur: {len(sizes):,} groups, the largest of {max(sizes):,}"] if sizes else []
 
 
-def livelock_line(compiled: Compiled, states: int, labels: Iterable[int]) -> str:
-    """A line about urgent steps that may repeat forever while the clock stands still.
-
-    labels: the numbers of the instances in the cycle.
-    """
+def livelock_lines(compiled: Compiled, urgent: LabelledEdges, cycles: Iterable[Iterable[int]]) -> Iterator[str]:
+    """A line for each of the first cycles of urgent steps, which may repeat forever while the clock stands still."""
     names = {instance.number: instance for instance in compiled.instances}
-    shown = ", ".join(str(names[label]) for label in sorted(labels)[:6])
-    return f"livelock in zero time: {states:,} states repeat by {shown}"
+    for inside in map(set, islice(cycles, MAX_LIVELOCKS)):
+        taken = {label for state in inside for label, target in urgent.edges(state) if target in inside}
+        shown = ", ".join(str(names[label]) for label in sorted(taken)[:6])
+        yield f"livelock in zero time: {len(inside):,} states repeat by {shown}"

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from functools import partial
 
 from clusterproof.checker.search.engines.reference.abstract_promises import broken_promise
-from clusterproof.checker.search.engines.reference.diagnostics import MAX_LIVELOCKS, livelock_line, recurrence_line
+from clusterproof.checker.search.engines.reference.diagnostics import livelock_lines, recurrence_line
 from clusterproof.checker.search.engines.reference.purity import functions_of
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
@@ -75,13 +75,7 @@ def _find_loop(
         raise AssertionError("a liveness property needs the graph")
     if finding.kind == "promise":
         return broken_promise(search, graph, fairness, finding, judge)
-    if finding.kind == "leads_to":
-        return liveness.find_leads_to_violation(graph, fairness, finding.given, finding.good)
-    if finding.kind == "again_and_again":
-        return liveness.find_again_and_again_violation(graph, fairness, finding.given, finding.good)
-    if finding.kind == "eventually_always":
-        return liveness.find_eventually_always_violation(graph, fairness, finding.good)
-    return liveness.find_always_eventually_violation(graph, fairness, finding.good)
+    return liveness.find_violation(finding.kind, graph, fairness, finding.good, finding.given)
 
 
 def _diagnostics(compiled: Compiled, graph: Graph | None) -> list[str]:
@@ -90,21 +84,10 @@ def _diagnostics(compiled: Compiled, graph: Graph | None) -> list[str]:
         return []
     lines = recurrence_line([len(cycle) for cycle in nontrivial_components(graph)])
     if has_clock(compiled):
-        lines += _livelocks(compiled, graph)
-    return lines
-
-
-def _livelocks(compiled: Compiled, graph: Graph) -> list[str]:
-    """Cycles of urgent steps, which may repeat forever while the clock stands still."""
-    urgent = {instance.number for instance in compiled.instances if instance.urgent}
-    urgent_graph = Graph()
-    for _ in range(graph.states):
-        urgent_graph.add_state()
-    for state in range(graph.expanded):
-        urgent_graph.expand(state, [(label, target) for label, target in graph.edges(state) if label in urgent])
-    lines = []
-    for component in nontrivial_components(urgent_graph)[:MAX_LIVELOCKS]:
-        inside = set(component)
-        taken = {label for state in component for label, target in urgent_graph.edges(state) if target in inside}
-        lines.append(livelock_line(compiled, len(component), taken))
+        urgent, steps = {instance.number for instance in compiled.instances if instance.urgent}, Graph()
+        for _ in range(graph.states):
+            steps.add_state()
+        for state in range(graph.expanded):
+            steps.expand(state, [(label, target) for label, target in graph.edges(state) if label in urgent])
+        lines += livelock_lines(compiled, steps, nontrivial_components(steps))
     return lines

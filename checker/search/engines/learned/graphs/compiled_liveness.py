@@ -70,13 +70,7 @@ def query_for(
     good: NDArray[np.uint8],
     given: NDArray[np.uint8] | None = None,
 ) -> LoopQuery:
-    """The query for the runs that violate a property. For a response, `good` is `then`. Such a run visits:
-
-    - eventually_always: a bad state infinitely often.
-    - always_eventually: no good state from some point on.
-    - again_and_again: the same, and `given` states infinitely often.
-    - leads_to: a `given` state, and from then on (including this state) no good state.
-    """
+    """The query for the runs that violate a property: see `search.graphs.liveness.find_violation`."""
     wanted = inside = states_where(graph, good, False)
     pending = None
     if given is not None and kind == "leads_to":

@@ -34,7 +34,7 @@ from clusterproof.checker.search.engines.learned.graphs.distances import Pending
 from clusterproof.checker.search.engines.learned.graphs.fair_components import nearest_terminal
 from clusterproof.checker.search.engines.learned.graphs.unfolding import FullStates, Key, Unfolded, check_symmetric
 from clusterproof.checker.search.graphs.lasso import Steps
-from clusterproof.checker.search.graphs.liveness import Starved, steps_along
+from clusterproof.checker.search.graphs.liveness import FairRun, steps_along
 from clusterproof.data_classes import frozen
 from clusterproof.fairness import Fairness
 
@@ -46,19 +46,6 @@ EDGES_AT_ONCE = 1 << 20
 
 class UnreachedLoopError(Exception):
     """A fair run breaks the property, but may begin in an unreachable state, so the property is undetermined."""
-
-
-@frozen(kw_only=True)
-class FullRun(Generic[Key]):
-    """A counterexample in full states: see `FairLoop`."""
-
-    stem_state: int
-    """The quotient state in whose `reached` state the path begins."""
-    path: tuple[tuple[int, Key], ...]
-    """Steps, as pairs of label and full state."""
-    loop: tuple[tuple[int, Key], ...]
-    """Empty if the run ends."""
-    starved: tuple[Starved, ...]
 
 
 @frozen(kw_only=True, eq=False)
@@ -92,7 +79,7 @@ def find_violation(
     fairness: Mapping[int, Fairness],
     good: NDArray[np.uint8],
     given: NDArray[np.uint8] | None = None,
-) -> FullRun[Key] | None:
+) -> FairRun[Key] | None:
     """Find a fair run that violates a property; see `query_for`.
 
     Raises SpecError if the property is not symmetric, and UnreachedLoopError if a violation may be unreachable.
@@ -167,7 +154,7 @@ def _query(search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int3
     )
 
 
-def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) -> FullRun[Key]:
+def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) -> FairRun[Key]:
     """Turn a candidate into a run from a reachable state through the same orbits.
 
     stem: the quotient states from the beginning of the path to the entry of the loop.
@@ -181,7 +168,7 @@ def _counterexample(search: _Search[Key], stem: list[int], found: _Candidate) ->
     raise UnreachedLoopError("a fair run breaks the property, perhaps from a state that cannot be reached")
 
 
-def _counterexample_within(search: _Search[Key], stem: list[int], orbits: list[int]) -> FullRun[Key] | None:
+def _counterexample_within(search: _Search[Key], stem: list[int], orbits: list[int]) -> FairRun[Key] | None:
     """A violation that stays within the orbits of the stem and these orbits; None if there is none."""
     group = np.full(search.query.graph.states, -1, np.int32)
     group[stem + orbits] = 0
@@ -199,7 +186,7 @@ def _counterexample_within(search: _Search[Key], stem: list[int], orbits: list[i
         return tuple((label, unfolded.states[state]) for label, state in steps)
 
     path = steps_along(graph, pending.path_to(found.entry))
-    return FullRun(stem_state=stem[0], path=in_full(path), loop=in_full(found.loop), starved=found.starved)
+    return FairRun(stem_state=stem[0], path=in_full(path), loop=in_full(found.loop), starved=found.starved)
 
 
 def _nearest_first(components: Components, costs: NDArray[np.int32]) -> Iterator[Components]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Any
 
 import numpy as np
@@ -66,9 +65,3 @@ class Growing:
     def items(self) -> NDArray[Any]:
         """The items without the spare capacity."""
         return self.array[: self.size]
-
-
-def stacked(parts: Iterable[NDArray[Any]], kind: Any) -> NDArray[Any]:
-    """Concatenate arrays; the result is empty if there are none."""
-    listed = list(parts)
-    return np.concatenate(listed) if listed else np.zeros(0, kind)

@@ -44,9 +44,7 @@ class Judgements:
         if known is None:
             known = self._leaves[key] = len(self.results)
             self.results.append((finding, judgement))
-            response = judgement.response
-            good, given = (judgement.holds, False) if response is None else (response.then, response.given)
-            self.value.append(GOOD * good + GIVEN * given)
+            self.value.append(GOOD * judgement.good + GIVEN * judgement.given)
             self.seen.append(0)
             self.first_seen.append((0, 0))
             self._unreported.add(known)
