@@ -40,7 +40,7 @@ class Onlooker:
 def searched(system, **options):
     """Return the search of a system, and its observer."""
     onlooker = Onlooker()
-    search = Search(Compiled(system), onlooker, Options(**options))
+    search = Search(Compiled(system), Options(**options), onlooker)
     search.run()
     return search, onlooker
 

@@ -129,7 +129,7 @@ class _Comparison:
         before = compiled.evaluate_with, compiled.enabled_with
         remember(compiled)
         try:
-            search = Search(compiled, Monitor((), compiled.judge), self.options.bounded(states=states))
+            search = Search(compiled, self.options.bounded(states=states), Monitor((), compiled.judge))
             search.run()
         finally:
             compiled.evaluate_with, compiled.enabled_with = before

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
-from typing import Any, Protocol
+from typing import Any
 
 from attrs import evolve, field
 
@@ -15,13 +15,11 @@ from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.graphs import liveness
-from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path, StepName
+from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path, SearchState, StepName
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE
 from clusterproof.checker.search.shared.growth import growing_field
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
 from clusterproof.checker.search.shared.rows import ListedRows, Rows
-from clusterproof.checker.search.shared.search_options import SearchOptions
-from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import frozen
 from clusterproof.errors import ImpureError, UnsupportedStep
@@ -120,70 +118,31 @@ class EngineRun(SearchCounts):
         return evolve(self, cut=why, answers=tuple(evolve(each, reason=replaced(each.reason)) for each in self.answers))
 
 
-class Explored(Protocol):
-    """The facts about a search that its answers depend on. Every engine provides them."""
-
-    @property
-    def compiled(self) -> Compiled:
-        """The system that was searched."""
-
-    @property
-    def options(self) -> SearchOptions:
-        """The options of the search."""
-
-    @property
-    def cut(self) -> StopReason | None:
-        """The reason why the search stopped early; None if it did not."""
-
-    @property
-    def error(self) -> Exception | None:
-        """The exception that user code raised."""
-
-    @property
-    def error_state(self) -> int:
-        """The state in which `error` was raised."""
-
-    @property
-    def states(self) -> int:
-        """The number of states that were found."""
-
-    @property
-    def beyond(self) -> int:
-        """The number of states that violate the constraint."""
-
-    @property
-    def exhausted(self) -> Mapping[str, None]:
-        """The pools without a free id."""
-
-    @property
-    def fired(self) -> set[Instance]:
-        """The instances that were taken at least once."""
-
-    def path(self, state: int) -> Path:
-        """The shortest path to a state."""
-
-
-class RunningSearch(Explored, Protocol):
-    """A running search, between two levels."""
-
-    @property
-    def findings(self) -> Sequence[Finding]:
-        """The findings for the properties so far."""
-
-    @property
-    def level_counts(self) -> Sequence[LevelCounts]:
-        """The counts at the beginning of each level."""
-
-    @property
-    def watchdog(self) -> Watchdog:
-        """The watchdog that stops the search at its limits."""
-
-
 FindLoop = Callable[[Finding], liveness.FairRun[Any] | None]
 """Looks for a fair run that violates a liveness property."""
 
 
-def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) -> list[EngineAnswer]:
+def run_of(engine: str, search: SearchState, found: Iterable[EngineAnswer]) -> EngineRun:
+    """The result of a search, with the facts that every engine has."""
+    return EngineRun(
+        engine=engine,
+        answers=tuple(found),
+        states=search.states,
+        transitions=search.transitions,
+        stuttering=search.stuttering,
+        depth=search.depth,
+        seconds=search.seconds,
+        cut=search.cut,
+        exhausted=tuple(search.exhausted),
+        fired=frozenset(search.fired),
+        marks=frozenset(search.marks_met),
+        levels=search.level_counts,
+        error=error_of(search),
+        beyond=search.beyond,
+    )
+
+
+def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoop) -> list[EngineAnswer]:
     """Decide every property from the result of a search."""
     answers: list[EngineAnswer] = []
     skipped, growing = "", "" if search.cut is None or search.compiled.system.opaque else growing_field(search.compiled)
@@ -208,7 +167,7 @@ def answers(search: Explored, findings: Sequence[Finding], find_loop: FindLoop) 
     return answers
 
 
-def _answer(search: Explored, finding: Finding, loops: Sequence[Counterexample], growing: str) -> EngineAnswer:
+def _answer(search: SearchState, finding: Finding, loops: Sequence[Counterexample], growing: str) -> EngineAnswer:
     """Decide one property. A search that stopped early proves nothing; a property without a claim was not checked.
 
     growing: advice on the field to limit, if the search stopped early.
@@ -257,7 +216,7 @@ def _beyond(missing: Iterable[str]) -> str:
     return f"in no state within the constraint, but maybe beyond it: {'; '.join(missing)}; widen the constraint"
 
 
-def counterexamples_of(search: Explored, finding: Finding) -> tuple[Counterexample, ...]:
+def counterexamples_of(search: SearchState, finding: Finding) -> tuple[Counterexample, ...]:
     """A counterexample for each violated claim about states or steps, the shortest first."""
     locations = sorted(finding.locations.items(), key=lambda item: item[1].distance)
     return tuple(
@@ -265,7 +224,7 @@ def counterexamples_of(search: Explored, finding: Finding) -> tuple[Counterexamp
     )
 
 
-def error_of(search: Explored) -> str:
+def error_of(search: SearchState) -> str:
     """The exception that an action raised during a search, with the steps before it; empty if there was none."""
     return "" if search.error is None else located(search.error, search.path(search.error_state).steps)
 
@@ -293,7 +252,7 @@ def alternatives(need: str) -> set[str]:
     return {dashed(name) for name in need.split(" or ")}
 
 
-def _row_of(search: Explored, state: int | str) -> str:
+def _row_of(search: SearchState, state: int | str) -> str:
     return state if isinstance(state, str) else search.path(state).rows[-1]
 
 

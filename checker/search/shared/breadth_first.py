@@ -88,52 +88,84 @@ class Observer(Protocol):
 
 
 @define(eq=False)
-class Search:
-    """A breadth-first search and its results. States are numbered in the order in which they are found."""
+class SearchState:
+    """What every engine knows about its search, and its answers depend on. States are numbered as they are found."""
 
     compiled: Compiled
-    observer: Observer
     options: SearchOptions
-    rows: list[str] = Factory(list)
-    level_counts: list[LevelCounts] = Factory(list)
+    level_counts: list[LevelCounts] = field(init=False, factory=list)
     """The counts at the beginning of each level."""
+    transitions: int = field(init=False, default=0)
+    stuttering: int = field(init=False, default=0)
+    """The number of outcomes that changed nothing."""
+    beyond: int = field(init=False, default=0)
+    """The number of states that violate the constraint."""
+    seconds: float = field(init=False, default=0.0)
+    cut: StopReason | None = field(init=False, default=None)
+    """The reason why the search stopped early; None if it did not."""
+    error: Exception | None = field(init=False, default=None)
+    """The exception that user code raised in `error_state`."""
+    error_state: int = field(init=False, default=-1)
+    fired: set[Instance] = field(init=False, factory=set)
+    """The instances that changed a state. This field and the next two are complete when the search has ended."""
+    marks_met: set[str] = field(init=False, factory=set)
+    """The `cover` marks of the steps that were taken."""
+    exhausted: dict[str, None] = field(init=False, factory=dict)
+    """The pools that ran out of ids."""
+    watchdog: Watchdog = field(init=False)
+
+    @property
+    def states(self) -> int:
+        """The number of states that were found."""
+        raise NotImplementedError
+
+    @property
+    def depth(self) -> int:
+        """The distance of the farthest state from the start."""
+        raise NotImplementedError
+
+    def path(self, state: int) -> Path:
+        """The shortest path to a state; of several, one with the fewest faults."""
+        raise NotImplementedError
+
+    def stop_before_level(self, *, decided: bool, refuted: bool) -> None:
+        """Raise Cut if the next level need not or must not be expanded."""
+        if decided:
+            raise Cut(ALL_DECIDED)
+        if refuted and self.options.stop_at_first:
+            raise Cut(FIRST_REFUTATION)
+        if self.options.bounds.depth is not None and self.depth >= self.options.bounds.depth:
+            raise Cut(depth_bound(self.options.bounds.depth))
+
+
+@define(eq=False)
+class Search(SearchState):
+    """A breadth-first search that stores whole states."""
+
+    observer: Observer
+    rows: list[str] = Factory(list)
     faults: list[int] = Factory(list)
     """The number of faults on the path to each state."""
     levels: list[int] = Factory(list)
     """The first state of each level."""
-    transitions: int = 0
-    stuttering: int = 0
-    seconds: float = 0.0
     unknown: int | None = None
     """A placeholder state without a row, which is not counted. Steps that lack a free id lead to it, and so do states
     outside the constraint. Without these edges, a bound would look like the end of a run.
     """
-    cut: StopReason | None = None
-    """The reason why the search stopped early; None if it did not."""
-    error: Exception | None = None
-    """The exception that user code raised."""
-    error_state: int = -1
-    fired: set[Instance] = Factory(set)
-    marks: set[str] = Factory(set)
-    beyond: int = 0
-    """The number of states that violate the constraint."""
-    exhausted: dict[str, None] = Factory(dict)
-    """The pools that ran out of ids."""
     graph: Graph | None = None
     _numbers: dict[str, int] = Factory(dict)
     _parents: array[int] = field(factory=lambda: array("I"))
     _taken: array[int] = field(factory=lambda: array("I"))
     """For each state, the step from its parent, as a number from `_step_numbers`."""
     _step_numbers: dict[StepName, int] = Factory(dict)
-    _watchdog: Watchdog = field(init=False)
 
     def run(self) -> None:
         """Search until all states are found, a bound is reached, or more states would change nothing."""
         started = time.monotonic()
         self.graph = Graph() if self.observer.wants_graph else None
         observed = 0
-        self._watchdog = Watchdog(self.options, [])
-        with deferred_interrupts() as self._watchdog.interrupted, self._watchdog.stopping_functions():
+        self.watchdog = Watchdog(self.options, [])
+        with deferred_interrupts() as self.watchdog.interrupted, self.watchdog.stopping_functions():
             try:
                 for row in self.compiled.initial_rows():
                     self._add(row, 0, 0, 0, initial=True)
@@ -202,16 +234,11 @@ class Search:
         return len(level) > limit or (len(level) > limit / 2 and len(level) > 2 * before)
 
     def _expand_level(self, level: range) -> None:
-        if self.observer.decided:
-            raise Cut(ALL_DECIDED)
-        if self.observer.refuted and self.options.stop_at_first:
-            raise Cut(FIRST_REFUTATION)
-        if self.options.bounds.depth is not None and self.depth >= self.options.bounds.depth:
-            raise Cut(depth_bound(self.options.bounds.depth))
+        self.stop_before_level(decided=self.observer.decided, refuted=self.observer.refuted)
         if self.options.max_in_level is not None and self._is_too_wide(level, self.options.max_in_level):
             raise Cut(states_bound(self.states))
         for state in level:
-            self._watchdog.poll(
+            self.watchdog.poll(
                 states=self.states, frontier=len(self.rows) - state, depth=self.depth, refuted=self.observer.refuted
             )
             try:
@@ -237,7 +264,7 @@ class Search:
         for step in found.steps:
             if wants_steps:
                 self.observer.on_step(self, state, step)
-            self.marks.update(step.marks)
+            self.marks_met.update(step.marks)
             if step.row == row:
                 stuttering += 1
                 continue

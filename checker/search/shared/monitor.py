@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, Protocol
+from typing import Any
 
 from attrs import Factory, field
 
-from clusterproof.checker.search.shared.breadth_first import Path, Search
+from clusterproof.checker.search.shared.breadth_first import Path, Search, SearchState
 from clusterproof.checker.search.shared.fixed_claims import may_claim_more
 from clusterproof.checker.search.shared.memo import Projection
 from clusterproof.claims import RESPONSES, Claims, Kind, Property, StepInfo, claim
@@ -53,13 +53,6 @@ def is_pending(path: Iterable[Judgement]) -> bool:
     return pending
 
 
-class PathSource(Protocol):
-    """A search that can reconstruct the path to each of its states."""
-
-    def path(self, state: int) -> Path:
-        """The shortest path to a state."""
-
-
 @frozen(kw_only=True)
 class Location:
     """The state, or the step from it, where a claim was false (for `reachable`: true)."""
@@ -69,7 +62,7 @@ class Location:
     state: int
     step: Step | None = None
 
-    def path(self, search: PathSource) -> Path:
+    def path(self, search: SearchState) -> Path:
         """The shortest path to this location."""
         path = search.path(self.state)
         return path if self.step is None else path.then((self.step.instance, self.step.label), self.step.row)

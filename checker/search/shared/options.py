@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, RunningSearch
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
+from clusterproof.checker.search.shared.breadth_first import SearchState
 from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory
+from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.search_options import SearchOptions
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
@@ -22,7 +24,7 @@ class Options(SearchOptions):
 
     on_refuted: Callable[[Sequence[EngineAnswer], int], object] = _ignore
     """A callback that gets the refutations of a search and its number of states, before the engine has finished."""
-    between_levels: Callable[[RunningSearch], object] = _ignore
+    between_levels: Callable[[SearchState, Sequence[Finding]], object] = _ignore
     """A callback that the learned engine calls before it expands a level. It may raise Cut."""
     memo: bool = True
     """Whether to memoize evaluations, which gives the same answers faster."""

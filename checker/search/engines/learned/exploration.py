@@ -20,7 +20,7 @@ from clusterproof.checker.search.engines.learned.search.constraint import constr
 from clusterproof.checker.search.engines.learned.search.fingerprints import chance_missed
 from clusterproof.checker.search.engines.learned.search.kept_rows import KeptRows
 from clusterproof.checker.search.graphs.liveness import FairRun
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, answers, error_of, has_clock
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, answers, has_clock, run_of
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut
@@ -58,7 +58,7 @@ def explore(
         options = attrs.evolve(options, keep_rows=True)
     wants_graph = options.find_ends or has_clock(compiled) or any(finding.kind in LIVENESS for finding in findings)
     try:
-        search = LearnedSearch(compiled, findings, options, wants_graph, classes, constraint_findings(compiled))
+        search = LearnedSearch(compiled, options, findings, wants_graph, classes, constraint_findings(compiled))
     except Cut:  # the time ran out while known values were renamed; a search without merging reports that
         return explore(compiled, properties, options.after(math.inf))
     try:
@@ -112,29 +112,16 @@ def _run_of(
     rows = KeptRows(search.learner.columns, search.kept_rows, search.options.workers)
     ends = graph.ends(rows) if search.options.find_ends else None
     is_over = search.options.is_late or _is_futile(search)
-    return EngineRun(
-        engine="learned",
-        answers=tuple(answer.using(*_reductions(search, classes)) for answer in found),
-        states=search.states,
-        transitions=search.transitions,
-        stuttering=search.stuttering,
-        depth=search.depth,
-        seconds=search.seconds,
-        cut=search.cut,
-        exhausted=tuple(search.exhausted),
-        fired=frozenset(search.fired),
-        marks=frozenset(search.marks_met),
+    return attrs.evolve(
+        run_of("learned", search, (answer.using(*_reductions(search, classes)) for answer in found)),
         diagnostics=tuple(graph.diagnostics() if search.wants_graph and not is_over else ()),
         rows=rows,
-        levels=search.level_counts,
         chance_missed=chance_missed(search.states, search.options.fingerprint_bits),
         statistics=search.cuts.statistics(),
         symmetry="none" if search.orbits is None else str(search.orbits.merging),
         merged=frozenset() if classes is None else classes.hints,
         full_states=search.full_states,
         resumed=search.resumed,
-        error=error_of(search),
-        beyond=search.beyond,
         disk_bytes=search.overflow.largest_bytes,
         symmetry_classes=() if classes is None else tuple((each.hint, frozenset(each.ids)) for each in classes.of),
         ends=ends,

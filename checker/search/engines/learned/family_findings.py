@@ -20,8 +20,8 @@ from clusterproof.checker.search.engines.learned.orbits.traces import renamed_tr
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.replay.violation import claims_at_the_end
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
-from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.monitor import LIVENESS, Finding, Location, PathSource
+from clusterproof.checker.search.shared.breadth_first import Path, SearchState
+from clusterproof.checker.search.shared.monitor import LIVENESS, Finding, Location
 from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
@@ -34,7 +34,7 @@ class RenamedLocation(Location):
 
     real_path: Path
 
-    def path(self, search: PathSource) -> Path:  # noqa: ARG002  (the path is known)
+    def path(self, search: SearchState) -> Path:  # noqa: ARG002  (the path is known)
         """The renamed path."""
         return self.real_path
 

@@ -13,8 +13,9 @@ import attrs
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.search.engines.learned.exploration import explore
 from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
-from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, RunningSearch
-from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
+from clusterproof.checker.search.shared.breadth_first import Path, SearchState, StepName
+from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows
 from clusterproof.checker.search.symmetry.declared import sampled_rows
@@ -96,10 +97,10 @@ class _Budget:
             raise NotSplitError
         return self.compiled.evaluate(row, instance)
 
-    def note_level(self, search: RunningSearch) -> None:
+    def note_level(self, search: SearchState, findings: Sequence[Finding]) -> None:
         """Record the states of a search so far."""
         self.states = max(self.states, search.states)
-        self.options.between_levels(search)
+        self.options.between_levels(search, findings)
 
 
 def _members(compiled: Compiled, until: float) -> dict[int, set[Any]]:

@@ -12,8 +12,9 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.search.expected import expected_states
 from clusterproof.checker.search.engines.searches import Searches
 from clusterproof.checker.search.engines.single_orders import SAFETY, refute, replayed_refutation
-from clusterproof.checker.search.shared.answers import Counterexample, EngineRun, RunningSearch, counterexamples_of
-from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.shared.answers import Counterexample, EngineRun, counterexamples_of
+from clusterproof.checker.search.shared.breadth_first import SearchState
+from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
 from clusterproof.checker.search.shared.options import Engine, Options
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.data_classes import define
@@ -47,10 +48,10 @@ class Refutations:
                 self._suspected.setdefault(each.instance, each.counterexamples)
         return run
 
-    def _between_levels(self, search: RunningSearch) -> None:
+    def _between_levels(self, search: SearchState, findings: Sequence[Finding]) -> None:
         """Look for counterexamples if a proof is large. Raises Cut if it need not or must not continue."""
         self._states, searches = search.states, self.searches
-        for finding in search.findings:
+        for finding in findings:
             if finding.locations and finding.kind in SAFETY and finding.instance not in self._suspected:
                 self._suspected[finding.instance] = counterexamples_of(search, finding)
         if not self._is_large and not _seems_large(search):
@@ -58,7 +59,7 @@ class Refutations:
         self.refute_now()
         if searches.is_stopped:
             raise Cut(searches.reason_to_stop(), by_chance=searches.reason_to_stop() is INTERRUPTED)
-        if {finding.instance for finding in search.findings}.isdisjoint(searches.still_open()):
+        if {finding.instance for finding in findings}.isdisjoint(searches.still_open()):
             raise Cut(ALL_DECIDED)
         search.watchdog.refuted_at = searches.time.refuted_at or search.watchdog.refuted_at
 
@@ -82,7 +83,7 @@ class Refutations:
                 searches.keep([answer] if answer else [], self._states)
 
 
-def _seems_large(search: RunningSearch) -> bool:
+def _seems_large(search: SearchState) -> bool:
     """Whether the growth of its last levels predicts that a proof is far from its end."""
     found, bound = [level.states for level in search.level_counts[-4:]], search.options.bounds.states
     if bound is None or found[-1] <= bound:

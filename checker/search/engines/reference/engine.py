@@ -9,13 +9,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 
+from attrs import evolve
+
 from clusterproof.checker.search.engines.reference.abstract_promises import broken_promise
 from clusterproof.checker.search.engines.reference.diagnostics import livelock_lines, recurrence_line
 from clusterproof.checker.search.engines.reference.purity import functions_of
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.strongly_connected import nontrivial_components
-from clusterproof.checker.search.shared.answers import EngineRun, answers, error_of, fairness_of, has_clock
+from clusterproof.checker.search.shared.answers import EngineRun, answers, fairness_of, has_clock, run_of
 from clusterproof.checker.search.shared.breadth_first import Search
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction, Monitor
@@ -37,33 +39,16 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
     if memo is not None:
         compiled.enabled_with = memo.enabled
     try:
-        search = Search(
-            compiled, Monitor(findings, judge, always_graph=has_clock(compiled), remember=memo is not None), options
-        )
+        monitor = Monitor(findings, judge, always_graph=has_clock(compiled), remember=memo is not None)
+        search = Search(compiled, options, monitor)
         search.run()
         if memo is not None:
             memo.max_calls = None  # it bounds only the search
         found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled), judge))
     finally:
         compiled.evaluate_with, compiled.enabled_with, compiled.judge_with = before
-    return EngineRun(
-        engine="reference",
-        answers=tuple(found),
-        states=search.states,
-        transitions=search.transitions,
-        stuttering=search.stuttering,
-        depth=search.depth,
-        seconds=search.seconds,
-        cut=search.cut,
-        exhausted=tuple(search.exhausted),
-        fired=frozenset(search.fired),
-        marks=frozenset(search.marks),
-        diagnostics=tuple(_diagnostics(compiled, search.graph)),
-        rows=ListedRows([row for row in search.rows if row]),
-        levels=search.level_counts,
-        error=error_of(search),
-        beyond=search.beyond,
-    )
+    rows, diagnostics = ListedRows([row for row in search.rows if row]), _diagnostics(compiled, search.graph)
+    return evolve(run_of("reference", search, found), rows=rows, diagnostics=tuple(diagnostics))
 
 
 def _find_loop(

@@ -10,16 +10,7 @@ import numpy as np
 from attrs import field
 from numpy.typing import NDArray
 
-from clusterproof.checker.results.stop_reason import (
-    ALL_DECIDED,
-    FIRST_REFUTATION,
-    INTERRUPTED,
-    USER_ERROR,
-    calls_bound,
-    depth_bound,
-    seconds_bound,
-    states_bound,
-)
+from clusterproof.checker.results.stop_reason import INTERRUPTED, USER_ERROR, calls_bound, seconds_bound, states_bound
 from clusterproof.checker.search.engines.learned.loops import kernel_orbits, kernel_table
 from clusterproof.checker.search.engines.learned.search.constraint import within
 from clusterproof.checker.search.engines.learned.search.fingerprints import fingerprints_of
@@ -71,7 +62,7 @@ class LearnedSearch(SearchData):
                 while len(self.level):
                     self.level_counts.append(LevelCounts(self.states, self.transitions, self.stuttering))
                     self._check_level()
-                    self.options.between_levels(self)
+                    self.options.between_levels(self, self.findings)
                     self._stop_at_a_bound()
                     self._expand_level()
                     if self._checkpointer is not None and len(self.level):
@@ -83,6 +74,7 @@ class LearnedSearch(SearchData):
             except (UserCodeError, ImpureError) as error:
                 self.cut, self.error = USER_ERROR, error
             self._end()
+            self.note_steps_taken()
             if self._checkpointer is not None and self.error is None and not by_chance:
                 with suppress(OSError):  # the search has its answers; at worst it has to be repeated
                     self._checkpointer.ended()
@@ -138,13 +130,8 @@ class LearnedSearch(SearchData):
 
     def _stop_at_a_bound(self) -> None:
         """Raise Cut if the level need not or must not be expanded."""
-        bound = self.options.bounds.depth
-        if self.findings and all(finding.settled for finding in self.findings):
-            raise Cut(ALL_DECIDED)
-        if self.monitor.refuted and self.options.stop_at_first:
-            raise Cut(FIRST_REFUTATION)
-        if bound is not None and self.depth >= bound:
-            raise Cut(depth_bound(bound))
+        decided = bool(self.findings) and all(finding.settled for finding in self.findings)
+        self.stop_before_level(decided=decided, refuted=self.monitor.refuted)
         tests, limit = self.learner.symmetry_check, self.options.max_renamed_calls
         if tests is not None and limit is not None and tests.renamed_calls > limit:
             raise Cut(calls_bound(limit))

@@ -9,10 +9,7 @@ import numpy as np
 from attrs import field
 from numpy.typing import NDArray
 
-from clusterproof.checker.results.stop_reason import (
-    StopReason,
-    states_bound,
-)
+from clusterproof.checker.results.stop_reason import states_bound
 from clusterproof.checker.search.engines.learned.learning import journal
 from clusterproof.checker.search.engines.learned.learning.cuts import Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
@@ -26,43 +23,31 @@ from clusterproof.checker.search.engines.learned.search.output_arrays import Out
 from clusterproof.checker.search.engines.learned.search.threads import Threads
 from clusterproof.checker.search.engines.learned.search.trail import Trail
 from clusterproof.checker.search.engines.learned.trees.effects import CHANGED, STEPPED
-from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path
+from clusterproof.checker.search.shared.breadth_first import Path, SearchState
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.data_classes import define
-from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import Instance
 
 FIRST_CHUNK, MAX_CHUNK = 64, 1 << 16
 """The range of the number of rows in a chunk. Chunks are small while the trees have many holes."""
 
 
 @define(eq=False)
-class SearchData:
-    """The arrays and results of one search. The fields that it shares with the reference `Search` mean the same."""
+class SearchData(SearchState):
+    """The arrays and results of one search."""
 
-    compiled: Compiled
-    findings: Sequence[Finding]
     options: Options
+    findings: Sequence[Finding]
     wants_graph: bool
     classes: Classes | None = None
     """The interchangeable ids; None without symmetry reduction."""
     constraints: Sequence[Finding] = ()
     """The state constraint, with a finding for each object."""
-    beyond: int = 0
-    """The number of states that violate the constraint."""
-    cut: StopReason | None = None
-    error: Exception | None = None
-    error_state: int = -1
     needs_more_bits: bool = False
     """The search stopped because its fingerprints are too short for more states."""
     full_states: int = 0
     """The number of states that the merged ones stand for."""
-    transitions: int = 0
-    stuttering: int = 0
-    """The number of outcomes that changed nothing."""
-    seconds: float = 0.0
     learner: Learner = field(init=False)
     cuts: Cuts = field(init=False)
     output: OutputArrays = field(init=False)
@@ -71,7 +56,6 @@ class SearchData:
     monitor: TreeMonitor = field(init=False)
     marks: list[NDArray[np.uint8]] = field(init=False, factory=list)
     """For each level, the marks of its rows: see `kernel.ROW_DONE`."""
-    level_counts: list[LevelCounts] = field(init=False, factory=list)
     kept_rows: list[NDArray[Any]] = field(init=False, factory=list)
     level: NDArray[Any] = field(init=False)
     """The frontier, [rows, columns]."""
@@ -79,7 +63,6 @@ class SearchData:
     """The fingerprints of the frontier."""
     chunk: int = field(init=False, default=FIRST_CHUNK)
     """The number of rows that are expanded at once."""
-    watchdog: Watchdog = field(init=False)
 
     def __attrs_post_init__(self) -> None:
         wide, classes = self.options.fingerprint_bits > 64, self.classes
@@ -104,28 +87,14 @@ class SearchData:
         """The distance of the farthest state from the initial states."""
         return max(self.trail.depth, 0)
 
-    @property
-    def fired(self) -> set[Instance]:
-        """The instances that have changed a state."""
+    def note_steps_taken(self) -> None:
+        """Fill `fired`, `marks_met` and `exhausted` from the effects that the compiled loops have marked."""
         effects = self.learner.effects
-        return {effects.by_number[effect][0] for effect in np.flatnonzero(effects.seen[:, CHANGED])}
-
-    @property
-    def marks_met(self) -> set[str]:
-        """The `cover` marks of the steps that were taken."""
-        effects = self.learner.effects
-        return {
-            mark for effect in np.flatnonzero(effects.seen[:, STEPPED]) for mark in effects.by_number[effect][1].marks
-        }
-
-    @property
-    def exhausted(self) -> dict[str, None]:
-        """The pools that had no id left."""
-        effects = self.learner.effects
-        pools = (
-            pool for leaf in np.flatnonzero(effects.exhausted_seen).tolist() for pool in effects.exhausted[leaf][1]
-        )
-        return dict.fromkeys(pools)
+        self.fired = {effects.by_number[effect][0] for effect in np.flatnonzero(effects.seen[:, CHANGED])}
+        for effect in np.flatnonzero(effects.seen[:, STEPPED]):
+            self.marks_met.update(effects.by_number[effect][1].marks)
+        for leaf in np.flatnonzero(effects.exhausted_seen).tolist():
+            self.exhausted |= dict.fromkeys(effects.exhausted[leaf][1])
 
     def path(self, state: int) -> Path:
         """The shortest path to a state; of several, one with the fewest faults."""
