@@ -20,9 +20,9 @@ from typing import Any, Generic, NoReturn, TypeVar, TypeVarTuple
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.runtime.external_inputs import is_built_in
-from clusterproof.runtime.fold_cache import FoldCache
 from clusterproof.runtime.folds import Fold, FoldPart, code_key
 from clusterproof.runtime.ordered_sets import has_no_order
+from clusterproof.runtime.radix_trees import Trees
 from clusterproof.runtime.recorder import Reader, Recorder, current_recorder
 from clusterproof.runtime.records import parts_of
 from clusterproof.state_class import is_state_class, shown
@@ -167,8 +167,8 @@ class Scan:
                     amount = self._amount(identity)
                     part = FoldPart(identity, tuple(recorder.reads), amount)
                     recorder.reads = {}
-                    if cache is not None:
-                        cache.add(part, row)
+                    if cache is not None and max(part.slots, default=0) < len(row):  # not the state after a step
+                        cache.add(identity, part.slots, row, part, self.where.__qualname__)
                 parts.append(part)
             complete = True
         finally:
@@ -187,7 +187,7 @@ class Scan:
             recorder.note_fold(fold)
         return [(part.identity, part.amount) for part in parts]
 
-    def _cache(self, recorder: Recorder) -> tuple[FoldCache | None, str]:
+    def _cache(self, recorder: Recorder) -> tuple[Trees | None, str]:
         """The cache of this function and the row; None if the function has to be called.
 
         Functions of users are never cached, so that the purity check notices when they depend on more than the state.
@@ -197,7 +197,7 @@ class Scan:
             return None, ""
         key = self.name, self.place, self.where.__module__, code_key(self.where), self.recorded_arguments
         if key not in recorder.fold_caches:
-            recorder.fold_caches[key] = FoldCache(self.where.__qualname__)
+            recorder.fold_caches[key] = Trees()
         return recorder.fold_caches[key], reader.row
 
 

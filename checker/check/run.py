@@ -54,7 +54,7 @@ from clusterproof.errors import SpecError, UnsupportedStep, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance
-from clusterproof.runtime.shared_cache import SharedCache
+from clusterproof.runtime.radix_trees import SharedCache
 from clusterproof.system import System
 
 LIMITS = {StoppedBy.SECONDS, StoppedBy.STATES, StoppedBy.MEMORY, StoppedBy.REFUTATION}

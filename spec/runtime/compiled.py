@@ -21,9 +21,9 @@ from clusterproof.fairness import Fairness, FairnessGroup
 from clusterproof.runtime.evaluation import Evaluation, Evaluator, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step, Steps, groups_of, text_of
 from clusterproof.runtime.outcomes import ActionOutcome
+from clusterproof.runtime.radix_trees import SharedCache
 from clusterproof.runtime.renumbering import Renumbering
 from clusterproof.runtime.schema import Schema, patch
-from clusterproof.runtime.shared_cache import SharedCache
 from clusterproof.runtime.slot_roles import enumerated
 from clusterproof.runtime.timers import expiries, reads_time_left
 from clusterproof.system import System
@@ -50,7 +50,7 @@ class Compiled:
     """The initial rows. A caller may set others; by default they are computed from the initial states."""
     observe: Observer | None = field(init=False, default=None)
     """A callback for every evaluation, including cached ones."""
-    shared_cache: SharedCache | None = field(init=False, default=None)
+    shared_cache: SharedCache | None = field(default=None, kw_only=True)
     """A cache of evaluations that several searches share."""
     action_names: frozenset[str] = field(init=False)
     """The names of the instances."""
@@ -80,7 +80,7 @@ class Compiled:
         self.schema = Schema(states[0])
         ticks = self.ticks_at_first
         if ticks is None and self.schema.may_tick and self.system.timing == "untimed":  # lengths cannot be restored
-            ticks = reads_time_left(Compiled(self.system, ticks_at_first=False))
+            ticks = reads_time_left(Compiled(self.system, ticks_at_first=False, shared_cache=SharedCache()))
         if ticks:
             self.schema.set_clock(ticks=True)
         self.instances = self._instances()
@@ -270,13 +270,14 @@ class Compiled:
         """Return the reads and outcomes of an instance on a row. Calls the function unless the result is cached."""
         if instance.action is None:
             raise SpecError("the clock is no function of the specification")
-        evaluation = None if self.shared_cache is None else self.shared_cache.evaluation(row, instance)
+        cache = self.shared_cache
+        evaluation: Evaluation | None = None if cache is None else cache.results.find(instance.number, row)
         if evaluation is None:
             self.evaluator.recorder.part = instance.part
             who, budget = str(instance), instance.budget_slot
             evaluation = self.evaluator.run_action(instance.action, instance.arguments, row, who, budget)
-            if self.shared_cache is not None and not self.evaluator.recorder.needs_id:  # see `pool_order` of Recorder
-                self.shared_cache.add_evaluation(row, instance, evaluation)
+            if cache is not None and not self.evaluator.recorder.needs_id:  # see `pool_order` of Recorder
+                cache.results.add(instance.number, evaluation.reads, row, evaluation, who)
         if self.observe is not None:
             self.observe(row, instance, evaluation)
         return evaluation
@@ -461,13 +462,12 @@ class Compiled:
         self, instance: PropertyInstance, row: str, after: str | None = None, step: StepInfo | None = None
     ) -> Judgement:
         """Evaluate a property on a row, or on the two rows of a step."""
-        judgement = (
-            None if self.shared_cache is None else self.shared_cache.judgement(instance, row + (after or ""), step)
-        )
+        cache, key = self.shared_cache, (instance.prop, instance.arguments, step)
+        judgement: Judgement | None = None if cache is None else cache.results.find(key, row + (after or ""))
         if judgement is None:
             judgement = self.evaluator.judge(instance.prop, instance.arguments, row, after, step)
-            if self.shared_cache is not None:
-                self.shared_cache.add_judgement(instance, row + (after or ""), step, judgement)
+            if cache is not None:
+                cache.results.add(key, judgement.reads, row + (after or ""), judgement, instance.prop.name)
         if self.observe is not None:
             self.observe(row, instance, judgement)
         return judgement

@@ -7,7 +7,7 @@ that the fold has read do not matter.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from itertools import accumulate
 from typing import Any, NamedTuple
 
@@ -97,8 +97,3 @@ class Folds:
                 is_new = known.isdisjoint(part.slots)
                 yield part.slots if is_new else tuple([s for s in part.slots if s not in known]), (count, result)
         yield self.exact[done:], None
-
-
-def folds_of(exact: Sequence[int], each: Sequence[Fold]) -> Folds | None:
-    """The folds of an evaluation, None if there are none."""
-    return Folds(tuple(exact), tuple(each)) if each else None

@@ -11,8 +11,8 @@ from typing import Any, Generic, TypeVar
 
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.radix_trees import SharedCache
 from clusterproof.runtime.records import identity_of
-from clusterproof.runtime.shared_cache import SharedCache
 from clusterproof.system import System
 
 S = TypeVar("S")
@@ -25,8 +25,7 @@ class ValueTables:
     """The compiled system, with the values and evaluations seen so far. `generation` counts its replacements."""
 
     def __init__(self, system: System[Any]) -> None:
-        self.compiled = Compiled(system)
-        self.compiled.shared_cache = SharedCache()
+        self.compiled = Compiled(system, shared_cache=SharedCache())
         self.generation = self._operations = 0
 
     def begin(self, state: State[Any]) -> str:
@@ -36,8 +35,8 @@ class ValueTables:
             raise SpecError(f"{state!r} is no state of this machine.\n  begin with machine.initial[0]")
         self._operations += 1
         if self._operations > MAX_OPERATIONS:
-            old, self.compiled = self.compiled, Compiled(self.compiled.system)
-            self.compiled.shared_cache, self.compiled.evaluator.purity = SharedCache(), old.evaluator.purity
+            old, self.compiled = self.compiled, Compiled(self.compiled.system, shared_cache=SharedCache())
+            self.compiled.evaluator.purity = old.evaluator.purity
             self.compiled.schema.ticks = old.ticks
             self.generation, self._operations = self.generation + 1, 0
         return state.row

@@ -9,10 +9,40 @@ from __future__ import annotations
 from operator import itemgetter
 from typing import Any
 
+from attrs import field
+
+from clusterproof.data_classes import define
 from clusterproof.errors import impure
 
 Tree = Any
 """An inner node is (getter of its slots, {characters: subtree}, slots), a leaf is a result, and None is unknown."""
+
+
+class Trees(dict[object, Tree]):
+    """A tree for each of several functions, by any key."""
+
+    __slots__ = ()
+
+    def find(self, key: object, row: str) -> Any:
+        """The result for a row; None if it is unknown."""
+        tree: Tree = self.get(key)
+        while tree.__class__ is tuple:  # as `find`, without one more call
+            tree = tree[1].get(tree[0](row))
+        return tree
+
+    def add(self, key: object, reads: tuple[int, ...], row: str, leaf: Any, who: str) -> None:
+        """Add the result for a row: see `insert`."""
+        self[key] = insert(self.get(key), reads, row, leaf, who)
+
+
+@define(eq=False)
+class SharedCache:
+    """What several searches of one system need to find out only once."""
+
+    results: Trees = field(factory=Trees)
+    """The evaluations of each instance of an action and of a property."""
+    classes: dict[object, Any] = field(factory=dict)
+    """The classes of ids that seem interchangeable, by the id types that are known not to be."""
 
 
 def find(tree: Tree, row: str) -> Any:

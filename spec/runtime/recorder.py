@@ -17,11 +17,11 @@ from attrs import Factory
 from clusterproof.data_classes import define
 from clusterproof.errors import LANGUAGE_ERRORS, SpecError
 from clusterproof.runtime.action_parts import ActionPart, member_iterator_of
-from clusterproof.runtime.fold_cache import FoldCache
-from clusterproof.runtime.folds import Fold, Folds, folds_of
+from clusterproof.runtime.folds import Fold, Folds
 from clusterproof.runtime.guards import Comparisons
 from clusterproof.runtime.ordered_sets import ordered
 from clusterproof.runtime.plain_values import plain_identity
+from clusterproof.runtime.radix_trees import Trees
 from clusterproof.runtime.records import SIMPLE, everything_in, is_ordinary, parts_of, without_views
 from clusterproof.state_class import View
 
@@ -165,8 +165,8 @@ class Recorder:
     """The results of the folds, by the choices before them, for later runs of this evaluation."""
     folds_begun: int = 0
     """The number of folds in this run."""
-    fold_caches: dict[object, FoldCache] = Factory(dict)
-    """The results of built-in fold functions for single ids. They outlast the evaluation."""
+    fold_caches: dict[object, Trees] = Factory(dict)
+    """The results of built-in fold functions for single ids, because two states differ in few objects."""
     fold_name: str = ""
     """The name of the running fold, for messages; empty outside folds."""
     speculating: bool = False
@@ -314,7 +314,7 @@ class Recorder:
 
     def recorded_folds(self) -> Folds | None:
         """The folds with the reads between them; None if there are no folds."""
-        return folds_of(tuple(self.reads), self.folds) if self.folds else None
+        return Folds(tuple(self.reads), tuple(self.folds)) if self.folds else None
 
     def out_of_ids(self, pool: str) -> PoolExhausted:
         """Record an exhausted pool, and return the exception to raise. The record stays even if it is caught."""

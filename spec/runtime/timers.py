@@ -13,7 +13,6 @@ from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
-from clusterproof.runtime.shared_cache import SharedCache
 from clusterproof.values import Timer, unwatched
 
 Path = tuple[tuple[Shape, Any], ...]
@@ -25,9 +24,9 @@ TRIAL_STEPS = 200
 def reads_time_left(trial: Any) -> bool:
     """Whether a random run reads the time left on a timer. A check needs no such guess, because it can start again.
 
-    trial: a new `Compiled`, which this uses up.
+    trial: a new `Compiled` with a cache, which this uses up.
     """
-    trial.evaluator.purity.is_needed, trial.shared_cache = False, SharedCache()
+    trial.evaluator.purity.is_needed = False
     chance, row = random.Random(0), None  # noqa: S311  (a sample, not a secret)
     with suppress(SpecError, UserCodeError):  # whoever takes these steps reports it
         applying = (prop for prop in trial.system.properties if not prop.timed_only)

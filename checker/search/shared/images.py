@@ -12,7 +12,7 @@ from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import PropertyInstance
-from clusterproof.runtime.radix_trees import Tree, find, insert
+from clusterproof.runtime.radix_trees import Trees
 
 MAX_REMEMBERED = 1 << 20
 """After this many calls of mappings, their results are forgotten."""
@@ -32,7 +32,7 @@ class Images:
 
     compiled: Compiled
     calls: int = field(init=False, default=0)
-    _trees: dict[Property[Any], Tree] = field(init=False, factory=dict)
+    _trees: Trees = field(init=False, factory=Trees)
     _impure: dict[Property[Any], ImpureError] = field(init=False, factory=dict)
     _distinct: dict[object, Mapped] = field(init=False, factory=dict)
     _judgements: dict[object, Judgement] = field(init=False, factory=dict)
@@ -41,15 +41,15 @@ class Images:
         """The image of a row. Raises the exceptions of the mapping."""
         if mapping in self._impure:
             raise self._impure[mapping]
-        found: Mapped | None = find(self._trees.get(mapping), row)
+        found: Mapped | None = self._trees.find(mapping, row)
         if found is None:
             self.calls += 1
             if not self.calls % MAX_REMEMBERED:
-                self._trees, self._distinct, self._judgements = {}, {}, {}
+                self._trees, self._distinct, self._judgements = Trees(), {}, {}
             try:
                 made = self.compiled.judge(PropertyInstance(prop=mapping), row)
                 found = self._distinct.setdefault((made.image, made.reads), Mapped(made.image, made.reads))
-                self._trees[mapping] = insert(self._trees.get(mapping), made.reads, row, found, mapping.name)
+                self._trees.add(mapping, made.reads, row, found, mapping.name)
             except ImpureError as error:  # the next call may pass the test, but no property can rely on it
                 self._impure[mapping] = error
                 raise

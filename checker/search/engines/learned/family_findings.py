@@ -10,12 +10,8 @@ from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.engines.learned.explored_graph import ExploredGraph
 from clusterproof.checker.search.engines.learned.orbits.classes import Classes
-from clusterproof.checker.search.engines.learned.orbits.property_families import (
-    Family,
-    families,
-    names_ids,
-    renaming_between,
-)
+from clusterproof.checker.search.engines.learned.orbits.merging import ids_in_arguments
+from clusterproof.checker.search.engines.learned.orbits.property_families import Family, families, renaming_between
 from clusterproof.checker.search.engines.learned.orbits.traces import renamed_trace
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.replay.violation import claims_at_the_end
@@ -56,7 +52,9 @@ def share_findings(search: LearnedSearch, graph: ExploredGraph, classes: Classes
         {instance for instance in by_instance if instance.prop in search.learner.distinguished}, set()
     )
     symmetric = [
-        instance for instance in by_instance if instance not in results.unknown and names_ids(instance, classes)
+        instance
+        for instance in by_instance
+        if instance not in results.unknown and ids_in_arguments(instance, classes.of)
     ]
     for family in families(search.compiled, symmetric, classes):
         findings = [by_instance[instance] for instance in family.members]

@@ -17,7 +17,7 @@ from clusterproof.data_classes import define
 from clusterproof.errors import impure
 from clusterproof.runtime.evaluation import Evaluation, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
-from clusterproof.runtime.radix_trees import Tree, insert
+from clusterproof.runtime.radix_trees import Trees
 
 EvaluateFunction = Callable[[str, Instance], Evaluation]
 
@@ -38,7 +38,7 @@ class CheckedFunctions:
 
     evaluate_once: EvaluateFunction
     judge_once: JudgeFunction
-    _trees: dict[object, Tree] = Factory(dict)
+    _trees: Trees = Factory(Trees)
 
     def evaluate(self, row: str, instance: Instance) -> Evaluation:
         """Evaluate an instance on a row. Raises ImpureError if it gave another result in an equal state."""
@@ -55,4 +55,4 @@ class CheckedFunctions:
     def _compare(self, key: object, name: str, row: str, first: Any, second: Any) -> None:
         if first != second:
             raise impure(name)
-        self._trees[key] = insert(self._trees.get(key), first.reads, row, first, name)
+        self._trees.add(key, first.reads, row, first, name)

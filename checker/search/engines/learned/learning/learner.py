@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
-from attrs import evolve, field
+from attrs import field
 
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.search.engines.learned.learning import journal
@@ -231,13 +231,7 @@ class Learner:
             return judgement
         if prop in self.symmetry_check.unfolded:
             self._forget_unfolded()
-            judgement = evolve(judgement, folds=None)
-        if not extra_reads:
-            return judgement
-        judgement = judgement.also_reading(extra_reads)
-        if self.compiled.observe is not None:  # the observer has not seen the extra reads
-            self.compiled.observe(row, finding.instance, judgement)
-        return judgement
+        return self.symmetry_check.completed(row, finding.instance, prop, judgement, extra_reads)
 
     @property
     def outdated(self) -> int:

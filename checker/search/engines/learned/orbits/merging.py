@@ -24,6 +24,7 @@ from clusterproof.checker.search.symmetry.orbit_keys import slot_orbit_keys
 from clusterproof.checker.search.symmetry.renaming import Renaming, hints_of, id_types_of_values
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.shapes import Shape
 
 MAX_RENAMINGS = 120
@@ -156,10 +157,8 @@ def ids_in_paths(compiled: Compiled, classes: tuple[IdClass, ...]) -> list[tuple
 
     walk(compiled.schema.root, ())
     for instance in compiled.instances:
-        if instance.deadline_slot >= 0 and instance.action is not None:
-            hints = hints_of(instance.action)
-            for argument, hint in zip(instance.arguments, hints, strict=True):
-                found[instance.deadline_slot] += tuple(ids_named(argument, hint, classes))
+        if instance.deadline_slot >= 0:
+            found[instance.deadline_slot] = tuple(ids_in_arguments(instance, classes))
     return found
 
 
@@ -181,6 +180,13 @@ def ids_named(value: Any, hint: Any, classes: tuple[IdClass, ...]) -> Iterator[C
             if each.hint in hints and scalar in each.ids:
                 yield number, scalar
                 break
+
+
+def ids_in_arguments(instance: Instance | PropertyInstance, classes: tuple[IdClass, ...]) -> list[ClassId]:
+    """The interchangeable ids that an instance of an action or a property is about."""
+    function = instance.action if isinstance(instance, Instance) else instance.prop
+    arguments = zip(instance.arguments, () if function is None else hints_of(function), strict=True)
+    return [named for value, hint in arguments for named in ids_named(value, hint, classes)]
 
 
 def ids_in_slot(compiled: Compiled, slot: int, code: int, classes: tuple[IdClass, ...]) -> Iterator[ClassId]:

@@ -12,7 +12,7 @@ from itertools import combinations
 from typing import Any
 
 from clusterproof.checker.search.engines.learned.orbits.classes import Classes, IdClass
-from clusterproof.checker.search.engines.learned.orbits.merging import ids_named
+from clusterproof.checker.search.engines.learned.orbits.merging import ids_in_arguments, ids_named
 from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming, hints_of
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
@@ -40,7 +40,7 @@ def without_ids_of(property_instances: Collection[PropertyInstance], classes: Cl
     named = {
         (classes.of[number].hint, identity)
         for instance in property_instances
-        for number, identity in _ids(instance, classes)
+        for number, identity in ids_in_arguments(instance, classes.of)
     }
     return classes.split(lambda each, identity: (identity,) if (each.hint, identity) in named else ())
 
@@ -57,7 +57,7 @@ def split_by_initial_states(
     classes = without_ids_of(
         [instance for instance in property_instances if _has_nested_ids(instance, classes)], classes
     )
-    named = {number for instance in property_instances for number, _ in _ids(instance, classes)}
+    named = {number for instance in property_instances for number, _ in ids_in_arguments(instance, classes.of)}
     starts = set(compiled.initial_rows())
 
     def kinds(number: int, each: IdClass) -> dict[Any, Any]:
@@ -79,8 +79,8 @@ def missing_members(
     In merged states, something that happens to a requested id may appear as happening to another one.
     """
     present = {(instance.prop, instance.arguments) for instance in property_instances}
-    kinds = {_kind(instance, classes) for instance in property_instances if _ids(instance, classes)}
-    props = dict.fromkeys(instance.prop for instance in property_instances if _ids(instance, classes))
+    kinds = {_kind(instance, classes) for instance in property_instances if ids_in_arguments(instance, classes.of)}
+    props = dict.fromkeys(instance.prop for instance in property_instances if ids_in_arguments(instance, classes.of))
     return [
         other
         for each in props
@@ -91,13 +91,8 @@ def missing_members(
 
 def _has_nested_ids(instance: PropertyInstance, classes: Classes) -> bool:
     """Whether an argument of an instance is no id, but holds one."""
-    named = {identity for _, identity in _ids(instance, classes)}
+    named = {identity for _, identity in ids_in_arguments(instance, classes.of)}
     return any(argument not in instance.arguments for argument in named)
-
-
-def names_ids(instance: PropertyInstance, classes: Classes) -> bool:
-    """Whether an instance is about interchangeable ids."""
-    return bool(_ids(instance, classes))
 
 
 def renaming_between(one: PropertyInstance, other: PropertyInstance, classes: Classes) -> Renaming:
@@ -122,7 +117,7 @@ def families(compiled: Compiled, property_instances: Sequence[PropertyInstance],
         found.setdefault(_kind(instance, classes), []).append(instance)
     made: list[Family] = []
     for members in found.values():
-        named = [each for instance in members for each in _ids(instance, classes)]
+        named = [each for instance in members for each in ids_in_arguments(instance, classes.of)]
         numbers = {number for number, _ in named}
         pooled = any(classes.of[number].pooled for number in numbers)
         uniform = not pooled and all(
@@ -130,12 +125,6 @@ def families(compiled: Compiled, property_instances: Sequence[PropertyInstance],
         )
         made.append(Family(members=tuple(members), uniform=uniform, pooled=pooled))
     return made
-
-
-def _ids(instance: PropertyInstance, classes: Classes) -> list[tuple[int, Any]]:
-    """The interchangeable ids that an instance is about, with the numbers of their classes."""
-    arguments = zip(instance.arguments, hints_of(instance.prop), strict=True)
-    return [named for argument, hint in arguments for named in ids_named(argument, hint, classes.of)]
 
 
 def _kind(instance: PropertyInstance, classes: Classes) -> object:

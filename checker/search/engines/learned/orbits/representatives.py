@@ -11,15 +11,19 @@ from typing import Any
 from attrs import field
 
 from clusterproof.checker.search.engines.learned.orbits.classes import IdClass
-from clusterproof.checker.search.engines.learned.orbits.merging import ClassId, ids_in_paths, ids_named
-from clusterproof.checker.search.symmetry.renaming import Renamer, hints_of
+from clusterproof.checker.search.engines.learned.orbits.merging import (
+    ClassId,
+    ids_in_arguments,
+    ids_in_paths,
+)
+from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.data_classes import define, frozen
 from clusterproof.equal_names import is_declared_to_ignore_names
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.runtime.instances import Instance
-from clusterproof.runtime.radix_trees import Tree, find, insert
+from clusterproof.runtime.radix_trees import Trees
 
 
 @frozen(eq=False)
@@ -39,8 +43,9 @@ class RepresentativeCache:
 
     compiled: Compiled
     id_class: IdClass
+    checked: Trees = field(init=False, factory=Trees)
+    """The evaluations by instance number. Their reads include those under all rotations."""
     _rotations: dict[int, Renamer] = field(init=False, factory=dict)
-    _known: dict[int, Tree] = field(init=False, factory=dict)
     _in_paths: list[tuple[ClassId, ...]] = field(init=False)
     _representatives: dict[int, Representative | None] = field(init=False, factory=dict)
 
@@ -71,8 +76,7 @@ class RepresentativeCache:
     def _find_representative(self, instance: Instance) -> Representative | None:
         if instance.action is None or is_declared_to_ignore_names(instance.action):  # seldom compared
             return None
-        arguments = zip(instance.arguments, hints_of(instance.action), strict=True)
-        argument_ids = [i for value, hint in arguments for _, i in ids_named(value, hint, (self.id_class,))]
+        argument_ids = [identity for _, identity in ids_in_arguments(instance, (self.id_class,))]
         if len(argument_ids) != 1:
             return None
         ids = self.id_class.ids
@@ -81,12 +85,3 @@ class RepresentativeCache:
             return Representative(argument_ids[0], renamer, renamer.instance(instance))
         except SpecError:  # this action is not about the first id
             return None
-
-    def find(self, first: Instance, row: str) -> Evaluation | None:
-        """The cached evaluation for the first id on a row; None if there is none."""
-        found: Evaluation | None = find(self._known.get(first.number), row)
-        return found
-
-    def keep(self, first: Instance, row: str, compared: Evaluation) -> None:
-        """Cache an evaluation for the first id. Its reads must include those under all rotations."""
-        self._known[first.number] = insert(self._known.get(first.number), compared.reads, row, compared, str(first))

@@ -19,7 +19,7 @@ from clusterproof.checker.search.engines.learned.orbits.classes import Classes, 
 from clusterproof.checker.search.engines.learned.orbits.commuting import compare_action, compare_property
 from clusterproof.checker.search.engines.learned.orbits.constants import texts_in
 from clusterproof.checker.search.engines.learned.orbits.folded import Comparison
-from clusterproof.checker.search.engines.learned.orbits.merging import ClassId, ids_named
+from clusterproof.checker.search.engines.learned.orbits.merging import ClassId, ids_in_arguments
 from clusterproof.checker.search.engines.learned.orbits.plain_folds import is_plain
 from clusterproof.checker.search.engines.learned.orbits.pool_use import PoolUse
 from clusterproof.checker.search.engines.learned.orbits.relevant_renamings import (
@@ -29,7 +29,7 @@ from clusterproof.checker.search.engines.learned.orbits.relevant_renamings impor
 from clusterproof.checker.search.engines.learned.orbits.representatives import Representative, RepresentativeCache
 from clusterproof.checker.search.engines.learned.orbits.sample_renamings import SampleRenamings
 from clusterproof.checker.search.symmetry.declared import asymmetry_message
-from clusterproof.checker.search.symmetry.renaming import Renamer, hints_of
+from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.claims import Property
 from clusterproof.components import Action
 from clusterproof.data_classes import define
@@ -77,21 +77,25 @@ class SymmetryCheck:
         if len(self.classes.of) == 1:  # the joint rotations of several classes form no group
             self._representatives = RepresentativeCache(self.compiled, self.classes.of[0])
 
+    def completed(
+        self, row: str, instance: Instance | PropertyInstance, function: object, known: Known, more: tuple[int, ...]
+    ) -> Known:
+        """The result of a function as trees may store it: with its extra reads, and only with plain folds."""
+        if function in self.unfolded:
+            known = evolve(known, folds=None)
+        if more:
+            known = known.also_reading(more)
+            if self.compiled.observe is not None:  # the observer has not seen the extra reads
+                self.compiled.observe(row, instance, known)
+        return known
+
     # ---------------------------------------------------------------- actions
     def checked(self, evaluate: Callable[[str, Instance], Evaluation]) -> Callable[[str, Instance], Evaluation]:
         """Wrap `evaluate` so that each evaluation is checked, and includes its extra reads."""
 
         def evaluate_and_check(row: str, instance: Instance) -> Evaluation:
             evaluation = evaluate(row, instance)
-            more = self.check(row, instance, evaluation)
-            if instance.action in self.unfolded:
-                evaluation = evolve(evaluation, folds=None)
-            if not more:
-                return evaluation
-            evaluation = evaluation.also_reading(more)
-            if self.compiled.observe is not None:  # the observer has not seen the extra reads
-                self.compiled.observe(row, instance, evaluation)
-            return evaluation
+            return self.completed(row, instance, instance.action, evaluation, self.check(row, instance, evaluation))
 
         return evaluate_and_check
 
@@ -125,7 +129,8 @@ class SymmetryCheck:
         def compare(renamer: Renamer, known: Evaluation) -> Comparison | None:
             return compare_action(renamer, row, instance, known)
 
-        failing, extra_reads = self._compare(action, self._given(instance), row, known, compare, renamers)
+        given = ids_in_arguments(instance, self.classes.of)
+        failing, extra_reads = self._compare(action, given, row, known, compare, renamers)
         self._raise_if_failing(f"{instance}", failing)
         return extra_reads
 
@@ -155,15 +160,6 @@ class SymmetryCheck:
             return self._compare(function, given, row, known, compare, renamers)
         return failing, tuple(extra_reads)
 
-    def _given(self, *instances: Instance | PropertyInstance | None) -> list[ClassId]:
-        """The interchangeable ids in the arguments of some instances."""
-        given: list[ClassId] = []
-        for each in filter(None, instances):
-            function = each.action if isinstance(each, Instance) else each.prop
-            arguments = zip(each.arguments, () if function is None else hints_of(function), strict=True)
-            given += (named for value, hint in arguments for named in ids_named(value, hint, self.classes.of))
-        return given
-
     def _is_tested(self, function: Function) -> bool:
         """Whether a function belongs to the Kubernetes model, whose tests run it under renamings."""
         return self.compiled.system.recomputes and is_all_built_in(function)
@@ -177,14 +173,14 @@ class SymmetryCheck:
         """Like `_check_action`, through the cached check for the first id of the class."""
         cache: Any = self._representatives
         there = other.renamer.row(row)
-        if (found := cache.find(other.first, there)) is None:
+        if (found := cache.checked.find(other.first.number, there)) is None:
             try:
                 done = self.compiled.evaluate(there, other.first)
             except (SpecError, UserCodeError, ImpureError):  # it raised nothing for the other id
                 self._raise_if_failing(f"{other.first}", [(cache.id_class, other.renamer)])
                 raise
             found = done.also_reading(self._check_action(there, other.first, done, cache.rotations()))
-            cache.keep(other.first, there, found)
+            cache.checked.add(other.first.number, found.reads, there, found, str(other.first))
         slots = map(other.renamer.back.__getitem__, found.reads)
         return tuple(slot for slot in slots if slot not in known.reads)
 
@@ -306,11 +302,10 @@ class SymmetryCheck:
             def compare(renamer: Renamer, known: Judgement) -> Comparison | None:
                 return compare_property(renamer, instance, known, row, after, step)
 
-            given = self._given(instance, step if instance.prop.wants_step else None)
+            given = ids_in_arguments(instance, self.classes.of)
+            given += ids_in_arguments(step, self.classes.of) if step and instance.prop.wants_step else ()
             failing, extra_reads = self._compare(instance.prop, given, both, known, compare, self._samples.always)
-        if failing:
-            return frozenset(each.hint for each, _ in failing), extra_reads
-        return frozenset(), extra_reads
+        return frozenset(each.hint for each, _ in failing), extra_reads
 
 
 @contextmanager
