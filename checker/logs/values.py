@@ -15,9 +15,8 @@ from typing import Any
 import attrs
 
 from clusterproof.containers import Table
-from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.instances import text_of
-from clusterproof.runtime.records import is_named_tuple
+from clusterproof.runtime.records import alternatives, is_named_tuple
 from clusterproof.state_class import is_state_class
 from clusterproof.values import Timer
 

@@ -15,10 +15,9 @@ from clusterproof.processes.labels import DONE
 from clusterproof.processes.live_variables import LiveVariables, assigned_in
 from clusterproof.processes.source import Source
 from clusterproof.processes.syntax import Block, blocks_of, generated, has
-from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import FUNCTIONS_AND_ITERATORS
-from clusterproof.runtime.records import SIMPLE, everything_in, types_in
+from clusterproof.runtime.records import SIMPLE, alternatives, everything_in, types_in
 from clusterproof.state_class import View, is_state_class, node_of, state
 from clusterproof.values import HeldSerial, Serial, Timer
 

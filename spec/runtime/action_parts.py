@@ -7,7 +7,6 @@ options has no side effect, which every evaluation checks.
 
 from __future__ import annotations
 
-import dis
 from collections.abc import Callable, Iterable, Iterator
 from enum import Enum
 from functools import lru_cache
@@ -16,6 +15,7 @@ from types import CodeType, FunctionType, GeneratorType
 from typing import Any, NamedTuple
 
 from clusterproof.runtime.records import parts_of
+from clusterproof.runtime.rewriting import closure_of, instructions_in
 from clusterproof.state_class import View
 
 _STORES = {"STORE_DEREF", "STORE_GLOBAL", "STORE_NAME", "STORE_ATTR", "STORE_SUBSCR"}
@@ -74,8 +74,7 @@ def member_iterator_of(options: Iterable[Any]) -> MemberIterator | None:
 
 def uses_fixed_values(function: Any) -> bool:
     """Whether a function stores nothing, and its closure holds only immutable values."""
-    around = [cell.cell_contents for cell in function.__closure__ or () if cell != type(cell)()]
-    return not _remembers(function.__code__) and all(map(_is_fixed, around))
+    return not _remembers(function.__code__) and all(map(_is_fixed, closure_of(function).values()))
 
 
 def _is_fixed(value: Any) -> bool:
@@ -92,5 +91,4 @@ def _is_fixed(value: Any) -> bool:
 @lru_cache(maxsize=4096)
 def _remembers(code: CodeType) -> bool:
     """Whether code stores anything outside its locals, and so might treat a member differently after others."""
-    inner = (each for each in code.co_consts if isinstance(each, CodeType))
-    return any(each.opname in _STORES for each in dis.get_instructions(code)) or any(map(_remembers, inner))
+    return any(each.opname in _STORES for each in instructions_in(code))

@@ -19,7 +19,7 @@ from attrs import field
 
 from clusterproof.action_functions import choose, require
 from clusterproof.data_classes import define, frozen
-from clusterproof.runtime.rewriting import compiled_like, definition, instructions_in, names_in, outer_names
+from clusterproof.runtime.rewriting import codes_in, compiled_like, definition, instructions_in, names_in, outer_names
 from clusterproof.runtime.set_orders import showing_order
 from clusterproof.runtime.user_code import user_functions
 
@@ -263,8 +263,7 @@ def _constant(node: ast.expr, function: FunctionType) -> Any:
 
 
 def _is_variable(name: str, code: CodeType) -> bool:
-    inner = (each for each in code.co_consts if isinstance(each, CodeType))
-    return name in (*code.co_varnames, *code.co_cellvars) or any(_is_variable(name, each) for each in inner)
+    return any(name in (*each.co_varnames, *each.co_cellvars) for each in codes_in(code))
 
 
 # ---------------------------------------------------------------- syntax trees

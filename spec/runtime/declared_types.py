@@ -8,7 +8,7 @@ from __future__ import annotations
 import enum
 import types
 import typing
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Any, Literal
 
 from attrs import Factory
@@ -16,7 +16,7 @@ from attrs import Factory
 from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.runtime.plain_values import plain_identity, token_of
-from clusterproof.runtime.records import hints_of_fields, is_named_tuple
+from clusterproof.runtime.records import alternatives, hints_of_fields, is_named_tuple
 from clusterproof.state_class import is_state_class
 
 _NUMERIC = {float: (float, int), complex: (complex, float, int)}
@@ -44,9 +44,7 @@ class DeclaredTypes:
         return list(self._warnings.values())
 
     def check(self, slot: int, path: str, value: Any, where: str) -> None:
-        """Add a warning if a value does not fit its slot. where: the line that assigned it."""
-        if self._members_fit(slot, value):
-            return
+        """Add a warning for a value that does not fit its slot. where: the line that assigned it."""
         for inner, part, hint in _misfits(value, self.hints.get(slot, Any), ""):
             warning = f"{where}: {path} gets {part!r}{f' in {inner}' if inner else ''}, outside its type {_text(hint)}"
             self._warnings.setdefault((where, _text(hint)), warning)
@@ -78,21 +76,6 @@ class DeclaredTypes:
                 return False
             fitting.update(identity[1:])
         return True
-
-
-def alternatives(hint: Any) -> Iterator[Any]:
-    """The types that a union consists of, without NewType and Annotated."""
-    if isinstance(hint, typing.NewType):
-        yield from alternatives(hint.__supertype__)
-    elif type(hint).__name__ == "TypeAliasType":  # `type Phase = ...`, from Python 3.12 on
-        yield from alternatives(hint.__value__)
-    elif typing.get_origin(hint) is typing.Annotated:
-        yield from alternatives(typing.get_args(hint)[0])
-    elif typing.get_origin(hint) in (typing.Union, types.UnionType):
-        for each in typing.get_args(hint):
-            yield from alternatives(each)
-    else:
-        yield type(None) if hint is None else hint
 
 
 def _misfits(value: Any, hint: Any, field: str) -> list[tuple[str, Any, Any]]:

@@ -23,7 +23,7 @@ from types import FunctionType, MethodType, ModuleType
 from typing import Any, TypeVar
 
 from clusterproof.data_classes import frozen
-from clusterproof.runtime.rewriting import source_of
+from clusterproof.runtime.rewriting import outer_names, source_of
 from clusterproof.state_class import is_state_class
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -175,9 +175,7 @@ def _tree(function: FunctionType) -> ast.AST:
 
 def _outer_objects(function: FunctionType, tree: ast.AST) -> dict[str, Any]:
     """The objects behind the names that are not local variables. A local import counts if its module is loaded."""
-    closure = zip(function.__code__.co_freevars, function.__closure__ or (), strict=False)
-    known = {**vars(builtins), **function.__globals__}
-    known |= {name: cell.cell_contents for name, cell in closure if cell != type(cell)()}
+    known = {**vars(builtins), **outer_names(function)}
     for name in _own_names(tree):
         known.pop(name, None)
     parameters = inspect.signature(function).parameters.values()  # all calls share a default such as `seen=[]`

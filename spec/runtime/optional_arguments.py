@@ -16,8 +16,7 @@ from typing import Any
 
 from clusterproof import containers
 from clusterproof.containers import Map
-from clusterproof.runtime.declared_types import alternatives
-from clusterproof.runtime.records import hints_of_fields, is_named_tuple, types_in
+from clusterproof.runtime.records import alternatives, hints_of_fields, is_named_tuple, types_in
 from clusterproof.state_class import is_state_class
 
 _FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda)

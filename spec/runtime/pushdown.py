@@ -41,21 +41,11 @@ def among(members: Any, condition: Callable[[Any], object]) -> Any:
 class _Pushdown(ast.NodeTransformer):
     """Passes the conditions of comprehensions to what they iterate over."""
 
-    def visit_GeneratorExp(self, node: ast.GeneratorExp) -> ast.AST:
-        """`(... for m in SET if CONDITION)`."""
-        return self._with_conditions(node, node.generators)
-
-    def visit_ListComp(self, node: ast.ListComp) -> ast.AST:
-        """`[... for m in SET if CONDITION]`."""
-        return self._with_conditions(node, node.generators)
-
-    def visit_SetComp(self, node: ast.SetComp) -> ast.AST:
-        """`{... for m in SET if CONDITION}`."""
-        return self._with_conditions(node, node.generators)
-
-    def visit_DictComp(self, node: ast.DictComp) -> ast.AST:
-        """`{...: ... for m in SET if CONDITION}`."""
-        return self._with_conditions(node, node.generators)
+    def visit(self, node: ast.AST) -> Any:
+        """`(... for m in SET if CONDITION)`, also for a list, a set or a dict."""
+        if isinstance(node, (ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)):
+            return self._with_conditions(node, node.generators)
+        return super().visit(node)
 
     def visit_Call(self, node: ast.Call) -> ast.AST:
         """`any(CONDITION for m in SET)`, and `all(not CONDITION for m in SET)`."""

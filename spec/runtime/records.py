@@ -184,6 +184,21 @@ def types_in(hint: Any) -> Iterator[Any]:
             pending += reversed(hints_of_fields(part).values())
 
 
+def alternatives(hint: Any) -> Iterator[Any]:
+    """The types that a union consists of, without NewType and Annotated."""
+    if isinstance(hint, typing.NewType):
+        yield from alternatives(hint.__supertype__)
+    elif type(hint).__name__ == "TypeAliasType":  # `type Phase = ...`, from Python 3.12 on
+        yield from alternatives(hint.__value__)
+    elif typing.get_origin(hint) is typing.Annotated:
+        yield from alternatives(typing.get_args(hint)[0])
+    elif typing.get_origin(hint) in (typing.Union, UnionType):
+        for each in typing.get_args(hint):
+            yield from alternatives(each)
+    else:
+        yield type(None) if hint is None else hint
+
+
 def refuse_lookalikes(hint: Any, path: str) -> None:
     """Raise SpecError if a field can hold NamedTuples of two types that may be equal: one would hide the other."""
     found = dict.fromkeys(part for part in types_in(hint) if is_named_tuple(part))
@@ -204,17 +219,13 @@ def _may_be_equal(one: Any, other: Any) -> bool:
 
 def _alternatives(hint: Any) -> Iterator[tuple[str, Any]]:
     """The alternatives of a type: ("value", v) for Literals and members of Enums, else ("type", t)."""
-    while isinstance(hint, typing.NewType):
-        hint = hint.__supertype__
-    if typing.get_origin(hint) is typing.Literal:
-        yield from (("value", each) for each in typing.get_args(hint))
-    elif isinstance(hint, type) and issubclass(hint, enum.Enum):
-        yield from (("value", each) for each in hint)
-    elif typing.get_origin(hint) in (typing.Union, type(int | str)):
-        for each in typing.get_args(hint):
-            yield from _alternatives(each)
-    else:
-        yield "type", hint
+    for one in alternatives(hint):
+        if typing.get_origin(one) is typing.Literal:
+            yield from (("value", each) for each in typing.get_args(one))
+        elif isinstance(one, type) and issubclass(one, enum.Enum):
+            yield from (("value", each) for each in one)
+        else:
+            yield "type", one
 
 
 def _may_equal(one: tuple[str, Any], other: tuple[str, Any]) -> bool:

@@ -101,26 +101,33 @@ def _operations(code: CodeType) -> list[tuple[str, object]]:
     return [(each.opname.replace("LOAD_METHOD", "LOAD_ATTR"), argument(each)) for each in kept]
 
 
+def closure_of(function: FunctionType) -> dict[str, Any]:
+    """The closure variables of a function that have a value, by name."""
+    cells = zip(function.__code__.co_freevars, function.__closure__ or (), strict=True)
+    return {name: cell.cell_contents for name, cell in cells if cell != CellType()}
+
+
 def outer_names(function: FunctionType) -> Mapping[str, Any]:
     """The globals and closure variables of a function, by name."""
-    closure = zip(function.__code__.co_freevars, function.__closure__ or (), strict=True)
-    return {**function.__globals__, **{name: cell.cell_contents for name, cell in closure if cell != type(cell)()}}
+    return {**function.__globals__, **closure_of(function)}
+
+
+def codes_in(code: CodeType) -> Iterator[CodeType]:
+    """The code of a function, and then that of the functions and comprehensions in it."""
+    yield code
+    for inner in code.co_consts:
+        if isinstance(inner, CodeType):
+            yield from codes_in(inner)
 
 
 def names_in(code: CodeType) -> Iterator[str]:
     """The names that a function uses from outside, also in its comprehensions."""
-    yield from code.co_names
-    for inner in code.co_consts:
-        if isinstance(inner, CodeType):
-            yield from names_in(inner)
+    return (name for each in codes_in(code) for name in each.co_names)
 
 
 def instructions_in(code: CodeType) -> Iterator[dis.Instruction]:
     """The instructions of a function, and then those of the functions and comprehensions in it."""
-    yield from dis.get_instructions(code)
-    for inner in code.co_consts:
-        if isinstance(inner, CodeType):
-            yield from instructions_in(inner)
+    return (instruction for each in codes_in(code) for instruction in dis.get_instructions(each))
 
 
 def _is_of(value: Any, module: str) -> bool:

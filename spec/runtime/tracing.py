@@ -10,12 +10,12 @@ import copyreg
 import gc
 import sys
 import weakref
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any, TypeVar
 
 from clusterproof.runtime.records import SIMPLE, everything_in
-from clusterproof.runtime.rewriting import names_in
+from clusterproof.runtime.rewriting import codes_in, names_in
 from clusterproof.runtime.user_code import is_generated, is_own_module, user_functions, visible_to
 
 T = TypeVar("T")
@@ -53,7 +53,7 @@ class Tracer:
     """
 
     def __init__(self, function: Any, *, watches_lines: bool, stored: StoredCode | None = None) -> None:
-        codes = [code for each in user_functions([function]) for code in _codes_in(each.__code__)]
+        codes = [code for each in user_functions([function]) for code in codes_in(each.__code__)]
         self.unreached = {line for code in codes for line in _lines_of(code)} if watches_lines else set()
         """The file and number of each line that has not run yet."""
         self.has_met_unknown = False
@@ -75,7 +75,7 @@ class Tracer:
 
     def allow(self, code: CodeType) -> None:
         """Count some code as known, such as that of a statement."""
-        self._known.update(map(_place, _codes_in(code)))
+        self._known.update(map(_place, codes_in(code)))
 
     def include(self, values: Iterable[Any]) -> None:
         """Follow the references of some objects that the function gets, until one leads to unknown code."""
@@ -158,10 +158,3 @@ def _lines_of(code: CodeType) -> set[tuple[str, int]]:
 
 def _place(code: CodeType) -> tuple[str, int, str]:
     return code.co_filename, code.co_firstlineno, code.co_name
-
-
-def _codes_in(code: CodeType) -> Iterator[CodeType]:
-    yield code
-    for inner in code.co_consts:
-        if isinstance(inner, CodeType):
-            yield from _codes_in(inner)

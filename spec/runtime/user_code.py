@@ -17,7 +17,7 @@ from typing import Any
 
 from clusterproof.runtime.external_inputs import BUILT_IN, is_built_in
 from clusterproof.runtime.records import SIMPLE
-from clusterproof.runtime.rewriting import compiled_like, definition, names_in
+from clusterproof.runtime.rewriting import closure_of, compiled_like, definition, names_in
 
 _PROBE = "\0the probe"
 """Stands for the probe in a syntax tree, which can hold only plain constants."""
@@ -95,7 +95,7 @@ def _named_by(value: Any, package: str) -> Iterable[Any]:
     if isinstance(value, FunctionType) and _is_own(value, package):
         return _used_by(value)
     if isinstance(value, FunctionType) and not f"{value.__module__}.".startswith(BUILT_IN) and not is_of_library(value):
-        return _closure(value)  # it wraps a function of the user, and has taken its name
+        return closure_of(value).values()  # it wraps a function of the user, and has taken its name
     if isinstance(value, type):
         return [*value.__bases__, *vars(value).values(), _hints(value)] if _is_own(value, package) else ()
     cls = type(value)
@@ -116,17 +116,13 @@ def _used_by(function: FunctionType) -> list[Any]:
     """The globals, closure variables, defaults and types of a function, and the attributes that it may ask them for."""
     names = set(names_in(function.__code__))
     found = [*map(visible_to(function).get, sorted(names))]
-    found += _closure(function)
+    found += closure_of(function).values()
     owners: list[Any] = []
     for each in found:  # it grows, as for `datetime.datetime.now`
         if isinstance(each, (ModuleType, type)) and each not in owners:
             owners.append(each)
             found += [getattr(each, name, None) for name in sorted(names) if name in vars(each)]
     return [*found, function.__defaults__, function.__kwdefaults__, _hints(function)]
-
-
-def _closure(function: FunctionType) -> list[Any]:
-    return [cell.cell_contents for cell in function.__closure__ or () if cell != type(cell)()]
 
 
 @lru_cache(maxsize=4096)

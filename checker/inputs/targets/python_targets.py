@@ -25,8 +25,8 @@ from clusterproof.checker.inputs.targets.unused import unused_definitions
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.components import Action
 from clusterproof.errors import SpecError, UserCodeError
-from clusterproof.runtime.declared_types import alternatives
 from clusterproof.runtime.instances import text_of
+from clusterproof.runtime.records import alternatives
 from clusterproof.system import System
 from clusterproof.wording import dashed
 

@@ -7,14 +7,13 @@ claims, the search has to visit all states to know them.
 from __future__ import annotations
 
 import ast
-import inspect
-import textwrap
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from functools import lru_cache
 from types import CodeType
 from typing import Any
 
 from clusterproof.claims import Property, claim
+from clusterproof.runtime.rewriting import parsed
 
 MAY_CLAIM_MORE = "its claims came true, but other states may make more; yield them without `if`, with constant texts"
 """The reason why a `reachable` property is not proved before all states are known."""
@@ -29,18 +28,12 @@ def may_claim_more(prop: Property[Any], made: int) -> bool:
 
 
 @lru_cache(maxsize=4096)
-def fixed_claims_of(function: Callable[..., Any]) -> int | None:
+def fixed_claims_of(function: Any) -> int | None:
     """The number of claims of a function that yields each once, under no condition, and with a constant text.
 
     None for others, also if there is no source code, or it does this in another way than the documentation shows.
     """
-    code = getattr(function, "__code__", None)
-    if not isinstance(code, CodeType):
-        return None
-    try:
-        (written,) = ast.parse(textwrap.dedent(inspect.getsource(code))).body
-    except (OSError, SyntaxError, ValueError):
-        return None
+    written = parsed(function) if isinstance(getattr(function, "__code__", None), CodeType) else None
     if not isinstance(written, ast.FunctionDef):
         return None
     yields = [each for each in written.body if _is_fixed_claim(each, function.__globals__)]

@@ -5,10 +5,10 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Callable, Iterable
-from types import CodeType, FunctionType
+from types import FunctionType
 from typing import Any
 
-from clusterproof.runtime.rewriting import source_of
+from clusterproof.runtime.rewriting import codes_in, source_of
 
 
 def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
@@ -22,16 +22,9 @@ def marks_named_by(functions: Iterable[Callable[..., Any]]) -> list[str]:
             continue
         known.add(function)
         pending += [function.__globals__.get(name) for name in function.__code__.co_names]
-        if not _mentions(function.__code__, "cover"):
+        if not any("cover" in (*c.co_names, *c.co_varnames, *c.co_freevars) for c in codes_in(function.__code__)):
             continue  # reading the source is slow
         with contextlib.suppress(OSError, TypeError):
             source = source_of(function)
             marks |= dict.fromkeys(re.findall(r"""\bcover\(\s*["']([^"']+)["']\s*\)""", source))
     return sorted(marks)
-
-
-def _mentions(code: CodeType, name: str) -> bool:
-    """Whether a function, or one inside it, uses this name."""
-    inner = (each for each in code.co_consts if isinstance(each, CodeType))
-    used = (*code.co_names, *code.co_varnames, *code.co_freevars)
-    return name in used or any(_mentions(each, name) for each in inner)

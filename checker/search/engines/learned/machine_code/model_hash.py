@@ -17,7 +17,7 @@ import attrs
 
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
-from clusterproof.runtime.rewriting import names_in
+from clusterproof.runtime.rewriting import closure_of, names_in
 
 LIBRARIES = frozenset(sys.stdlib_module_names) | {"attr", "attrs", "clusterproof.checker", "numpy"}
 """Packages whose versions are not part of a model."""
@@ -136,11 +136,7 @@ def named_by(function: FunctionType) -> Iterator[Any]:
     """The defaults of a function, the contents of its closure, and the globals that it uses."""
     yield from function.__defaults__ or ()
     yield from (function.__kwdefaults__ or {}).values()
-    for cell in function.__closure__ or ():
-        try:
-            yield cell.cell_contents
-        except ValueError:  # not filled yet
-            continue
+    yield from closure_of(function).values()
     names = sorted(set(names_in(function.__code__)))
     for name in names:
         item = function.__globals__.get(name)

@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from functools import lru_cache
-from types import CodeType, FunctionType
+from types import FunctionType
 from typing import Any
 
 from clusterproof.checker.search.engines.learned.machine_code.model_hash import named_by
+from clusterproof.runtime.rewriting import codes_in
 
 
 @lru_cache(maxsize=4096)
 def texts_in(function: Callable[..., Any]) -> frozenset[str]:
     """The string constants of a function, and of all functions and constants that it refers to."""
     found: set[str] = set()
-    left, seen = [getattr(function, "__wrapped__", function)], set[int]()
+    left, seen = list[Any]([getattr(function, "__wrapped__", function)]), set[int]()
     while left:
         value = left.pop()
         if isinstance(value, str):
@@ -23,10 +24,5 @@ def texts_in(function: Callable[..., Any]) -> frozenset[str]:
             left += value
         elif isinstance(value, FunctionType) and id(value) not in seen:
             seen.add(id(value))
-            left += (*_constants(value.__code__), *named_by(value))
+            left += (*(each.co_consts for each in codes_in(value.__code__)), *named_by(value))
     return frozenset(found)
-
-
-def _constants(code: CodeType) -> Iterator[Any]:
-    for each in code.co_consts:
-        yield from _constants(each) if isinstance(each, CodeType) else (each,)
