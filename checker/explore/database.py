@@ -35,6 +35,12 @@ class StoredCounterexample:
     stem: int
     """The number of steps before the loop; without a loop, the number of all steps."""
 
+    @classmethod
+    def of(cls, example: Counterexample, settings: Mapping[str, str], start: int) -> StoredCounterexample:
+        """The stored form of a counterexample."""
+        steps = tuple((str(instance), label) for instance, label in example.path.steps)
+        return cls(settings=settings, start=start, says=example.says, steps=steps, stem=len(stem_of(example)))
+
     def to_bytes(self) -> bytes:
         """The entry for the database."""
         fields = [VERSION, dict(self.settings), self.start, self.says, [list(step) for step in self.steps], self.stem]
@@ -67,13 +73,11 @@ class StoredCounterexample:
 class CounterexampleStore:
     """The entries of the database for one system."""
 
-    database: ExampleDatabase | None
+    database: ExampleDatabase
     system: str
 
     def recall(self, property_name: str, object_name: str) -> Iterator[tuple[bytes, StoredCounterexample]]:
         """The stored counterexamples for a property and object, in a fixed order. Unreadable ones are deleted."""
-        if self.database is None:
-            return
         key = self._key(property_name, object_name)
         for data in sorted(self.database.fetch(key)):
             stored = StoredCounterexample.from_bytes(data)
@@ -82,26 +86,15 @@ class CounterexampleStore:
             else:
                 yield data, stored
 
-    def keep(self, example: Counterexample, settings: Mapping[str, str], start: int) -> bytes | None:
-        """Store a counterexample. Returns its stored form, None if it is not stored."""
-        if self.database is not None:
-            stored = StoredCounterexample(
-                settings=settings,
-                start=start,
-                says=example.says,
-                steps=tuple((str(instance), label) for instance, label in example.path.steps),
-                stem=len(stem_of(example)),
-            )
-            key = self._key(example.instance.prop.name, example.instance.object_name)
-            data = stored.to_bytes()
-            self.database.save(key, data)
-            return data
-        return None
+    def keep(self, example: Counterexample, settings: Mapping[str, str], start: int) -> bytes:
+        """Store a counterexample, and return its stored form."""
+        data = StoredCounterexample.of(example, settings, start).to_bytes()
+        self.database.save(self._key(*example.instance.key), data)
+        return data
 
     def forget(self, property_name: str, object_name: str, data: bytes) -> None:
         """Delete an entry."""
-        if self.database is not None:
-            self.database.delete(self._key(property_name, object_name), data)
+        self.database.delete(self._key(property_name, object_name), data)
 
     def _key(self, property_name: str, object_name: str) -> bytes:
         return f"clusterproof\0{self.system}\0{property_name}\0{object_name}".encode()

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from clusterproof.checker.explore import results
 from clusterproof.checker.explore.database import StoredCounterexample
 from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding
 from clusterproof.checker.search.replay.replay import ReplayError, steps_named
-from clusterproof.checker.search.shared.answers import located
+from clusterproof.checker.search.shared.answers import Counterexample, located
+from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.candidates import path_until_error, try_steps
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import PropertyInstance
@@ -21,13 +21,13 @@ def replay_stored(exploration: Exploration) -> int:
     tried = 0
     scopes = exploration.scopes
     for instance in exploration.context(0).property_instances:
-        for data, stored in exploration.store.recall(instance.prop.name, instance.object_name):
+        for data, stored in exploration.store.recall(*instance.key):
             tried += 1
             own = [n for n, each in enumerate(scopes) if dict(each.settings) == dict(stored.settings)]
             outcomes = [_still_violates(exploration, stored, scope, instance) for scope in own or range(len(scopes))]
             kept = any(finding.kept == data for finding in exploration.findings.all())
             if own and None not in outcomes and not kept:  # fixed, or a better one is known now
-                exploration.store.forget(instance.prop.name, instance.object_name, data)
+                exploration.store.forget(*instance.key, data)
     return tried
 
 
@@ -43,15 +43,13 @@ def _still_violates(
         steps = steps_named(context.compiled, stored.steps)
     except ReplayError:
         return None
-    named = [
-        a
-        for a in context.property_instances
-        if (a.prop.name, a.object_name) == (instance.prop.name, instance.object_name)
-    ]
+    named = [each for each in context.property_instances if each.key == instance.key]
+    loop_from = stored.stem if stored.stem < len(steps) else None
     own_start = context.starts[stored.start : stored.start + 1]
     for start in [*own_start, *context.starts[:MAX_STARTS]]:  # the stored number may be out of date
+        path = Path(steps=tuple(steps), rows=(start,))  # its other rows are not known yet
         for there in named:
-            example = results.from_stored(there, stored, start, steps)
+            example = Counterexample(instance=there, says=stored.says, path=path, loop_from=loop_from)
             try:
                 found = try_steps(context, example, steps[: stored.stem])
             except (UserCodeError, ImpureError) as error:

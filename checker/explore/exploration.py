@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import secrets
-import time
 from collections.abc import Callable, Sequence
 from contextlib import closing
 from typing import NoReturn
 
 from attrs import field
-from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.explore.database import CounterexampleStore
 from clusterproof.checker.explore.findings import Finding, Findings, key_of
@@ -20,7 +18,8 @@ from clusterproof.checker.explore.stop import StopConditions, StopExploration
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.explore.workers import Workers
 from clusterproof.checker.results.stop_reason import USER_ERROR, StoppedBy, StopReason, stopped_by
-from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.checker.search.shared.search_options import Progress, SearchOptions
+from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
@@ -40,11 +39,7 @@ class Exploration:
     profile: Profile
     chosen: list[str] | None
     """The names of the properties to check; None for all."""
-    max_states: int | None
-    max_bytes: int | None = None
-    database: ExampleDatabase | None
-    stop_at_first: bool
-    stops_after_finding: bool = True
+    stop: StopConditions
     show: int
     progress: Callable[[Progress], None] | None
     workers: int = 1
@@ -63,24 +58,15 @@ class Exploration:
     error: str = field(init=False, default="")
     """The exception of an action, with the steps before it."""
     walking_seconds: float = field(init=False, default=0.0)
-    stop: StopConditions = field(init=False)
     store: CounterexampleStore = field(init=False)
     _contexts: ScopeContexts = field(init=False)
-    _reported: tuple[float, int] = field(init=False, default=(0.0, 0))
+    _watchdog: Watchdog = field(init=False)
+    """It only reports the progress."""
 
     def __attrs_post_init__(self) -> None:
         seed = self.profile.seed
         self.seed = secrets.randbelow(2**32) if seed is None else seed
         self._contexts = ScopeContexts(self.scopes, self.chosen)
-        self.stop = StopConditions(
-            profile=self.profile,
-            max_states=self.max_states,
-            max_bytes=self.max_bytes,
-            stop_at_first=self.stop_at_first,
-            stops_after_finding=self.stops_after_finding,
-            scopes=len(self.scopes),
-        )
-        self._reported = self.stop.started, 0
 
     def context(self, scope: int) -> WalkContext:
         """The context of a scope, which counts as used from now on."""
@@ -97,6 +83,7 @@ class Exploration:
 
     def search(self) -> None:
         """Add up the reports of walks until there is a reason to end."""
+        self._watchdog = Watchdog(SearchOptions(progress=self.progress), [], self.stop.started)
         self.cut = self._reason_to_end()
         if self.cut:
             return
@@ -165,25 +152,10 @@ class Exploration:
 
     # ---------------------------------------------------------------- when to end
     def _reason_to_end(self) -> StopReason | None:
-        self._report()
-        return self.stop.reason(self.seen, nothing_is_left=self.findings.nothing_is_left)
+        self._watchdog.report(states=(seen := self.seen), depth=self.profile.steps)
+        return self.stop.reason(seen, nothing_is_left=self.findings.nothing_is_left)
 
     @property
     def seen(self) -> int:
         """The number of different states."""
         return sum(tally.seen for tally in self.tallies.values())
-
-    def _report(self) -> None:
-        now = time.monotonic()
-        before, states = self._reported
-        if self.progress is not None and now - before >= 0.5:
-            self._reported = now, self.seen
-            self.progress(
-                Progress(
-                    states=self.seen,
-                    rate=(self.seen - states) / (now - before),
-                    frontier=0,
-                    depth=self.profile.steps,
-                    elapsed_seconds=now - self.stop.started,
-                )
-            )

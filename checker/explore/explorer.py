@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 import attrs
-from hypothesis.database import ExampleDatabase
+from hypothesis.database import ExampleDatabase, InMemoryExampleDatabase
 
 from clusterproof.checker.explore import results
 from clusterproof.checker.explore.database import CounterexampleStore
@@ -16,7 +16,7 @@ from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.profiles import PROFILES, Profile
 from clusterproof.checker.explore.scopes import ScopeChoice
 from clusterproof.checker.explore.shrinking import shrink_findings
-from clusterproof.checker.explore.stop import StopExploration
+from clusterproof.checker.explore.stop import StopConditions, StopExploration
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.search.shared.search_options import Progress
@@ -84,29 +84,27 @@ def explore_scopes(
         steps=steps or given_bounds.depth or chosen.steps,
         seed=chosen.seed if seed is None else seed,
     )
-    exploration = Exploration(
-        scopes=scopes,
+    stop = StopConditions(
         profile=chosen,
-        chosen=None if properties is None else list(properties),
-        max_states=given_bounds.states,
-        max_bytes=given_bounds.memory_bytes,
-        database=database,
+        bounds=given_bounds,
         stop_at_first=stop_at_first,
         stops_after_finding=stops_after_finding,
-        show=show,
-        workers=workers,
-        progress=progress,
+        scopes=len(scopes),
     )
-    _run(exploration)
+    names = None if properties is None else list(properties)
+    exploration = Exploration(
+        scopes=scopes, profile=chosen, chosen=names, stop=stop, show=show, workers=workers, progress=progress
+    )
+    _run(exploration, InMemoryExampleDatabase() if database is None else database)
     return results.result_of(exploration, profile_name=name)
 
 
-def _run(exploration: Exploration) -> None:
+def _run(exploration: Exploration, database: ExampleDatabase) -> None:
     """Try stored counterexamples, search, and shrink. One Ctrl-C ends the search, and another the shrinking."""
     first, stop = exploration.context(0), exploration.stop
     exploration.prepare_walks()
     stop.started = time.monotonic()  # the time to build a large system, or to compile the walk, does not count
-    exploration.store = CounterexampleStore(exploration.database, first.compiled.system.name)
+    exploration.store = CounterexampleStore(database, first.compiled.system.name)
     with deferred_interrupts() as stop.interrupted:
         walking = time.monotonic()
         try:

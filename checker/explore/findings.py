@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from attrs import field
 
 from clusterproof.checker.search.shared.answers import Counterexample
-from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.monitor import PropertyStatus
 from clusterproof.data_classes import define
@@ -51,8 +50,6 @@ class Findings:
             key = key_of(status.instance)
             self._statuses.setdefault(key, []).append(status)
             status.broken.update(self._found.get(key, {}))
-            if status.instance.prop is NO_DEADLOCK:
-                status.claims.add(NO_DEADLOCK_CLAIM)
 
     def note_claims(self, scope: int, number: int, claims: Iterable[str]) -> None:
         """Add claims that a property of a scope has made."""

@@ -13,7 +13,6 @@ from clusterproof.checker.check.assumptions import assumptions_of, declared_mark
 from clusterproof.checker.check.mistakes import likely_mistakes
 from clusterproof.checker.check.obligations import Obligations, unchecked_warnings
 from clusterproof.checker.check.selection import result_for, with_traces
-from clusterproof.checker.explore.database import StoredCounterexample
 from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, Key, key_of
 from clusterproof.checker.explore.tally import Tally
@@ -25,13 +24,9 @@ from clusterproof.checker.results.stop_reason import StopReason, quoting
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.building import build_run
-from clusterproof.checker.search.replay.replay import ReplayError, steps_named
-from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
-from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.answers import EngineAnswer
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE, may_claim_more
 from clusterproof.checker.search.shared.memory import peak_mib
-from clusterproof.checker.search.walks.candidates import stem_of, try_steps
-from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.monitor import PropertyStatus
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import PropertyInstance
@@ -212,44 +207,3 @@ def _diverse(exploration: Exploration) -> list[Trace]:
 
 def _jaccard_distance(one: set[tuple[str, str]], other: set[tuple[str, str]]) -> float:
     return len(one ^ other) / max(len(one | other), 1)
-
-
-# ---------------------------------------------------------------- counterexamples from elsewhere
-
-
-def from_stored(
-    instance: PropertyInstance, stored: StoredCounterexample, start: str, steps: Sequence[StepName]
-) -> Counterexample:
-    """A stored counterexample, with only its first row; it has not been replayed yet."""
-    looped = stored.stem < len(steps)
-    return Counterexample(
-        instance=instance,
-        says=stored.says,
-        path=Path(steps=tuple(steps), rows=(start,)),
-        loop_from=stored.stem if looped else None,
-    )
-
-
-def translated(context: WalkContext, finding: Finding) -> Counterexample | None:
-    """The same counterexample in another scope, by the names of its steps; None if it violates nothing there."""
-    known = {str(instance) for instance in context.instances}
-    example = finding.example
-    named_steps = [(str(instance), label) for instance, label in example.path.steps]
-    stem = len([name for name, _ in named_steps[: len(stem_of(example))] if name in known])
-    try:
-        steps = steps_named(context.compiled, [step for step in named_steps if step[0] in known])
-    except ReplayError:
-        return None
-    for property_instance in context.property_instances:
-        if key_of(property_instance) == key_of(example.instance):
-            for start in context.starts:
-                there = attrs.evolve(
-                    example,
-                    instance=property_instance,
-                    path=Path(steps=tuple(steps), rows=(start,)),
-                    loop_from=None if example.loop_from is None else stem,
-                )
-                found = try_steps(context, there, steps[:stem], start)
-                if found is not None:
-                    return found
-    return None

@@ -6,9 +6,14 @@ import contextlib
 import time
 from collections.abc import Sequence
 
-from clusterproof.checker.explore import results
+from attrs import evolve
+
 from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, key_of
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.walks.candidates import stem_of, try_steps
+from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.shrink import for_any_object, shrunk
 
 SECONDS_AFTER_INTERRUPT = 3.0
@@ -68,8 +73,22 @@ def _in_a_smaller_scope(exploration: Exploration, finding: Finding, deadline: fl
         if time.monotonic() > deadline:
             return
         context = exploration.context(scope)
-        smaller = results.translated(context, finding)
+        smaller = _translated(context, finding.example)
         if smaller is not None:
             finding.context, finding.scope = context, scope
             finding.example = shrunk(context, smaller, deadline)
             return
+
+
+def _translated(context: WalkContext, example: Counterexample) -> Counterexample | None:
+    """The same counterexample in another scope, by the names of its steps; None if it violates nothing there."""
+    known = {str(instance): instance for instance in context.instances}
+    steps = tuple((known[str(instance)], label) for instance, label in example.path.steps if str(instance) in known)
+    stem = sum(str(instance) in known for instance, _ in stem_of(example))
+    loop_from = None if example.loop_from is None else stem
+    for instance in (each for each in context.property_instances if key_of(each) == key_of(example.instance)):
+        for start in context.starts:
+            there = evolve(example, instance=instance, path=Path(steps=steps, rows=(start,)), loop_from=loop_from)
+            if (found := try_steps(context, there, steps[:stem])) is not None:
+                return found
+    return None

@@ -20,6 +20,7 @@ from clusterproof.checker.results.stop_reason import (
 )
 from clusterproof.checker.search.shared.memory import resident_bytes, size_text
 from clusterproof.data_classes import define
+from clusterproof.system import Bounds
 
 SHARE_OF_SHRINKING = 0.3
 """The fraction of the time that is reserved for shrinking, once something was found."""
@@ -40,9 +41,8 @@ class StopConditions:
     """The conditions that end a random search."""
 
     profile: Profile
-    max_states: int | None
-    max_bytes: int | None = None
-    """The memory limit of all processes together."""
+    bounds: Bounds
+    """Those on states and memory count here, for all processes together."""
     stop_at_first: bool
     stops_after_finding: bool = True
     """Whether a counterexample ends the search early, at once or after `MORE_SECONDS`."""
@@ -81,10 +81,10 @@ class StopConditions:
         share = 1.0 - SHARE_OF_SHRINKING if self._found_at is not None or self.expects_finding else 1.0
         if now > self.started + seconds * share:
             return seconds_bound(seconds)
-        if self.max_states is not None and seen >= self.max_states:
-            return states_bound(self.max_states)
-        if self.max_bytes is not None and resident_bytes() + self.other_bytes > self.max_bytes:
-            return memory_bound(size_text(self.max_bytes))
+        if self.bounds.states is not None and seen >= self.bounds.states:
+            return states_bound(self.bounds.states)
+        if self.bounds.memory_bytes is not None and resident_bytes() + self.other_bytes > self.bounds.memory_bytes:
+            return memory_bound(size_text(self.bounds.memory_bytes))
         if nothing_is_left:
             return ALL_DECIDED
         if self.idle_walks >= MAX_IDLE_WALKS * self.scopes:

@@ -70,7 +70,11 @@ class Watchdog:
             self.refuted_at = now if refuted else None
         elif now - self.refuted_at >= self.options.more_seconds:
             raise Cut(more_seconds_over(self.options.more_seconds), by_chance=True)
-        before, known = self._reported
+        self.report(states=states, frontier=frontier, depth=depth)
+
+    def report(self, *, states: int, frontier: int = 0, depth: int) -> None:
+        """Report the progress, if that is due."""
+        now, (before, known) = time.monotonic(), self._reported
         if self.options.progress is not None and now - before >= self.options.progress_every_seconds:
             self._reported = now, states
             rate = (states - known) / (now - before) if now > before else 0.0

@@ -44,6 +44,8 @@ class PropertyStatus:
 
     def __attrs_post_init__(self) -> None:
         self.kind = self.instance.prop.kind
+        if self.instance.prop is NO_DEADLOCK:
+            self.claims.add(NO_DEADLOCK_CLAIM)
 
     @property
     def settled(self) -> bool:
@@ -113,9 +115,6 @@ class WalkMonitor:
         self.of_states = _grouped(of_states)
         self.of_steps = _grouped([each for each in self.statuses if each.kind == "step"])
         self._wanting_step = {number for number, group in enumerate(self.of_steps) if group.wants_step}
-        for status in self.statuses:
-            if status.instance.prop is NO_DEADLOCK:
-                status.claims.add(NO_DEADLOCK_CLAIM)
 
     def open_endings(self) -> list[PropertyStatus]:
         """The liveness properties that have neither a counterexample nor an error."""

@@ -6,13 +6,14 @@ It first uses only the steps of the counterexample, then all steps.
 from __future__ import annotations
 
 import contextlib
+import sys
 import time
 from collections.abc import Iterator, Sequence
 
 from attrs import field
 
 from clusterproof.checker.search.shared.answers import Counterexample
-from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.walks.candidates import (
     depends_on_ending,
@@ -24,6 +25,7 @@ from clusterproof.checker.search.walks.candidates import (
 )
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import may_violate
+from clusterproof.checker.search.walks.visited import VisitedStates
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import Instance, Step
@@ -42,10 +44,8 @@ def shortened(context: WalkContext, example: Counterexample, deadline: float, ma
     own_instances = [context.instances[number] for number in own]
     best: Counterexample | None = None
     for instances in (own_instances, None):
-        search = _Search(context, best or example, instances, deadline, max_states)
-        steps = search.run()
-        if steps is not None:
-            found = try_steps(context, example, steps, search.began)
+        if (path := _Search(context, best or example, instances, deadline, max_states).run()) is not None:
+            found = try_steps(context, example, path.steps, path.rows[0])
             if found is not None and len(found.path.steps) < len((best or example).path.steps):
                 best = found
     return best
@@ -61,45 +61,36 @@ class _Search:
     """The instances to use; None for all."""
     deadline: float
     max_states: int
-    began: str = field(init=False, default="")
-    """The initial state of the path that was found."""
     _work: int = field(init=False, default=0)
-    _parents: dict[str, tuple[str, StepName] | None] = field(init=False, factory=dict)
+    _visited: VisitedStates = field(init=False, factory=lambda: VisitedStates(limit=sys.maxsize))
 
-    def run(self) -> list[StepName] | None:
-        """The steps of a shorter path, or None."""
-        frontier = self._starts()
-        self._parents = dict.fromkeys(frontier)
-        for row in frontier:
+    def run(self) -> Path | None:
+        """A shorter path, or None."""
+        visited, level = self._visited, range(0)
+        for row in dict.fromkeys((self.example.path.rows[0], *self.context.starts)):
+            number, _ = visited.visit(row, -1, None)
             if self._is_met(row):
-                return self._steps_to(row)
+                return visited.path(number)
         for _ in range(len(stem_of(self.example)) - 1):
-            following: list[str] = []
-            for row in frontier:
-                if time.monotonic() > self.deadline or len(self._parents) > self.max_states or self._work > MAX_WORK:
+            level = range(level.stop, len(visited.rows))
+            for number in level:
+                if time.monotonic() > self.deadline or len(visited.rows) > self.max_states or self._work > MAX_WORK:
                     return None
                 with contextlib.suppress(UserCodeError, ImpureError):  # no path continues from there
-                    last = self._expand(row, following)
-                    if last is not None:
-                        return [*self._steps_to(row), last]
-            frontier = following
+                    if (path := self._expand(number)) is not None:
+                        return path
         return None
 
-    def _expand(self, row: str, following: list[str]) -> StepName | None:
-        """Find the states after this one, up to the step that shows the violation."""
+    def _expand(self, number: int) -> Path | None:
+        """Find the states after this one, up to the step that shows the violation, and return the path with that."""
         self._work += len(self.instances or self.context.instances)
+        row = self._visited.rows[number]
         for step in self._steps(row):
             self._work += WORK_PER_STEP
             if self._is_met_by(row, step):
-                return step.instance, step.label
-            if step.row not in self._parents:
-                self._parents[step.row] = row, (step.instance, step.label)
-                following.append(step.row)
+                return self._visited.path(number).then((step.instance, step.label), step.row)
+            self._visited.visit(step.row, number, (step.instance, step.label))
         return None
-
-    def _starts(self) -> list[str]:
-        first = self.example.path.rows[0]
-        return [first, *(row for row in self.context.starts if row != first)]
 
     def _steps(self, row: str) -> Iterator[Step]:
         context = self.context
@@ -132,13 +123,5 @@ class _Search:
 
     def _is_met_by(self, row: str, step: Step) -> bool:
         if self.example.instance.prop.kind != "step":
-            return step.row not in self._parents and self._is_met(step.row)
+            return step.row not in self._visited and self._is_met(step.row)
         return is_broken_by(self.context, self.example.instance, self.example.says, row, step)
-
-    def _steps_to(self, row: str) -> list[StepName]:
-        steps: list[StepName] = []
-        while (before := self._parents[row]) is not None:
-            row = before[0]
-            steps.append(before[1])
-        self.began = row
-        return steps[::-1]

@@ -29,6 +29,9 @@ class VisitedStates:
         """An empty store with room for a gigabyte of rows of this length."""
         return cls(limit=MAX_BYTES // (BYTES_PER_STATE + len(row)))
 
+    def __contains__(self, row: str) -> bool:
+        return row in self._numbers
+
     def visit(self, row: str, before: int, taken: StepName | None) -> tuple[int, bool]:
         """Record a visit. Returns the number of the state, -1 if it is not stored, and whether it is new.
 

@@ -107,13 +107,3 @@ def test_what_cannot_be_read_is_deleted():
 
     assert len(list(memory.recall("nothing-is-lost", ""))) == 1
     assert b"garbage" not in database.data[key]
-
-
-def test_without_a_database_nothing_is_kept():
-    """Without a database, nothing is stored, and there is no error."""
-    memory = CounterexampleStore(None, "shop")
-    example = example_of(context_of(shop(nothing_is_lost)), "worker[j0].start() machine.crash()", "no job is lost")
-    memory.keep(example, {}, 0)
-    memory.forget("nothing-is-lost", "", b"")
-
-    assert list(memory.recall("nothing-is-lost", "")) == []
