@@ -7,7 +7,7 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
-from clusterproof.models.kubernetes.decisions.scheduler import may_run_on, node_rules
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on, needed_labels, node_rules
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
     STANDARD_RESOURCES,
     capacity_of,
@@ -53,9 +53,9 @@ def has_ample_capacity(manifests: api.Manifests, nodes: Nodes) -> bool:
         if repr(rules) not in usable_by_rules:
             usable_by_rules[repr(rules)] = frozenset(node.name for node in nodes if may_run_on(rules, node))
         usable = usable_by_rules[repr(rules)]
-        if _depends_on_other_pods(spec):  # such rules also refuse the nodes that lack their topologyKey
-            without_requests = attrs.evolve(spec, containers=(), init_containers=(), overhead={}, requests={})
-            usable = frozenset(node.name for node in nodes if may_run_on(without_requests, node))
+        if _depends_on_other_pods(spec):
+            needed = set() if spec.node_name else needed_labels(spec)
+            usable = frozenset(node.name for node in nodes if node.name in usable and needed <= node.labels.keys())
             constrained[usable] = constrained.get(usable, Counter()) | requests
         demands.setdefault(usable, Counter()).update({name: count * amount for name, amount in requests.items()})
         largest[usable] = largest.get(usable, Counter()) | requests

@@ -142,6 +142,12 @@ def static_feasible(pod: PodSpec, node: NodeSpec, lasting_taints: Sequence[Taint
     return None
 
 
+def needed_labels(pod: PodSpec) -> set[str]:
+    """The labels without which `static_feasible` refuses a node, whatever their values are."""
+    spread = {each.topology_key for each in hard_constraints(pod)}
+    return spread | {term.topology_key for term in pod.required_pod_affinity}
+
+
 def may_run_on(pod: PodSpec, node: NodeSpec) -> bool:
     """Whether a node could ever run a pod, which names it or is placed by the scheduler."""
     return pod.node_name == node.name or static_feasible(pod, node) is None
