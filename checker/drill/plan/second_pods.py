@@ -81,7 +81,10 @@ def may_run_twice(application: Application, workload: Workload) -> Evidence:
         return Evidence(Twice.UNWANTED, "its strategy is Recreate", is_guess=True)
     if mounts:
         return Evidence(Twice.UNKNOWN, f"it mounts {mounts}")
-    return Evidence(Twice.YES if ALL in application.may_run_twice else Twice.UNKNOWN)
+    if ALL in application.may_run_twice:
+        return Evidence(Twice.YES)
+    most = application.scalers[name].max_replicas if name in application.scalers else 1
+    return Evidence(Twice.UNKNOWN, f"its autoscaler allows {most}" * (most > 1))
 
 
 def _mounts(application: Application, workload: Workload) -> Iterator[str]:

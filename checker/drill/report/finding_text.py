@@ -91,7 +91,7 @@ class Wording:
         found += self._reach(finding)
         for cell in finding.cells[1:]:
             found += self._outage(finding, cell, self.who(finding) if finding.down or finding.guessed else "It")
-        helping = (each for each in finding.steps for cell in finding.cells if left_by(each, cell) != UNCHANGED)
+        helping = (each for each in finding.steps for cell in finding.cells if _cures(each, cell))
         cause = next((each.cause for each in helping if each.rule != GENERAL_FIX), "")
         text = " ".join(found)
         return text + f" Cause: {cause}." * (cause not in text and finding.rank is not Rank.OBVIOUS)
@@ -101,6 +101,8 @@ class Wording:
         is_namesake = self._names[row.name].rpartition("/")[2] == self.who(finding).rpartition("/")[2]
         if row.is_address or not (is_namesake or outcome.stuck):
             who = f"Its {row.sort} {self._names[row.name]}" if who == "It" else self._names[row.name]
+        elif not is_namesake:
+            who += f" (behind the {row.sort} {self._names[row.name]})" * (who != "It" and row.takes_requests)
         yield f"{outage_text(who, cell.event, outcome)}."
         if obstacle := reason_text(outcome.remedy and outcome.remedy.obstacle).rstrip("."):
             yield f"{obstacle[0].upper()}{obstacle[1:]}."
@@ -163,7 +165,8 @@ class Wording:
         who = self._workloads[fix.workload]
         if _asks_for_a_second_pod(fix):
             facts = f" ({finding.single.reason})" if finding.single and finding.single.reason else ""
-            return f"may two pods run at once{facts}? If so, add a pod. --twice {who} drills it with two."
+            step = "raise the autoscaler's minimum" if finding.row.is_at_minimum else "add a pod"
+            return f"may two pods run at once{facts}? If so, {step}. --twice {who} drills it with two."
         whose = f"in {who}, " * (who != self.who(finding) and len(finding.row.workloads) > 1)
         text = f"{question_of(fix)} If so, " * bool(question_of(fix)) + f"{whose}{fix.what_to_do}."
         left = [left_by(fix, cell) for cell in finding.cells[:1]]
@@ -217,6 +220,19 @@ class Wording:
         if values := values_to_set(fix, self._result.written):
             return yaml_text(values, "compact" if any(isinstance(e, dict | list) for e in values.values()) else "block")
         return yaml_text(fix.shown, "compact")
+
+
+def the_same(group: Sequence[Finding], others: str) -> str:
+    """The sentence on the other findings of a group, which may take down other rows than the first."""
+    reaches = {tuple(row.name for row in (*each.down, *each.guessed)) for each in group}
+    is_told = bool(group[0].down or group[0].guessed)
+    return f"{'Apart from what it takes down, the' if is_told and len(reaches) > 1 else 'The'} same holds for {others}."
+
+
+def _cures(fix: ProposedFix, cell: Cell) -> bool:
+    """Whether a fix acts on what is told of a cell. Of a rollout or drain that never ends, only that is told."""
+    left = left_by(fix, cell)
+    return left[0] < cell.outcome.badness[0] if cell.outcome.stuck else left != UNCHANGED
 
 
 def _asks_for_a_second_pod(fix: ProposedFix) -> bool:

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.report.commands import commands_for
 from clusterproof.checker.drill.report.coverage import coverage_notes, coverage_text, missing_part
-from clusterproof.checker.drill.report.finding_text import Wording, acceptance, pause_facts, pause_summary
+from clusterproof.checker.drill.report.finding_text import Wording, acceptance, pause_facts, pause_summary, the_same
 from clusterproof.checker.drill.report.findings import Finding, Rank, Ranking, joined_findings
 from clusterproof.checker.drill.report.headline import headline
 from clusterproof.checker.drill.report.legend import harmless_events, legend
@@ -210,7 +210,7 @@ class Screen:
         finding, wording, limits = group[0], self._wording, self._limits
         others = wording.others(group, with_places=self._is_full)
         earlier = [each[0] for each in self._shown[: number - 1]]
-        same = f" The same holds for {some_names(others)}." if others and not self._is_full else ""
+        same = f" {the_same(group, some_names(others))}" if others and not self._is_full else ""
         yield from self._paragraph(wording.summary(finding) + same, f"{number}. ", INDENT)
         for cell in finding.cells[:1] if number <= limits["stories"] else ():
             is_new = self._about or all(cell.event != other.event for each in earlier for other in each.cells[:1])
@@ -233,7 +233,7 @@ class Screen:
         if code := self._code("\n".join(commands)):
             yield from (*self._paragraph("To try its rollout or drain on staging:", indent=INDENT), *code)
         if others and self._is_full:
-            yield from self._paragraph(f"The same holds for {series(others)}.", indent=INDENT)
+            yield from self._paragraph(the_same(group, series(others)), indent=INDENT)
 
     def _code(self, yaml: str) -> list[str]:
         """YAML cannot be broken into lines, so the default report leaves it out if it is too wide."""

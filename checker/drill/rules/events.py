@@ -12,15 +12,20 @@ def _hit_by_two_faults(facts: Facts, name: str) -> Iterator[Note]:
     """The rows that survive each fault of an event alone, but not both. If the user names it, it has cells instead."""
     for event in (each for each in facts.events if each.name == name and not facts.choice.events):
         suspects = {full_name(each) for each in facts.cluster.site.workloads if event.suspect and event.suspect(each)}
-        for row in facts.services:
-            is_new = not any(row.outcomes[other].is_outage for other in event.compared_with)
-            if is_new and not suspects.isdisjoint(row.workloads) and row.outcomes[name].is_outage:
-                yield note_on(row.name)
+        hit = [
+            row
+            for row in facts.services
+            if row.outcomes[name].is_outage and not suspects.isdisjoint(row.workloads)
+            if not any(row.outcomes[other].is_outage for other in event.compared_with)
+        ]
+        others = len(suspects.difference(*(row.workloads for row in hit)))
+        yield from (note_on(row.name, others=others) for row in hit)
 
 
 @warning(
     "A bad release also breaks the pods that replace evicted ones",
-    "With the tag latest or none, a bad image during a cluster upgrade takes down {0}.",
+    "With the tag latest or none, a bad image during a cluster upgrade takes down {0}."
+    "[[ {others:#other workload} {others:has|have} such a tag, too.]]",
     "Pin the tag.",
 )
 def moving_tag(facts: Facts) -> Iterator[Note]:
@@ -30,7 +35,8 @@ def moving_tag(facts: Facts) -> Iterator[Note]:
 
 @warning(
     "Each restart needs the registry",
-    "{0} cannot restart without the registry (imagePullPolicy is or defaults to Always).",
+    "{0} cannot restart without the registry (imagePullPolicy is or defaults to Always)."
+    "[[ {others:#other workload} {others:has|have} that policy, too.]]",
 )
 def pull_always(facts: Facts) -> Iterator[Note]:
     """The policy is the default for the tag latest, or none."""

@@ -1,4 +1,4 @@
-"""Assumes the StorageClasses that claims name and no manifest has, where the name tells the kind of volume."""
+"""What a drill assumes about storage: the classes that no manifest has, and the volumes that are bound already."""
 
 import re
 
@@ -38,3 +38,14 @@ def with_shared_classes(manifests: api.Manifests) -> api.Manifests:
 def assumed_classes(manifests: api.Manifests) -> list[StorageClass]:
     """The classes that `with_shared_classes` has added."""
     return [each for each in manifests.storage_classes if each.source == _ASSUMED]
+
+
+def with_named_volumes_bound(manifests: api.Manifests) -> api.Manifests:
+    """Reserve each volume for the claim that names it, so that no other claim takes it.
+
+    Source: pkg/controller/volume/persistentvolume/pv_controller.go (syncUnboundClaim), which waits for no pod.
+    """
+    claims = reversed(manifests.persistent_volume_claims)  # the first of several gets it
+    naming = {each.volume_name: (each.metadata.namespace, each.metadata.name) for each in claims}
+    bound = (attrs.evolve(e, claim=e.claim or naming.get(e.metadata.name)) for e in manifests.persistent_volumes)
+    return attrs.evolve(manifests, persistent_volumes=tuple(bound))

@@ -230,3 +230,45 @@ def test_a_class_that_no_manifest_has(name: str, remedy: str | None, assumed: st
     found = drill_cells("worker-lost", app("web", pod=mounts("data")), data)
 
     assert (found.cell()["action"] or None, assumed in found.said) == (remedy, True)
+
+
+@pytest.mark.slow
+def test_a_volume_that_a_claim_names_is_not_free() -> None:
+    """A claim without a class gets a new volume, and does not take the one that another claim names."""
+    share = {"accessModes": ONE_NODE, "capacity": {"storage": "1Gi"}, "nfs": {"server": "nas", "path": "/"}}
+    named = claim("films", accessModes=ONE_NODE, storageClassName="", volumeName="nas")
+    apps = app("db", pod=mounts("data")), app("web", pod=mounts("films"))
+
+    found = drill_cells("worker-lost", *apps, disk(), named, thing("PersistentVolume", "nas", spec=share))
+
+    assert (found.cell("web")["outcome"], found.cell("db")["action"]) == ("down", "delete the Node")
+    assert "may never" not in found.said
+
+
+@pytest.mark.slow
+def test_the_cause_is_that_of_the_rollout_that_never_ends() -> None:
+    """A missing probe causes an outage in the same event, but not the Multi-Attach error."""
+    apps = (app(name, NO_PROBE, pod=mounts("data")) for name in ("db", "web"))
+
+    said = drill("rollout", *apps, disk(), options="--placements=8").said
+
+    assert ("Multi-Attach" in said, "Cause: readinessProbe" in said) == (True, False)
+
+
+@pytest.mark.slow
+def test_a_warning_counts_the_others_with_the_same_setting() -> None:
+    """A single pod is down after a crash anyway, so the warning does not name it."""
+    always = {"imagePullPolicy": "Always"}
+
+    said = drill_cells("", app("web", always, replicas=2), app("db", always), options="--workers=2 -v").said
+
+    assert "web cannot restart without the registry" in said
+    assert "1 other workload has that policy, too." in said
+
+
+@pytest.mark.slow
+def test_the_question_about_a_second_pod_knows_the_autoscaler() -> None:
+    """The step is then a higher minimum."""
+    said = drill("container-crash", app("web", requests(cpu="100m")), autoscaler(1, 6)).said
+
+    assert "may two pods run at once (its autoscaler allows 6)? If so, raise the autoscaler's minimum." in said

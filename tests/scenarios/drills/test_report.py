@@ -84,7 +84,7 @@ def test_only_equal_outages_are_one_finding() -> None:
     said = drill(CRASH, *map(app, ("a", "b", "web")), ingress(), options="--set deployment/a.startup=5m").said
 
     assert ("1. web has one pod." in said, "2. a has one pod." in said) == (True, True)
-    assert "The same holds for b." in said
+    assert "Apart from what it takes down, the same holds for b." in said
 
 
 @pytest.mark.slow
