@@ -189,7 +189,10 @@ class Run:
         )
         cut, self.time.share = self.explorations[-1].cut, 1.0
         if not is_whole:
-            self._call_unfinished(cut or (FIRST_REFUTATION if self.options.stop_at_first else ALL_DECIDED))
+            is_refuted = any(result.verdict is Verdict.REFUTED for result in results.values())
+            self._call_unfinished(
+                cut or (FIRST_REFUTATION if self.options.stop_at_first and is_refuted else ALL_DECIDED)
+            )
         unknown = [instance for instance, result in results.items() if result.verdict is Verdict.UNDETERMINED]
         if unknown and stopped_by(cut) in LIMITS and not self._stop_reason():
             from clusterproof.checker.check.audit import random_findings  # noqa: PLC0415  (most checks end in time)

@@ -172,7 +172,8 @@ def search_stepwise(
                 else:
                     results[instance] = result
                     left.remove(instance)
-        if not left or stopped_by(run.cut) in _ENDS_ALL or (stop_at_first and len(left) < len(instances)):
+        is_refuted = any(results[each].verdict is Verdict.REFUTED for each in results.keys() - left)
+        if not left or stopped_by(run.cut) in _ENDS_ALL or (stop_at_first and is_refuted):
             break
     for instance in left:
         result = results[instance]

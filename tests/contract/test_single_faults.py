@@ -244,6 +244,21 @@ def test_a_goal_that_needs_more_faults_is_not_reported_early(check, stop_at_firs
     assert (result.verdict, reported) == (Verdict.PROVED, [])
 
 
+@reachable
+def first_is_empty(s: Tanks) -> Claims:
+    """True from the start."""
+    yield claim(s.first == 0, "the first tank is empty")
+
+
+def test_a_proved_goal_is_no_refutation(check):
+    """A goal that is reached without faults does not end a check that should stop at the first refutation."""
+    result = check(stepwise(first_is_empty, first_has_room), stop_at_first=True)
+    alone = check(stepwise(first_is_empty), stop_at_first=True)
+
+    assert [each.verdict for each in result.properties] == [Verdict.PROVED, Verdict.REFUTED]
+    assert "refutation" not in alone.explorations[-1].cut
+
+
 def test_calm_executions_refute_no_goal(check):
     """The first states of a system with an obstacle say nothing about a goal that needs two faults."""
     system = attrs.evolve(stepwise(both_break), obstacle="it may fail", calm_switch=("first_broken", "one is broken"))
