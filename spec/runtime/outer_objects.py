@@ -83,9 +83,8 @@ class OuterObjects:
         self._functions = user_functions([self.function])
         self._names = sorted({name for each in self._functions for name in names_in(each.__code__)})
         written = (each.__code__ for each in self._functions if not is_generated(each.__code__))
-        self.can_be_watched = {
-            name for code in written for name in names_in(code) if name[:2] == "__"
-        } <= _PLAIN_ATTRIBUTES
+        special = {name for code in written for name in names_in(code) if name[:2] == "__" or name == "f_globals"}
+        self.can_be_watched = special <= _PLAIN_ATTRIBUTES
         named = reached_from(self.function) if self._functions else ()
         self.add([*self._functions, *(each for each in named if isinstance(each, type))])
 
@@ -120,7 +119,7 @@ class OuterObjects:
         if id(value) in _REACH_ANY:
             return None
         if isinstance(value, (ModuleType, type)):
-            if is_ordinary(value) if isinstance(value, type) else _is_own_module(value):
+            if _is_own_class(value) if isinstance(value, type) else _is_own_module(value):
                 self._watch(value, vars(value))
             bases = [each for each in value.__bases__ if not is_of_library(each)] if isinstance(value, type) else []
             return [*bases, *(vars(value)[name] for name in self._names if name in vars(value) and name[:2] != "__")]
@@ -182,6 +181,11 @@ def _differ(now: Any, first: Any) -> bool:
         return bool(now != first)
     except Exception:  # noqa: BLE001  (a new part may be anything, such as a view that is no longer valid)
         return True
+
+
+def _is_own_class(cls: type) -> bool:
+    """Whether a class is the user's. Its attributes can be assigned even if those of its objects cannot."""
+    return is_ordinary(cls) or not (is_of_library(cls) or is_built_in(cls))
 
 
 def _is_own_module(module: ModuleType) -> bool:

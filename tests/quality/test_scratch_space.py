@@ -10,14 +10,14 @@ import operator
 import string
 from collections.abc import Callable, Iterator
 from types import ModuleType, SimpleNamespace
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 import attrs
 import pytest
 from quality.test_false_statements import Counter, count_up, system_of
 from support.harness.cuts import cutting_early
 
-from clusterproof import Claims, System, always, claim
+from clusterproof import Claims, System, always, claim, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
@@ -33,6 +33,23 @@ class Scratch:
     @classmethod
     def put(cls, number: int) -> None:
         cls.number = number
+
+
+@state
+class Record:
+    """Its objects never change, but the class does."""
+
+    number: ClassVar = 0
+
+    @classmethod
+    def put(cls, number: int) -> None:
+        cls.number = number
+
+
+class Pair(NamedTuple):
+    """It gets an attribute later."""
+
+    first: int
 
 
 @attrs.define(eq=False)
@@ -210,6 +227,21 @@ def through_a_computed_name_and_a_formatter(s: Counter) -> None:
 def through_the_name_of_a_function(s: Counter) -> None:
     setattr(inside, inside("qualname"), str(s.source))
     s.target = int(inside.__qualname__)
+
+
+def through_a_frame(s: Counter) -> None:
+    (each for each in ()).gi_frame.f_globals["CELL"][0] = s.source
+    s.target = (each for each in ()).gi_frame.f_globals["CELL"][0]
+
+
+def through_a_method_of_a_state_class(s: Counter) -> None:
+    Record.put(s.source)
+    s.target = Record.number
+
+
+def through_a_named_tuple(s: Counter) -> None:
+    note(Pair, s.source)
+    s.target = Pair.number
 
 
 def through_an_array(s: Counter) -> None:
