@@ -32,4 +32,5 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
             versions[number] = versions[number].patched([patch], written[own][name].source)
     read = [each.read(each.by_key) for each in versions]
     applied = zip(inputs.applied, with_parameters(read, request), strict=True)
-    return attrs.evolve(inputs, applied=tuple(attrs.evolve(new, omitted=old.omitted) for old, new in applied))
+    kept = (attrs.evolve(new, omitted=old.omitted, secret_values=old.secret_values) for old, new in applied)
+    return attrs.evolve(inputs, applied=tuple(kept))

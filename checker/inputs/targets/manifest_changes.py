@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 MAX_LISTED = 4
@@ -16,17 +16,14 @@ Recorded = Mapping[str, Mapping[str, object]]
 """By object, the values of its fields; for text that may be secret, its hash."""
 
 
-def recorded_fields(applied: Sequence[Any], folders: Iterable[Any] = ()) -> dict[str, dict[str, object]]:
+def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
     """The fields of the objects in the manifests, for a later comparison, without the values of Secrets.
 
     applied: as in `Subject`.
-    folders: those in `Request.rendered`.
     """
-    from clusterproof.models.kubernetes.manifests.resources import Resource
     from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 
-    secrets = SecretValues({value for each in folders for value in each.secrets.values})
-    secrets.learn(Resource(each.node, "") for manifests in applied for each in manifests.written)
+    secrets = SecretValues({value for manifests in applied for value in manifests.secret_values})
     return _fields(applied, secrets.masked_object)
 
 

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
+from functools import cached_property
 from typing import Any
 
 from attrs import field
 
+from clusterproof.checker.inputs.targets.manifest_changes import Recorded, recorded_fields
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.stop_reason import (
     INTERRUPTED,
@@ -70,6 +72,11 @@ class Subject:
     def omitted(self) -> list[Any]:
         """The Omissions of its manifests."""
         return [each for manifests in self.applied for each in manifests.omitted]
+
+    @cached_property
+    def recorded_fields(self) -> Recorded:
+        """The fields of its manifests, as each of its traces has them."""
+        return recorded_fields(self.applied)
 
     @property
     def elsewhere(self) -> frozenset[str]:

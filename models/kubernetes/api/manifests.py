@@ -122,6 +122,8 @@ class Manifests:
     """The Nodes in the files, which `node_list.topology_of` reads."""
     made: Mapping[tuple[str, str, str], Maker] = field(factory=dict, repr=False, eq=False)
     """The custom object behind each workload, Service and budget of an operator, by kind, namespace and name."""
+    secret_values: frozenset[str] = field(default=frozenset(), repr=False, eq=False)
+    """The texts to mask: the values of all Secrets that were read, also of those in other namespaces."""
 
     def of_kinds(self, *kinds: str) -> Iterator[ModelledObject]:
         """The objects of some kinds, one kind after the other."""

@@ -314,5 +314,6 @@ class _Loader:
             made=self.made,
             status=self.status.status(),
             nodes=tuple(self.nodes.values()),
+            secret_values=frozenset(self.secrets.values),
         )
         return with_filled_keys(with_priorities(read))

@@ -142,11 +142,23 @@ def test_traces_have_no_values_and_can_be_replayed(capsys, monkeypatch, words):
     assert "have changed" not in "".join(capsys.readouterr())
 
 
-def test_the_explorer_masks_secrets_outside_the_checked_namespace():
-    """A trace of the explorer masks the value of a Secret that is in the folder, but not among the checked objects."""
-    write({"a.yaml": secret(PIN=MARKER), "web.yaml": with_variable(f'"{MARKER}"')})
-    options = parse(["explorer", "-f", ".", "-n", "default"])
+def saved_by_the_explorer(*words):
+    """Return the text of the trace that the explorer saves in its first state."""
+    options = parse(["explorer", *words])
     options.began = time.monotonic()
-    saved = Session(subject=start_of(options).subject, directory=Path("../out")).save((0,), None)
+    saved = Session(subject=start_of(options).subject, directory=Path("../saved")).save((0,), None)
+    return Path(saved["path"]).read_text()
 
-    assert MARKER not in Path(saved["path"]).read_text()
+
+@pytest.mark.parametrize("files", [["-f", "."], ["-f", "a.yaml", "-f", "web.yaml"]])
+def test_traces_mask_secrets_outside_the_checked_namespace(capsys, files):
+    """The value of a Secret that was read but is not checked is in no trace, and counts as no change in a replay."""
+    write({"a.yaml": secret(PIN=MARKER), "web.yaml": with_variable(f'"{MARKER}"')})
+    words = [*files, "-n", "default"]
+    small = ["--workers", "1", "--fault", "crash-container=1", "--property", "service-available"]
+    assert_masked(outputs(capsys, "check", *words, *small, "--try-fixes", "off", "--out", "../out"))
+    trace = str(next(Path("../out").glob("*.json")))
+
+    assert MARKER not in saved_by_the_explorer(*words) + saved_by_the_explorer(trace)
+    assert main(["replay", trace]) in (0, 1)
+    assert "have changed" not in "".join(capsys.readouterr())

@@ -51,6 +51,7 @@ WITHOUT_EFFECT = (
     "nodes",
     "made",
     "written",
+    "secret_values",
     "namespaces",
     "limit_ranges",
     "priority_classes",
