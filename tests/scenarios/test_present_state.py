@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
@@ -15,6 +16,7 @@ from support.kubernetes.dumps import (
     condition,
     container,
     drill,
+    drill_with,
     metrics,
     node,
     pod,
@@ -389,3 +391,54 @@ def test_a_crashing_pod_is_to_be_repaired(tmp_path: Path, capsys: pytest.Capture
 
     said = " ".join(capsys.readouterr().out.split())
     assert ("repair its pods" in said, "--accept" in said) == (True, False)
+
+
+FAILED = {"replicas": 2, "conditions": [condition("Available", False)]}
+"""The status of a Deployment without a ready pod."""
+
+
+def _plain(name: str, replicas: int = 2) -> list[Object]:
+    """Return a workload and its Service as a person writes them."""
+    deployment, service = workload(name, replicas)
+    return [deployment | {"metadata": {"name": name}}, service]
+
+
+def _saved(folder: Path, objects: list[Object]) -> list[str]:
+    """Write each object into a file of its own, and return the paths in order."""
+    folder.mkdir()
+    files = [folder / f"{number}.json" for number in range(len(objects))]
+    for file, each in zip(files, objects, strict=True):
+        file.write_text(json.dumps(each))
+    return [*map(str, files)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("objects", "has_present"),
+    [
+        ([*workload("web", status=FAILED), *_plain("mail")], False),
+        (workload("web", status=FAILED), False),
+        ([each | {"metadata": {"name": "web", "uid": "u"}} for each in workload("web", status=FAILED)], True),
+        ([*workload("web", status=FAILED), CRASHING, *_plain("mail")], True),
+    ],
+    ids=["among plain workloads", "beside a plain Service", "only exports", "with pods"],
+)
+def test_an_export_among_manifests_has_no_present(tmp_path: Path, objects: list[Object], *, has_present: bool) -> None:
+    """The status in a folder counts only if the folder has pods, or nothing that a person wrote."""
+    _saved(tmp_path / "k8s", objects)
+
+    found = drill_with(tmp_path, "-f", str(tmp_path / "k8s"), "--event=worker-lost")
+
+    assert (bool(found.said("down-now")), bool(found.said("date"))) == (has_present, has_present)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_export_last", [False, True])
+def test_a_status_ends_with_its_object(tmp_path: Path, *, is_export_last: bool) -> None:
+    """Of two duplicates, only the later one gives a status and a date."""
+    export, (plain, service) = workload("web", status=FAILED)[0], _plain("web", 3)
+    files = _saved(tmp_path / "k8s", [service, *((plain, export) if is_export_last else (export, plain))])
+
+    found = drill_with(tmp_path, *(f"-f{each}" for each in files), "--event=worker-lost")
+
+    assert (bool(found.said("down-now")), bool(found.said("date"))) == (is_export_last, is_export_last)

@@ -45,7 +45,7 @@ from clusterproof.models.kubernetes.manifests.resources import Resource, with_te
 from clusterproof.models.kubernetes.manifests.routes import missing_backends
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.status import StatusReader
-from clusterproof.models.kubernetes.manifests.stored import StoredObjects
+from clusterproof.models.kubernetes.manifests.stored import StoredObjects, is_dump
 
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
 Parsed = tuple[Fields, ModelledObject | OtherObject, WrittenObject]
@@ -118,7 +118,8 @@ class _Loader:
     secrets: SecretValues = Factory(SecretValues)
     read: dict[ObjectKey, tuple[ModelledObject | OtherObject, WrittenObject]] = Factory(dict)
     stored: StoredObjects = Factory(StoredObjects)
-    status: StatusReader = Factory(lambda self: StatusReader(self.namespace or "default"), takes_self=True)
+    reported: dict[ObjectKey, Resource] = Factory(dict)
+    """The objects whose status counts. That of an object ends when a duplicate replaces it."""
     nodes: dict[str, Resource] = Factory(dict)
     notes: list[str] = Factory(list)
     warnings: list[str] = Factory(list)
@@ -144,16 +145,21 @@ class _Loader:
             first = self.omitted[0]
             place = first.source or Source(first.name, 1)
             raise ManifestError(place.file, place.line, first.kind, first.advice)
+        has_present = is_dump([each.node for each in contents.resources])
         for resource in contents.resources:
-            self.add(resource)
+            self.add(resource, has_present=has_present)
 
-    def add(self, resource: Resource) -> None:
+    def add(self, resource: Resource, *, has_present: bool = True) -> None:
+        """Read an object. has_present: whether its status describes the cluster as it is now."""
         if resource.keys("sops"):  # Flux and others decrypt it before they apply it
             if resource.kind in ("ConfigMap", "Secret") or resource.kind.startswith("ENC["):
                 return
             resource = evolve(resource, node=with_text(resource.node, ("sops",), None))
         self.secrets.learn([resource])
-        self.status.add(resource.node, resource.file)
+        key = resource.group, resource.kind, resource.namespace or self.namespace or "default", resource.name
+        self.reported.pop(key, None)
+        if has_present or resource.kind in ("Node", "Secret"):  # repositories keep these for what they contain
+            self.reported[key] = resource
         if (resource.group, resource.kind) == ("", "Node") and resource.keys("status"):
             self.nodes[resource.name] = resource
         placed = resource.node
@@ -304,6 +310,9 @@ class _Loader:
         kept = [(each.kind, each.metadata.name) for each in written]
         left_out = () if self.keep_going else self.stored.warnings(kept)  # a drill plays these pods, or names the owner
         dead_ends = [*missing_backends(written, services)]
+        status = StatusReader(self.namespace or "default")
+        for resource in self.reported.values():
+            status.add(resource.node, resource.file)
         read = Manifests(
             **by_field(objects),
             not_modelled=tuple(self.notes),
@@ -312,7 +321,7 @@ class _Loader:
             omitted=(*self.omitted, *self.stored.omissions(kept)),
             written=tuple(written),
             made=self.made,
-            status=self.status.status(),
+            status=status.status(),
             nodes=tuple(self.nodes.values()),
             secret_values=frozenset(self.secrets.values),
         )

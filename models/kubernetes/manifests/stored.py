@@ -6,7 +6,7 @@ API server adds, such as uid and status, are dropped, because they do not descri
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from attrs import Factory
 
@@ -92,6 +92,12 @@ def is_stored(node: MapNode) -> bool:
     status = node_at(node, "status")
     has_status = isinstance(status, MapNode) and bool(status.entries)
     return has_status or any(node_at(node, "metadata", name) for name in SERVER_FIELDS)
+
+
+def is_dump(nodes: Sequence[Node]) -> bool:
+    """Whether the objects of a folder show a running cluster. Exports among plain manifests may be of any age."""
+    stored = [each for each in nodes if isinstance(each, MapNode) and is_stored(each)]
+    return len(stored) == len(nodes) or any(text_at(each, "kind") == "Pod" and _controller_of(each) for each in stored)
 
 
 def _controller_of(node: MapNode) -> KindAndName | None:
