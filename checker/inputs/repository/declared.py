@@ -59,7 +59,7 @@ def read_declared(declaration: Declaration, settings: Settings) -> Deployed:
         failed = (each for each in roots if each in tree.parents and (each.unit.kind == FILES or not each.resources))
         return deployed_of(
             tree,
-            [*reader.plain.warnings(), *_idle_patterns(declaration, tree.matched)],
+            [*reader.plain.warnings(tree.values_files()), *_idle_patterns(declaration, tree.matched)],
             declaration=declaration,
             environment=declaration.environment,
             environments=declaration.environments,

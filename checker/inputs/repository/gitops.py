@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.repository.argo import APPLICATION, Argo, sourc
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.environments import Environments
 from clusterproof.checker.inputs.repository.flux import HELM_RELEASE, KUSTOMIZATION, Flux, artifacts_of
-from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
+from clusterproof.checker.inputs.repository.kustomizations import Kustomizations, kustomization_in
 from clusterproof.checker.inputs.repository.understood import unknown_in_spec
 from clusterproof.checker.inputs.repository.units import (
     CHART,
@@ -50,6 +50,12 @@ Key = tuple[str, str, str]
 def is_deployer(resource: Resource) -> bool:
     """Whether an object still has to deploy others. One from a cluster dump has done so already."""
     return (resource.group, resource.kind) in DEPLOYERS and not resource.text("metadata", "uid")
+
+
+def is_read_with(unit: Unit, folders: Collection[Path]) -> bool:
+    """Whether reading some folders covers a unit. A kustomization does not cover a file that it omits."""
+    is_loose = unit.path is not None and unit.path.is_file() and not kustomization_in(unit.path.parent)
+    return (unit.path.parent if unit.path and is_loose else unit.path) in folders
 
 
 def rendered(unit: Unit, source: Source | None, render: Callable[[Rendered], None]) -> Rendered:
@@ -121,7 +127,7 @@ class UnitTree:
             self.kustomizations.workspace.settings.progress(f"{unit.kind} {unit.name}")
             new = rendered(unit, deployer.source, partial(self._render, deployer))
             tops = [each for each, above in self.parents.items() if above is None]
-            for replaced in (each for each in tops if new.resources and each.is_in(new)):
+            for replaced in (each for each in tops if new.resources and is_read_with(each.unit, new.folders)):
                 self._remove(replaced)
             self._followed[_key(deployer)] = new
             self.add(new, parent if parent in self.parents else new)
@@ -201,6 +207,15 @@ class UnitTree:
             assert above is not None
             unit = above
         return unit
+
+    def values_files(self) -> set[str]:
+        """The values files that Applications name, as the user would type them, even if their chart is missing."""
+        workspace, found = self.kustomizations.workspace, set[str]()
+        for source in (one for each, _ in self._objects.values() if is_deployer(each) for one in sources_of(each)):
+            for text in (each.text() for each in source.items("helm", "valueFiles")):
+                path = text.partition("/")[2] if text.startswith(("$", "/")) else Path(source.text("path"), text)
+                found.add(workspace.shown(Path(os.path.normpath(workspace.root / path))))
+        return found
 
     def _lookup(self, kind: str, namespace: str, name: str) -> Resource | None:
         found = self._objects.get((kind, namespace, name)) or self._objects.get((kind, "", name))

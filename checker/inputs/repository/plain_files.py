@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from attrs import Factory
@@ -57,9 +57,10 @@ class PlainFiles:
             self._at_top += self._skipped[before:] if files[0].parent == self.workspace.folder else ()
             del self._skipped[before:]
 
-    def warnings(self, *, is_empty: bool = True) -> list[str]:
-        """The warnings about skipped files, one line for each reason. is_empty: whether no unit was found."""
-        reasons = ((self._templates, _RENDER_IT), (self._at_top * is_empty + self._skipped, "not a manifest"))
+    def warnings(self, used: Collection[str], *, is_empty: bool = True) -> list[str]:
+        """A line for each reason to skip files, except used ones. is_empty: whether no unit was found."""
+        others = [each for each in self._at_top * is_empty + self._skipped if each not in used]
+        reasons = ((self._templates, _RENDER_IT), (others, "not a manifest"))
         return [f"skipped {listed(files)}: {why}." for files, why in reasons if files]
 
     def _objects(self, file: Path, into: Rendered) -> list[Resource]:

@@ -78,11 +78,6 @@ class Rendered:
     folders: set[Path] = Factory(set)
     """The folders of the kustomizations, charts and manifests that were read."""
 
-    def is_in(self, other: Rendered) -> bool:
-        """Whether another unit has read the same files."""
-        path = self.unit.path
-        return path is not None and (path.parent if path.is_file() else path) in other.folders
-
 
 class NotRenderedError(Exception):
     """A unit cannot be rendered. detail: what it needs, or what went wrong, in one line."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from unit.repository.repositories import (
+    ARGO,
     HELM,
     SOURCE,
     URL,
@@ -305,3 +306,74 @@ def test_the_guess_names_only_what_is_guessed(drill):
 
     assert "the files in this folder, root, with what Argo CD deploys from there" in text
     assert "Application shop: needs a plugin for main.k, which is not run" in text
+
+
+def _remote(name: str, *more: dict[str, str]) -> str:
+    """Return an Application for a remote chart, with the values in the folder of its name."""
+    values = {"valueFiles": [f"$own/{name}/values.yaml"]}
+    sources = [{"repoURL": "https://charts.invalid", "chart": name, "helm": values}, {"repoURL": URL, "ref": "own"}]
+    return custom(ARGO, "Application", name, sources=[*sources, *more], destination={"namespace": name})
+
+
+def _skipped(**settings: str) -> dict[str, str]:
+    return {unit.name: why.name for unit, why in deployed(**settings).skipped.items()}
+
+
+VALUES = "controller:\n  kind: Deployment\n  selector: {}\n"
+ORIGIN = {".git/config": f'[remote "origin"]\n  url = {URL}\n'}
+
+
+@pytest.mark.slow
+@needs_kustomize
+def test_an_application_beside_its_kustomization_is_read():
+    """All Applications of the file count, and no values file is called undeployed or no manifest."""
+    manifests = read(
+        ORIGIN
+        | {
+            "web/application.yaml": argo("web", "web") + _remote("db"),
+            "web/kustomization.yaml": "resources: [web.yaml]\n",
+            "web/web.yaml": workload("web"),
+            "web/values.yaml": VALUES,
+            "db/values.yaml": VALUES,
+            "logs/application.yaml": _remote("logs"),
+            "logs/values.yaml": VALUES,
+        }
+    )
+
+    assert replicas(manifests) == {"web/web": 1}
+    assert sorted(omitted(manifests)) == [("Application", "db", "remote"), ("Application", "logs", "remote")]
+    assert (_skipped(), manifests.warnings) == ({}, ())
+
+
+def test_what_a_list_of_deployers_omits_is_named():
+    """Applications, Flux objects and objects of operators are named if a kustomization leaves them out."""
+    left = {
+        "apps/off.yaml": _remote("off"),
+        "apps/flux/ks.yaml": flux("old", "./old"),
+        "apps/release.yaml": custom(HELM, "HelmRelease", "cache"),
+        "apps/db.yaml": custom("postgresql.cnpg.io/v1", "Cluster", "db", instances=2),
+    }
+    manifests = read(ORIGIN | left | {"apps/kustomization.yaml": "resources: [a.yaml]\n", "apps/a.yaml": _remote("a")})
+
+    assert omitted(manifests) == [("Application", "a", "remote")]
+    assert _skipped() == dict.fromkeys(left, "UNUSED")
+
+
+@pytest.mark.parametrize(("wanted", "name"), [("", "main"), ("storage", "storage")])
+def test_two_flux_clusters_outside_clusters_are_not_mixed(wanted, name):
+    """Folders whose Kustomizations deploy themselves under one name are environments."""
+    files = {}
+    for each in ("main", "storage"):
+        files[f"k8s/{each}/flux/all.yaml"] = flux("root", f"./k8s/{each}/flux") + flux(each, f"./k8s/{each}/apps")
+        files[f"k8s/{each}/apps/web.yaml"] = workload(each)
+
+    assert replicas(read(files, environment=wanted)) == {name: 1}
+    assert deployed().environments == ["main", "storage"]
+
+
+def test_namesakes_that_deploy_other_folders_are_no_clusters():
+    """Two Kustomizations of one name do not split a repository if they do not deploy themselves."""
+    write({f"apps/{each}/ks.yaml": flux("db", f"./apps/{each}/db") for each in "ab"})
+    write({f"apps/{each}/db/web.yaml": workload(each) for each in "ab"})
+
+    assert not deployed().environments

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
@@ -31,7 +32,9 @@ from clusterproof.checker.inputs.repository.units import (
 from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.operators import makes_pods
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.resources import Resource
 
 MIN_STAGED = 4
 """A chart with this many values files named after stages is assumed to have one file for each installation."""
@@ -97,7 +100,7 @@ class Candidates:
         self._read_lists(written)
         self._add_charts(charts)
         named = {file for each in written for one in each.tree() for file in one.files.values()}
-        self._add_files([each for each in free if each.resolve() not in named], {each.folder for each in written})
+        self._add_files([each for each in free if each.resolve() not in named], written)
         mounted = {e.parent / path for e in files if "compose" in e.name for path in _MOUNT.findall(self._text(e))}
         for each in [each for each in self.found if each.path in mounted and not self.runs_pods(each)]:
             self.found.remove(each)  # a proxy may read routes from files; a cluster in a container gets workloads
@@ -124,23 +127,46 @@ class Candidates:
         """Whether a candidate may have workloads. Only then does its name say something about environments."""
         return candidate.unit.kind != FILES or any(WORKLOAD.search(self._text(each)) for each in candidate.files)
 
+    def has_pods(self, file: Path) -> bool:
+        """Whether a file has a whole workload, or an object that deploys or runs some. A patch has no selector."""
+        try:
+            objects = self.kustomizations.workspace.resources(file) if "apiVersion" in self._text(file) else ()
+        except UNREADABLE:  # a template
+            return bool(WORKLOAD.search(self._text(file)))
+        whole = (each for each in objects if each.kind in WORKLOADS and each.keys("spec", "selector"))
+        return any(whole) or any(makes_pods(each.group, each.kind, is_stored=False) for each in objects)
+
     def clusters(self) -> dict[Path, Alternative]:
         """The clusters that Flux bootstraps, by folder: clusters/prod/eu/flux-system is the cluster prod/eu."""
-        found: dict[Path, Alternative] = {}
+        found = self._twins()
         for each in self.found:
             top = next((above for above in each.path.parents if above.name == "clusters"), None)
-            if top is not None and each.kustomization is not None and self._begins_flux(each):
+            if top and each.kustomization and any(one.name == "flux-system" for one in self._flux_objects(each)):
                 cluster = next(path for path in (each.path, *each.path.parents) if path.name != "flux-system")
                 if cluster != top and self.kustomizations.workspace.folder in cluster.parents:
                     found[cluster] = Alternative(top, cluster.relative_to(top).as_posix())
         return found
 
-    def _begins_flux(self, candidate: Candidate) -> bool:
-        with suppress(ManifestError):
-            files = filter(self._has_deployer, candidate.files)
-            objects = (each for file in files for each in self.kustomizations.workspace.resources(file))
-            return any((each.kind, each.name) == ("Kustomization", "flux-system") for each in objects)
-        return False
+    def _twins(self) -> dict[Path, Alternative]:
+        """The clusters outside `clusters`: folders whose Kustomizations deploy themselves under one name."""
+        root = self.kustomizations.workspace.root
+        roots = grouped(
+            ((one.namespace, one.name), path)
+            for each in self.found
+            for one in self._flux_objects(each)
+            if one.namespace and each.path.is_relative_to(path := root / one.text("spec", "path").lstrip("/"))
+            if not ("clusters" in each.path.parts or self.is_fixture(each.path))
+        )
+        tops = {path: Path(os.path.commonpath(paths)) for paths in roots.values() for path in paths}
+        names = ((top, name) for path, top in tops.items() for name in path.relative_to(top).parts[:1])
+        return {top / name: Alternative(top, name) for top, name in names if top not in tops}
+
+    def _flux_objects(self, candidate: Candidate) -> Iterator[Resource]:
+        for file in filter(self._has_deployer, candidate.files):
+            with suppress(ManifestError):
+                yield from (
+                    each for each in self.kustomizations.workspace.resources(file) if each.kind == "Kustomization"
+                )
 
     def _has_deployer(self, file: Path) -> bool:
         if file not in self._deploys:
@@ -197,15 +223,22 @@ class Candidates:
                 parts |= {(folder / each[len("file://") :]).resolve() for each in named if each.startswith("file://")}
         self.found += (Candidate(self._unit(CHART, each), each, charts[each]) for each in charts if each not in parts)
 
-    def _add_files(self, files: list[Path], kustomized: set[Path]) -> None:
-        """Add a unit for each folder of files. A workload file that is named after a stage is a unit of its own."""
+    def _add_files(self, files: list[Path], written: list[Kustomization]) -> None:
+        """Add a unit for each folder of files. A workload file that is named after a stage is a unit of its own.
+
+        So is an Application beside a kustomization, which usually deploys it, unless those above list Applications.
+        """
+        kustomized = {each.folder for each in written}
+        lists = {e.folder for e in written if any(self._has_deployer(f) for one in e.tree() for f in one.manifests)}
         folders: dict[Path, list[Path]] = {}
         for file in (each for each in files if each.name not in NAMES and not is_check_file(each)):
             if kustomized.isdisjoint(file.parents):
                 is_apart = stage_of(file.stem) and WORKLOAD.search(self._text(file))
                 folders.setdefault(file if is_apart else file.parent, []).append(file)
-            elif not self.is_fixture(file) and _has_whole_workload(self._text(file)):
-                self.skipped[self._unit(FILES, file)] = Skipped.UNUSED
+            elif file.parent in kustomized and lists.isdisjoint(file.parents) and self._has_deployer(file):
+                folders[file] = [file]
+            elif self.has_pods(file):
+                self.skipped[self._unit(FILES, file)] = Skipped.FIXTURE if self.is_fixture(file) else Skipped.UNUSED
         for path, inside in folders.items():
             apart = [] if self.is_fixture(path) else self._alternatives(inside)
             units = {path: [each for each in inside if each not in apart]} | {each: [each] for each in apart}
@@ -244,11 +277,6 @@ def values_of(chart: Path) -> dict[Alternative, Path]:
 def is_test(path: str) -> bool:
     """Whether a word of a relative path marks a test or an example."""
     return not _FIXTURES.isdisjoint(re.split(r"[^a-z0-9]+", path.lower()))
-
-
-def _has_whole_workload(text: str) -> bool:
-    """Whether a text has a complete workload. A patch has no selector."""
-    return bool(WORKLOAD.search(text)) and "selector" in text
 
 
 def _templates(chart: Path) -> Iterator[Path]:

@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.repository.application_sets import APPLICATION_
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
 from clusterproof.checker.inputs.repository.environments import rank
-from clusterproof.checker.inputs.repository.gitops import UnitTree, rendered
+from clusterproof.checker.inputs.repository.gitops import UnitTree, is_read_with, rendered
 from clusterproof.checker.inputs.repository.guessing.candidates import Candidate, Candidates, values_of
 from clusterproof.checker.inputs.repository.guessing.chart_values import ChartValues
 from clusterproof.checker.inputs.repository.guessing.other_tools import Tool, tool_of, unit_of
@@ -206,7 +206,7 @@ class Search:
         reached = self._deployed_folders() | charts
         for each in (each for each in candidates if each not in self.seen):
             self.seen.add(each)
-            if each.path in reached or (each.unit.kind == FILES and each.files[0].parent in reached):
+            if is_read_with(each.unit, reached):
                 continue
             why = self._why_not(each)
             if why is None:
@@ -214,7 +214,7 @@ class Search:
                 new = rendered(each.unit, self._source(each), partial(self._render, each, several=several))
                 self.read[new] = each
                 tree.add(new)
-            elif why is Skipped.VARIANT or self.candidates.runs_pods(each):
+            elif why is Skipped.VARIANT or each.unit.kind != FILES or any(map(self.candidates.has_pods, each.files)):
                 tree.skipped[each.unit] = why
         tree.follow()
 
@@ -300,7 +300,7 @@ class Search:
         is_plain = all(e.unit.path == self.workspace.folder and e.unit.kind in (FILES, KUSTOMIZATION) for e in units)
         return deployed_of(
             tree,
-            (*self.warnings, *self.plain.warnings(is_empty=not units)),
+            (*self.warnings, *self.plain.warnings(tree.values_files(), is_empty=not units)),
             environment=environments.chosen if has_choice else "",
             environments=environments.names if has_choice or not environments.chosen else (),
             has_requested_environment=environments.has_requested_environment
