@@ -100,6 +100,7 @@ def read_inputs(
         )
         for paths in batches
     ]
+    request.secret_values.update(*(each.secret_values for each in applied))
     applied = with_parameters(applied, request)
     applied[0] = attrs.evolve(
         applied[0], warnings=(*request.warnings, *applied[0].warnings), omitted=(*request.omitted, *applied[0].omitted)

@@ -133,6 +133,8 @@ class Request:
     declarations: tuple[Declaration, ...] = field(default=(), eq=False, repr=False)
     """The sources that check files declare. Once they are rendered, each file is among `manifests`."""
     is_rendered: bool = field(default=False, eq=False, repr=False)
+    secret_values: set[str] = field(factory=set, eq=False, repr=False)
+    """The values to mask in `texts`. Reading the manifests adds them, also for all copies of this request."""
     omitted: tuple[Omission, ...] = ()
     """The objects that are missing from `texts`, because they could not be read or rendered."""
     warnings: tuple[str, ...] = ()
@@ -208,8 +210,10 @@ class Request:
             del data["needs"]
         if self.texts:
             from clusterproof.checker.inputs.repository.isolation.masked_texts import masked_texts
+            from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 
-            data["texts"] = masked_texts(self.texts, (each.secrets for each in self.rendered.values()))
+            known = [SecretValues(self.secret_values), *(each.secrets for each in self.rendered.values())]
+            data["texts"] = masked_texts(self.texts, known)
         return data
 
     @classmethod

@@ -142,6 +142,24 @@ def test_traces_have_no_values_and_can_be_replayed(capsys, monkeypatch, words):
     assert "have changed" not in "".join(capsys.readouterr())
 
 
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["drill", "--event", "container-crash"],
+        ["check", "--workers", "1", "--fault", "crash-container=1", "--property", "service-available"],
+    ],
+)
+def test_traces_mask_a_piped_copy_of_a_secret_in_a_file(capsys, monkeypatch, words):
+    """Manifests from standard input lose the values of the Secrets in other inputs, too."""
+    write({"a.yaml": secret(PIN=MARKER)})
+    piped = with_variable(f'"{MARKER}"')
+    monkeypatch.setattr("clusterproof.models.kubernetes.manifests.files._standard_input", piped.encode)
+    assert_masked(outputs(capsys, *words, "-f", "a.yaml", "-f", "-", "--out", "../out"))
+
+    assert main(["replay", str(next(Path("../out").glob("*.json")))]) in (0, 1)
+    assert "have changed" not in "".join(capsys.readouterr())
+
+
 def saved_by_the_explorer(*words):
     """Return the text of the trace that the explorer saves in its first state."""
     options = parse(["explorer", *words])
