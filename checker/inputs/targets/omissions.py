@@ -57,8 +57,9 @@ def headline(deployed: Iterable[Deployed]) -> str:
         return ""
     what = "A declared source" if found.declaration else "What seems to be the main part of this folder"
     first, *more = found.missing
-    if more and not found.declaration:  # the first alone is not the main part
-        return f"{what} could not be read: {len(found.missing)} parts (--list-units), such as {sentence(first)}."
+    parts = len(found.contents.omitted)
+    if parts > 1 and not found.declaration:  # the first alone is not the main part
+        return f"{what} could not be read: {parts} parts (--list-units), such as {sentence(first)}."
     return f"{what} could not be read: {sentence(first)}{f' ({len(more)} more: --list-units)' * bool(more)}."
 
 

@@ -377,3 +377,12 @@ def test_namesakes_that_deploy_other_folders_are_no_clusters():
     write({f"apps/{each}/db/web.yaml": workload(each) for each in "ab"})
 
     assert not deployed().environments
+
+
+@pytest.mark.slow
+def test_a_small_part_is_not_called_the_main_part(drill):
+    """The first line counts all that was not read, also below a unit that gave a workload."""
+    apps = {"apps/web.yaml": workload("web"), "apps/db.yaml": _remote("db"), "apps/logs.yaml": _remote("logs")}
+    write(ORIGIN | apps | {"root/root.yaml": argo("root", "apps"), "ansible/vip.yaml.j2": workload("vip")})
+
+    assert "could not be read: 3 parts (--list-units)" in " ".join(drill("-f", ".", event="container-crash")[1].split())
