@@ -14,7 +14,7 @@ from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate.capacity import ROLLING, with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, with_wanted_labels
+from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, shunned_labels, with_wanted_labels
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, only_workloads, replicas_of
 
@@ -40,7 +40,9 @@ def drilled_cluster(
     )
     if not bare.labels_known:
         cluster = attrs.evolve(cluster, unknown_labels=contested_labels(cluster.manifests))
-        cluster = attrs.evolve(cluster, topology=with_wanted_labels(cluster.topology, cluster.manifests))
+        labelled = with_wanted_labels(cluster.topology, cluster.manifests)
+        unknown = cluster.unknown_labels.union(shunned_labels(labelled, cluster.manifests))
+        cluster = attrs.evolve(cluster, topology=labelled, unknown_labels=unknown)
     cluster = attrs.evolve(cluster, invented=invented_facts(manifests, topology, cluster.topology))
     pairs = zip(applications, cluster.simulated, strict=True)
     cluster = cluster.with_applications(each for each, simulated in pairs if _pods(simulated) <= MAX_PODS)

@@ -8,7 +8,7 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
-from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed, term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY
 from clusterproof.models.kubernetes.setup.workloads import (
@@ -65,6 +65,16 @@ def contested_labels(manifests: api.Manifests) -> frozenset[str]:
         for key, values in _pod_requirements(spec):
             wanted.setdefault(key, set()).add(frozenset(values))
     return frozenset(key for key, found in wanted.items() if len(found) > 1 and key not in (HOSTNAME, ZONE))
+
+
+def shunned_labels(topology: api.Topology, manifests: api.Manifests) -> Iterator[str]:
+    """The keys of assumed labels that keep a pod off every worker. The real cluster may have workers without them."""
+    workers = [node for node in topology.nodes if node.role == "worker"] or topology.nodes
+    for spec, _ in pod_counts(manifests):
+        terms, own = spec.required_node_affinity or (), {HOSTNAME, ZONE, *dict(_pod_requirements(spec))}
+        if not any(term_matches(term, node) for term in terms for node in workers):
+            found = (each for term in terms for each in term.match_expressions if is_well_formed(each))
+            yield from (e.key for e in found if e.operator in ("NotIn", "DoesNotExist") and e.key not in own)
 
 
 def asked_keys(spec: api.PodSpec) -> set[str]:

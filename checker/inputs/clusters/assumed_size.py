@@ -29,6 +29,9 @@ def workers_and_zones(manifests: api.Manifests, spare: int = 1) -> tuple[int, in
         named.get(key, set()).update(values)
     needed = {key: len(values) for key, values in named.items()}
     for each in index.workloads:
+        for rule in (e for term in template_of(each).spec.required_node_affinity or () for e in term.match_expressions):
+            if rule.operator == "NotIn" and named.get(rule.key) and named[rule.key] <= {*rule.values}:
+                needed[rule.key] = max(needed[rule.key], len(named[rule.key]) + 1)  # it avoids all the named ones
         for key, domains in _required_domains(each, index, spare):
             if key in needed and domains <= MAX_DOMAINS:
                 needed[key] = max(needed[key], domains)

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 from itertools import chain
+from typing import Any
 
 import pytest
 from support.kubernetes.builder import (
     HOSTNAME,
     NO_PROBE,
     RECREATE,
+    ZONE,
     app,
     autoscaler,
     claim,
@@ -272,3 +274,28 @@ def test_the_question_about_a_second_pod_knows_the_autoscaler() -> None:
     said = drill("container-crash", app("web", requests(cpu="100m")), autoscaler(1, 6)).said
 
     assert "may two pods run at once (its autoscaler allows 6)? If so, raise the autoscaler's minimum." in said
+
+
+@pytest.mark.parametrize(
+    ("key", "wanted", "avoiding"),
+    [
+        ("site", ["cloud"], on_nodes({"site": []}, "DoesNotExist")),
+        ("site", ["cloud"], on_nodes({"site": ["cloud", "edge"]}, "NotIn")),
+        (ZONE, ["a", "b"], on_nodes({ZONE: ["a", "b"]}, "NotIn")),
+    ],
+    ids=["DoesNotExist", "NotIn", "zones"],
+)
+def test_a_label_that_is_invented_for_one_pod_keeps_no_other_out(key: str, wanted: list[str], avoiding: Any) -> None:
+    """The real cluster may have workers with the label and workers without it."""
+    found = drill_cells("container-crash", app("web", pod=avoiding), app("db", pod=on_nodes({key: wanted})))
+
+    assert "never answer" not in found.said
+    assert found.outage("web") == found.outage("db")
+
+
+def test_a_pod_that_fits_no_possible_or_given_node_never_answers() -> None:
+    """Neither a pod that contradicts itself nor one that avoids all given nodes gets the benefit of the doubt."""
+    avoiding, cloud = on_nodes({"site": []}, "DoesNotExist"), {"site": "cloud"}
+
+    assert "never answer" in drill_cells("container-crash", app(pod=avoiding | {"nodeSelector": cloud})).said
+    assert "never answer" in drill_cells("container-crash", app(pod=avoiding), nodes=[node("a", cloud)]).said
