@@ -10,14 +10,14 @@ from clusterproof.checker.drill.plan import quorums
 from clusterproof.checker.drill.plan.invented import missing_claims
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
 from clusterproof.checker.drill.simulate.timeline import SWITCHOVER_SECONDS
-from clusterproof.checker.inputs.clusters.assumed_storage import assumed_classes, missing_classes, used_classes
+from clusterproof.checker.inputs.clusters.assumed_storage import assumed_classes, assumed_disks, missing_classes
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.setup.constants.storage import NODE_DISK_CLASSES, kind_made_by
+from clusterproof.models.kubernetes.setup.constants.storage import kind_made_by
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, waits_for_deletion, workloads_of
 
 PUBLIC_PORTS = {80, 443}
@@ -58,23 +58,23 @@ def node_labels(facts: Facts) -> Iterator[Note]:
     "The volumes of {0} are network disks, each in one zone[[ (the drill does not know {unknown})]].",
 )
 def network_disk(facts: Facts) -> Iterator[Note]:
-    """The workloads with an obstacle or a remedy that another kind of volume would not have."""
+    """The workloads that mount one, and have an obstacle or a remedy that another kind of volume would not have."""
 
     def rests_on_it(row: ServiceResult) -> bool:
         found = (why for each in row.own.outcomes.values() for why in (each.remedy, each.stuck and each.stuck.why))
         return any(why and why.premise is Premise.DISK for why in (row.broken, row.lacks, *found))
 
     names = dict.fromkeys(name for row in facts.services if rests_on_it(row) for name in row.workloads)
-    used = used_classes(facts.manifests)
+    own = (each for each in facts.workloads if full_name(each) in names)
+    disks = {full_name(each): assumed_disks(each, facts.cluster.manifests, facts.cluster.topology) for each in own}
+    used = {name for classes in disks.values() for name in classes}
     unknown = tuple(
         f"the provisioner {each.provisioner} of StorageClass/{each.metadata.name}"
         for each in facts.manifests.storage_classes
         if (each.metadata.name in used or (each.is_default and None in used)) and not kind_made_by(each.provisioner)
     )
-    unknown += tuple(
-        f"StorageClass/{name}" for name in missing_classes(facts.manifests) if name not in NODE_DISK_CLASSES
-    )
-    return (note_on(name, origin=Basis.ASSUMED, unknown=unknown) for name in names)
+    unknown += tuple(f"StorageClass/{name}" for name in missing_classes(facts.manifests) if name in used)
+    return (note_on(name, origin=Basis.ASSUMED, unknown=unknown) for name in names if disks.get(name))
 
 
 @assumption("The kind of a StorageClass", "{0:kind} {0:is a shared file system|are shared file systems}, by the name.")

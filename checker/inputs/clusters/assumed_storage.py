@@ -6,23 +6,33 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.storage import StorageClass
+from clusterproof.models.kubernetes.setup.constants.storage import build_storage, claims_given
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
+from clusterproof.models.kubernetes.state.names import PodId
 
 _SHARED = {"azurefile", "cephfs", "cifs", "efs", "nfs", "smb"}
 """The protocols and products of file systems that any number of nodes can mount."""
 _ASSUMED = api.Source(file="", line=0)
 
 
-def used_classes(manifests: api.Manifests) -> list[str | None]:
-    """The classes that claims name. None stands for the default class."""
-    templates = (each for one in manifests.stateful_sets for each in one.volume_claim_templates)
-    return [*dict.fromkeys(each.storage_class for each in (*manifests.persistent_volume_claims, *templates))]
+def assumed_disks(workload: Workload, manifests: api.Manifests, topology: api.Topology) -> list[str | None]:
+    """The classes of a workload's volumes that are taken for network disks. None stands for the default class."""
+    pod, template = f"{workload.metadata.name}-0", template_of(workload)
+    own = workload.volume_claim_templates if isinstance(workload, api.StatefulSet) else ()
+    spec = attrs.evolve(template.spec, claims=(*template.spec.claims, *(f"{e.metadata.name}-{pod}" for e in own)))
+    pods = [(PodId(pod), workload.metadata.namespace, attrs.evolve(template, spec=spec))]
+    claims, volumes = build_storage([manifests], topology, pods)
+    disks = (c for c, each in claims.items() if any(volumes[v].attached and not volumes[v].given for v in each.volumes))
+    return [each.storage_class for each in claims_given([manifests], disks).values()]
 
 
 def missing_classes(manifests: api.Manifests) -> list[str]:
     """The used classes about which neither a StorageClass nor a PersistentVolume says anything."""
     known = {each.metadata.name for each in manifests.storage_classes}
     known |= {each.storage_class for each in manifests.persistent_volumes}
-    return [name for name in used_classes(manifests) if name and name not in known]
+    templates = (each for one in manifests.stateful_sets for each in one.volume_claim_templates)
+    used = dict.fromkeys(each.storage_class for each in (*manifests.persistent_volume_claims, *templates))
+    return [name for name in used if name and name not in known]
 
 
 def with_shared_classes(manifests: api.Manifests) -> api.Manifests:

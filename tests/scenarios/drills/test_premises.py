@@ -18,6 +18,7 @@ from support.kubernetes.builder import (
     disk,
     env,
     ingress,
+    init,
     mounts,
     node,
     on_nodes,
@@ -299,3 +300,33 @@ def test_a_pod_that_fits_no_possible_or_given_node_never_answers() -> None:
 
     assert "never answer" in drill_cells("container-crash", app(pod=avoiding | {"nodeSelector": cloud})).said
     assert "never answer" in drill_cells("container-crash", app(pod=avoiding), nodes=[node("a", cloud)]).said
+
+
+def test_only_the_disks_of_the_named_workloads_are_named() -> None:
+    """A client of a workload with a disk is not said to have one, and the classes of other claims are no reason."""
+    db = workload(
+        "db", kind="StatefulSet", volumeClaimTemplates=[claim("own", accessModes=ONE_NODE, storageClassName="fast")]
+    )
+    web = app("web", pod=init("until nc -z db 80; do sleep 1; done") | mounts("films"))
+    found = drill_cells("worker-lost", db, service("db"), web, claim("films", storageClassName="other"))
+
+    assert (
+        "The volumes of db are network disks, each in one zone (the drill does not know StorageClass/fast)."
+        in found.said
+    )
+
+
+@pytest.mark.parametrize(
+    ("name", "remedy"),
+    [("local-path", "bring the worker back"), ("${CLASS}", "delete the Node"), ("static", "delete the Node")],
+)
+def test_the_storage_class_of_an_operator_s_object(name: str, remedy: str) -> None:
+    """It counts, unless it is a placeholder or has volumes that may fit only the operator's own claim."""
+    spec = {"accessModes": ONE_NODE, "capacity": {"storage": "1Gi"}, "nfs": {"server": "nas", "path": "/"}}
+    spec |= {"storageClassName": "static", "claimRef": {"namespace": "default", "name": "db-1"}}
+    static = thing("StorageClass", "static", "storage.k8s.io/v1", provisioner="kubernetes.io/no-provisioner")
+    db = postgres(1, storage={"storageClass": name})
+    found = drill_cells("worker-lost", db, static, thing("PersistentVolume", "nas", spec=spec))
+
+    assert found.cell("db-rw")["action"].startswith(remedy)
+    assert ("are network disks" in found.said) == (name != "local-path")

@@ -8,6 +8,7 @@ from typing import Any
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP, Maker
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.manifests.names import DNS_SUBDOMAIN
 from clusterproof.models.kubernetes.manifests.operator_kinds.expressions import (
     Scope,
     expand,
@@ -62,7 +63,8 @@ def generate_objects(
     if not scope["spec"] or not is_true(expand(entry.when, scope)):
         return GeneratedObjects()
     namespace = text_of(expand(entry.namespace, scope)) or written.metadata.namespace or "default"
-    workloads = [_workload(each, written, namespace) for each in _chosen(entry.parts["workloads"], scope)]
+    static = [each.value("spec.storageClassName") for each in everything if each.kind == "PersistentVolume"]
+    workloads = [_workload(each, written, namespace, static) for each in _chosen(entry.parts["workloads"], scope)]
     labels, scope = workloads[0].labels if workloads else {}, {**scope, "made": _counts(workloads)}
     services = [_service(each, namespace, labels) for each in _chosen(entry.parts["services"], scope)]
     budgets = [_budget(each, namespace, labels) for each in _chosen(entry.parts["budgets"], scope)]
@@ -120,7 +122,8 @@ def _annotations(part: Yaml, written: WrittenObject) -> dict[str, str]:
     return found | {key: value for key, value in written.metadata.annotations.items() if key.startswith(PREFIX)}
 
 
-def _workload(part: Yaml, written: WrittenObject, namespace: str) -> GeneratedWorkload:
+def _workload(part: Yaml, written: WrittenObject, namespace: str, static: Sequence[object]) -> GeneratedWorkload:
+    """static: the classes of given volumes. These may fit only the real claim, whose name and modes are unknown."""
     own = _texts(part.get("labels"))
     labels = _texts(part.get("moreLabels")) | own
     annotations = _annotations(part, written)
@@ -128,7 +131,9 @@ def _workload(part: Yaml, written: WrittenObject, namespace: str) -> GeneratedWo
     spec: Yaml = {"replicas": part.get("replicas", 1), "selector": {"matchLabels": labels}, "template": template}
     kind = part.get("kind", "StatefulSet")
     if kind == "StatefulSet":
-        claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+        claim: Yaml = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+        if DNS_SUBDOMAIN(name := text_of(part.get("storageClass"))) and name not in static:
+            claim["storageClassName"] = name
         spec |= {"serviceName": part["name"], "podManagementPolicy": "Parallel"}
         if is_true(part.get("volume")):
             spec["volumeClaimTemplates"] = [{"metadata": {"name": "data"}, "spec": claim}]

@@ -10,6 +10,7 @@
     moreLabels: [$(spec.inheritedMetadata.labels), {cnpg.io/podRole: instance}]
     ports: {postgresql: 5432, metrics: 9187}
     volume: true
+    storageClass: $(spec.storage.storageClass|spec.storage.pvcTemplate.storageClassName)
     # The operator acts once the pod is not ready, which for a lost node takes 50 seconds.
     failover: [60, $(spec.failoverDelay|0)]
     resources: $(spec.resources)
@@ -54,6 +55,7 @@
     labels: {application: spilo, cluster-name: $(name)}
     ports: {postgresql: 5432}
     volume: true
+    storageClass: $(spec.volume.storageClass)
     failover: $(spec.patroni.ttl|30)
     resources: $(spec.resources)
     pod:
@@ -79,6 +81,7 @@
     moreLabels: {postgres-operator.crunchydata.com/instance-set: $(item.name|00)}
     ports: {postgres: 5432}
     volume: true
+    storageClass: $(item.dataVolumeClaimSpec.storageClassName)
     failover: $(spec.patroni.leaderLeaseDurationSeconds|30)
     resources: $(item.resources)
     spread: [kubernetes.io/hostname, topology.kubernetes.io/zone]
@@ -104,6 +107,7 @@
     moreLabels: {strimzi.io/cluster: $(name), strimzi.io/broker-role: "true"}
     ports: {tcp-clients: 9092}
     volume: $(spec.kafka.storage.type) != ephemeral
+    storageClass: $(spec.kafka.storage.class)
     resources: $(spec.kafka.resources)
     pod: $(spec.kafka.template.pod)
   - name: $(name)-zookeeper
@@ -112,6 +116,7 @@
     labels: {strimzi.io/name: $(name)-zookeeper}
     ports: {tcp-clients: 2181}
     volume: $(spec.zookeeper.storage.type) != ephemeral
+    storageClass: $(spec.zookeeper.storage.class)
     quorum: true
     resources: $(spec.zookeeper.resources)
     pod: $(spec.zookeeper.template.pod)
@@ -142,6 +147,7 @@
       strimzi.io/broker-role: broker in $(spec.roles)
     ports: {tcp-clients: 9092}
     volume: $(spec.storage.type) != ephemeral
+    storageClass: $(spec.storage.class)
     quorum: controller in $(spec.roles)
     quorumGroup: $(metadata.labels[strimzi.io/cluster])-kafka
     resources: $(spec.resources|kafka.spec.kafka.resources)
@@ -159,6 +165,7 @@
     - $(spec.podMetadata.labels)
     ports: {$(spec.portName|web): 9090, reloader-web: 8080, grpc: 10901, http: 10902}
     volume: $(spec.storage.volumeClaimTemplate)
+    storageClass: $(spec.storage.volumeClaimTemplate.spec.storageClassName)
     resources: $(spec.resources)
     pod: $(spec)
   services:
@@ -176,6 +183,7 @@
     - $(spec.podMetadata.labels)
     ports: {$(spec.portName|web): 9093, reloader-web: 8080}
     volume: $(spec.storage.volumeClaimTemplate)
+    storageClass: $(spec.storage.volumeClaimTemplate.spec.storageClassName)
     resources: $(spec.resources)
     pod: $(spec)
   services:
@@ -190,6 +198,7 @@
     moreLabels: [$(spec.override.statefulSet.spec.template.metadata.labels), {app.kubernetes.io/part-of: rabbitmq}]
     ports: {amqp: 5672, management: 15672, prometheus: 15692}
     volume: $(spec.persistence.storage) != 0
+    storageClass: $(spec.persistence.storageClassName)
     quorum: true
     resources:
       requests:

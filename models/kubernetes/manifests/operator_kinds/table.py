@@ -21,7 +21,7 @@ _KEYS = {
     "workloads": (
         *_EVERYWHERE,
         *("kind", "replicas", "labels", "moreLabels", "ports", "volume", "resources", "pod", "apart", "spread"),
-        *("preStop", "quorum", "quorumGroup", "failover", "highlyAvailable"),
+        *("preStop", "quorum", "quorumGroup", "failover", "highlyAvailable", "storageClass"),
     ),
     "services": (*_EVERYWHERE, "port", "selector", "leader"),
     "budgets": (*_EVERYWHERE, "selector", "minAvailable", "maxUnavailable"),
