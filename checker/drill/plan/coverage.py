@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import makes_pods
 from clusterproof.models.kubernetes.manifests.kinds import READERS
-from clusterproof.models.kubernetes.setup.workloads import FIELDS, full_name, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, full_name, workloads_of
 
 WITHOUT_PODS = {kind for _, kind in READERS} - {*FIELDS.values()}
 """A missing object of these kinds is no missing workload."""
@@ -33,8 +33,8 @@ class Coverage:
     """The kinds of objects that may make pods."""
     jobs: Sequence[str] = ()
     """The kind of each Job, CronJob and pod that runs to completion. No drill includes them."""
-    idle: Sequence[str] = ()
-    """The full names of the load generators and of the workloads without replicas. No drill includes them."""
+    idle: Sequence[Workload] = ()
+    """The load generators and the workloads without replicas. No drill includes them."""
     folders: Sequence[Deployed] = ()
     """The contents of the folders that the user named."""
 
@@ -96,6 +96,6 @@ def coverage_of(manifests: Manifests, applications: Sequence[Application], folde
         omitted=omitted,
         unknown_kinds=[*dict.fromkeys(unknown)],
         jobs=[type(each).__name__ for each in (*manifests.jobs, *manifests.cron_jobs, *once)],
-        idle=[full_name(e) for e in workloads_of(manifests) if full_name(e) not in drilled and runs_permanently(e)],
+        idle=[e for e in workloads_of(manifests) if full_name(e) not in drilled and runs_permanently(e)],
         folders=folders,
     )

@@ -77,6 +77,7 @@ def _simple(container: api.Container, *, keeps_settings: bool) -> api.Container:
     return attrs.evolve(
         container,
         image="",
+        command_line="",
         is_server=False,
         environment={},
         config_map_key_refs=container.config_map_key_refs if keeps_settings else (),

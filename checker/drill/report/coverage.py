@@ -8,12 +8,15 @@ import attrs
 
 from clusterproof.checker.drill.plan.comparison import is_one_object
 from clusterproof.checker.drill.plan.coverage import Coverage
+from clusterproof.checker.drill.plan.programs import is_load_generator
 from clusterproof.checker.drill.report.words import workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.targets import omissions
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary, unit_rows
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 from clusterproof.wording import counted, listed
 
 INTERRUPTED = "The drill was interrupted before all placements and fixes were tried."
@@ -36,9 +39,9 @@ def coverage_text(coverage: Coverage) -> str:
     if coverage.unknown_kinds:
         parts.append(f"Objects of unknown kinds may make pods, too: {listed(coverage.unknown_kinds)}.")
     others = [counted(count, kind) for kind, count in Counter(coverage.jobs).items()]
-    others += [f"{listed(workload_names(coverage.idle).values())} (0 replicas, or named like a load test)"] * bool(
-        coverage.idle
-    )
+    names = workload_names(map(full_name, coverage.idle))
+    idle = grouped((is_load_generator(e) and replicas_of(e) != 0, names[full_name(e)]) for e in coverage.idle)
+    others += [f"{listed(own)} ({'taken for a load test' if loads else '0 replicas'})" for loads, own in idle.items()]
     return " ".join([*parts, *([f"Left out on purpose: {'; '.join(others)}."] if others else [])])
 
 

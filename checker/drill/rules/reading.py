@@ -39,7 +39,8 @@ def missing_backend(facts: Facts) -> Iterator[Note]:
         spaces = {each.metadata.namespace for each in facts.manifests.services if each.metadata.name == name}
         is_open = spaces and "default" in (route.namespace, *spaces)  # which stands for any that is not written down
         case = "unread" if note.origin is Basis.ASSUMED and not spaces else ""
-        yield evolve(note, origin=Basis.ASSUMED) if is_open else evolve(note, case=case)
+        if all((each.kind, each.name) != ("Service", name) for each in facts.coverage.omitted):  # else that is reported
+            yield evolve(note, origin=Basis.ASSUMED) if is_open else evolve(note, case=case)
 
 
 @mistake("Kubernetes drops a field", _QUOTED)

@@ -144,19 +144,10 @@ def use_above_limit(facts: Facts) -> Iterator[Note]:
 )
 def heap_above_limit(facts: Facts) -> Iterator[Note]:
     """Of Java and Node.js. The last flag counts, and the command comes after the environment."""
-    written = {each.source: each for each in facts.manifests.written if not each.made_by}
     for workload in workloads_of(facts.manifests):
-        text = written.get(workload.source)
-        path = "spec.containers" if text and text.kind == "Pod" else "spec.template.spec.containers"
-        words = {at(each, "name"): each for each in items_of(text.value(path))} if text else {}
         for container in template_of(workload).spec.containers:
-            command = (
-                str(word) for key in ("command", "args") for word in items_of(at(words.get(container.name), key))
-            )
-            heaps, limit = (
-                [*_heaps(" ".join((*container.environment.values(), *command)))],
-                container.limits.get("memory"),
-            )
+            heaps = [*_heaps(" ".join((*container.environment.values(), container.command_line)))]
+            limit = container.limits.get("memory")
             if heaps and limit and heaps[-1][1] >= limit:
                 yield note_on(workload, flag=heaps[-1][0], heap=heaps[-1][1], limit=limit)
 

@@ -50,15 +50,15 @@ def proxy(facts: Facts) -> Iterator[Note]:
     return (note_on(Ref(ADDRESS, address), proxy=proxy) for address, proxy in dict.fromkeys(missing))
 
 
-@unchecked("unread objects that name a Service", "{0:kind}, which {0:names|name} a Service but {0:was|were} not read.")
+@unchecked("other kinds that name a Service", "{0:kind}, which {0:names|name} a Service but {0:is|are} not simulated.")
 def unread_kind(facts: Facts) -> Iterator[Note]:
     """Such an object may be a route, whose address then has no row."""
     manifests = facts.manifests
-    others = {each.source for each in manifests.others} - {each.by.source for each in routes(manifests.written)}
-    others -= {each.source for each in manifests.written if each.made_by}  # an operator's object was read
+    simulated = (*(each.by for each in routes(manifests.written)), *manifests.made.values())
+    others = {*map(Ref.to, manifests.others)} - {*map(Ref.to, simulated)}  # a chart's objects can share one source
     services = {each.metadata.name for each in manifests.services}
     for each in manifests.written:
-        if each.source in others and not services.isdisjoint(_service_names(each.value("spec"))):
+        if Ref.to(each) in others and not services.isdisjoint(_service_names(each.value("spec"))):
             yield note_on(each)
 
 

@@ -89,6 +89,8 @@ class Container:
     """Whether its imagePullPolicy is Always, as written or by default."""
     has_moving_tag: bool = field(default=False, eq=False, repr=False)
     """Whether its image has the tag latest, or none, so that a new pod may get another image than the old ones."""
+    command_line: str = field(default="", eq=False, repr=False)
+    """Its command and arguments, which give hints about the program. They may be secret."""
     waits_for_ever: bool = False
     """Whether its command only waits, such as `sleep infinity`."""
     is_server: bool = False

@@ -72,6 +72,7 @@ def read_container(fields: Fields, *, init: bool = False) -> Container:
         has_unknown_pre_stop=pre_stop_sleep_seconds is None and has_pre_stop(fields),
         pulls_always=pull_policy == "Always",
         has_moving_tag=_has_moving_tag(image),
+        command_line=" ".join((*command, *arguments)),
         waits_for_ever=waits_for_ever((*command, *arguments)),
         is_server=is_server(name, image, command, arguments),
         restart_policy=restart_policy,

@@ -167,10 +167,10 @@ def test_the_pods_of_an_autoscaler_are_its_minimum() -> None:
 
 
 def test_an_operator_s_object_was_read_and_its_failover_is_assumed() -> None:
-    """It is not listed as unread because it names a Service."""
+    """It is not listed as unchecked because it names a Service."""
     found = drill_cells("worker-lost", postgres(3, externalClusters=[{"service": "web"}]), service())
 
-    assert "was not read" not in found.said
+    assert "names a Service" not in found.said
     assert "A failover is assumed to take 1m." in found.said
 
 
@@ -330,3 +330,44 @@ def test_the_storage_class_of_an_operator_s_object(name: str, remedy: str) -> No
 
     assert found.cell("db-rw")["action"].startswith(remedy)
     assert ("are network disks" in found.said) == (name != "local-path")
+
+
+def test_a_drilled_workload_is_not_listed_as_unchecked() -> None:
+    """Objects can share their place with one of an unknown kind, as in a packed chart or a list on one line."""
+    items = [workload("db", kind="StatefulSet", serviceName="db"), service("db"), thing("Task", "t", "b.io/v1")]
+    found = drill_cells("container-crash", {"apiVersion": "v1", "kind": "List", "items": items})
+
+    assert "db" in found.rows
+    assert "names a Service" not in found.said
+
+
+@pytest.mark.parametrize(
+    ("container", "field"),
+    [
+        ({"command": ["run", "--to=http://db"]}, "command"),
+        ({"args": ["--to=http://db"]}, "args"),
+        ({"command": ["run", "--to=http://db"], "args": ["-v"]}, "command or args"),
+    ],
+)
+def test_the_field_that_names_a_service(container: Any, field: str) -> None:
+    """The evidence is no field that the container lacks."""
+    found = drill_cells("worker-lost", app("web", container), app("db"), options="--explain db")
+
+    assert f"(web names it in {field})" in found.said
+
+
+def test_each_idle_workload_has_its_own_reason() -> None:
+    """One has no pods, and the other one has pods but only sends requests."""
+    found = drill_cells("container-crash", app(), workload("old", replicas=0), workload("load-test", replicas=2))
+
+    assert "Left out on purpose: old (0 replicas); load-test (taken for a load test)." in found.said
+
+
+def test_nobody_asks_for_a_service_that_was_skipped() -> None:
+    """The report has the skipped Service, and asks only about the one that is in no file."""
+    skipped = thing("Service", "nas", spec={"type": "ExternalName", "externalName": "nas.${DOMAIN}"})
+    other = with_metadata(ingress("gone", "gone.example.com"), name="other")
+    found = drill_cells("container-crash", app(), skipped, ingress("nas"), other)
+
+    assert re.findall(r"Service/(\w+)\. Is that among what was not read", found.said) == ["gone"]
+    assert "1 Service with variables that are not filled in" in found.said

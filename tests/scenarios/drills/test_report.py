@@ -110,7 +110,7 @@ def test_an_unread_kind_that_names_a_service() -> None:
     found = drill(CRASH, app("web"), head("traefik.io", "IngressRoute", f"{{routes: [{rule}]}}"), *others)
 
     assert ([*found.rows], found.warned("missing-backend")) == (["a.io/x", "web"], [])
-    assert "Not checked: Tunnel/edge, which names a Service but was not read." in found.said
+    assert "Not checked: Tunnel/edge, which names a Service but is not simulated." in found.said
 
 
 @pytest.mark.slow

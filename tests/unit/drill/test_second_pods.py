@@ -141,6 +141,24 @@ def test_a_port_that_is_not_declared_is_a_question() -> None:
     assert fix("readiness-probe", application("own:1", ports(8080))).question == "does it listen on port 80?"
 
 
+@pytest.mark.parametrize(
+    ("words", "is_asked"),
+    [
+        ("-p 80", False),
+        ("--port=80 -v", False),
+        ("--listen :80", False),
+        ("--bind=0.0.0.0:80", False),
+        ("-p 8080", True),
+        ("--upstream=db:80", True),
+        ("--bind 127.0.0.1:80", True),
+        ("--db-port 80 --percent 80", True),
+    ],
+)
+def test_a_port_in_the_arguments_is_no_question(words: str, is_asked: bool) -> None:
+    """The arguments can confirm the port of the Service, but not with another host or any equal number."""
+    assert bool(fix("readiness-probe", application("own:1", {"args": words.split()})).question) == is_asked
+
+
 @pytest.mark.parametrize(("name", "drilled"), [("http-metrics", [80]), ("grpc", [80, 90])])
 def test_a_named_port_that_no_container_has(name: str, drilled: list[int]) -> None:
     """A port for metrics that leads nowhere is left out with a warning; any other one stays, and fails."""

@@ -94,13 +94,14 @@ class Configurations:
             elif host is not None:
                 probes.append(Setting(name=name, text=f"curl //{_text(host)}", source=_source_of(workload, path, host)))
         is_init = path[-1] == "initContainers" and _text(container, "restartPolicy") != "Always"
-        evidence = f"init container {_text(container, 'name')}" if is_init else "args"
+        words = {key: found for key in ("command", "args") if (found := _items(container, key))}
+        evidence = f"init container {_text(container, 'name')}" if is_init else " or ".join(words)
         return Configuration(
             container=_text(container, "name"),
             runs_to_completion=is_init,
             variables=tuple(variables.values()),
             files=tuple(files),
-            command=setting(evidence, [*_items(container, "command"), *_items(container, "args")], "args"),
+            command=setting(evidence, [word for each in words.values() for word in each], ["args", *words][-1]),
             probes=tuple(probes),
         )
 
