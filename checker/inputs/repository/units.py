@@ -73,6 +73,8 @@ class Rendered:
     warnings: list[str] = Factory(list)
     values: list[str] = Factory(list)
     """The values files that were chosen for a chart."""
+    assumed_namespace: str = ""
+    """The namespace that objects without one were given, because most of the others name it."""
     is_release: bool = False
     """Whether helm has rendered it, so that values can change it."""
     folders: set[Path] = Factory(set)

@@ -69,6 +69,7 @@ def unit_rows(deployed: Deployed) -> list[dict[str, str]]:
     for each in deployed.units:
         failed = each.omitted and not each.resources
         partly = f", without {summary(each.omitted)}" if each.omitted else ""
+        partly += f", assuming the namespace {each.assumed_namespace}" * bool(each.assumed_namespace)
         rows.append((each.unit, f"not read: {each.omitted[0].advice}" if failed else f"read{partly}"))
     rows += ((unit, f"not read: {why.value}") for unit, why in deployed.skipped.items())
     return [{"kind": unit.kind, "name": unit.name, "status": status} for unit, status in rows]
@@ -106,6 +107,8 @@ def choices(deployed: Deployed) -> Iterator[str]:
     if deployed.guessed_in is not None:
         how = f"`{_init(deployed.guessed_in)}` lets you declare it"
         read.append(f"Guessed what is deployed ({how}): {_guess(deployed)} (--list-units).")
+    if moved := [_name(each.unit) for each in deployed.units if each.assumed_namespace]:
+        read.append(f"In {listed(moved, 2)}, objects without a namespace are assumed to be in that of the others.")
     if deployed.environment:
         rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
         read.append(f"Environment: {deployed.environment}{rest}.")

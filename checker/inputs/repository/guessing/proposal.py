@@ -101,8 +101,10 @@ class _Proposer:
         """The units that were read, the commands for other tools, and the units that were skipped."""
         for each in self._roots:
             doubt = self._doubt(each)
-            for entry in self._entries_of(each.unit, whole_folders=not doubt):
-                yield self._with_problem(evolve(entry, doubt=entry.doubt or doubt, is_question=bool(doubt)), each)
+            for entry in self._entries_of(each.unit, whole_folders=not (doubt or each.assumed_namespace)):
+                fields = {**entry.fields, **({"namespace": each.assumed_namespace} if each.assumed_namespace else {})}
+                proposed = evolve(entry, fields=fields, doubt=entry.doubt or doubt, is_question=bool(doubt))
+                yield self._with_problem(proposed, each)
         yield from self._commands()
         yield from self._skipped()
 
@@ -193,8 +195,8 @@ class _Proposer:
 
     @cached_property
     def _plain_folders(self) -> dict[Path, Sequence[Path]]:
-        """The files of the units of plain files that are not in doubt, by their folder."""
-        units = (each for each in self._roots if each.unit.kind == FILES and not self._doubt(each))
+        """The files of the units of plain files that are not in doubt and need no `namespace`, by their folder."""
+        units = (e for e in self._roots if e.unit.kind == FILES and not (self._doubt(e) or e.assumed_namespace))
         found: dict[Path, Sequence[Path]] = {}
         for files in (self.search.read[each].files for each in units):
             found[files[0].parent] = [*found.get(files[0].parent, ()), *files]

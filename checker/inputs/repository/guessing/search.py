@@ -41,6 +41,8 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import files_in, is_directory
+from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
+from clusterproof.models.kubernetes.manifests.resources import in_default_namespace
 from clusterproof.wording import listed
 
 _WORKLOAD = re.compile(rf"^kind: *[\"']?({'|'.join(sorted(WORKLOADS))})\b", re.MULTILINE)
@@ -248,20 +250,26 @@ class Search:
         return Source(self.workspace.shown(candidate.path / CHART_FILE), 1) if candidate.unit.kind == CHART else None
 
     def _render(self, candidate: Candidate, into: Rendered, *, several: bool) -> None:
+        """Render a candidate. several: whether there are other units, so that each may have a namespace of its own."""
+        guesses, made_up = several and not self.workspace.settings.namespace, ""
         if candidate.kustomization is not None:
             render_kustomization(self.workspace, candidate.kustomization, into)
         elif candidate.unit.kind == CHART:
-            self._render_chart(candidate.path, into, several=several)
+            into.folders.add(candidate.path)
+            made_up = release_name(self.workspace, candidate.path) if guesses else ""
+            self._render_chart(candidate.path, into, made_up)
         else:
             self.plain.render(candidate.files, into)
+        if guesses and (namespace := _usual_namespace(into, made_up)) not in ("", made_up or "default"):
+            if made_up:  # templates may use the namespace anywhere
+                into.resources, into.omitted, into.errors, into.warnings = [], [], [], []
+                self._render_chart(candidate.path, into, namespace)
+            into.resources = [in_default_namespace(each, namespace) for each in into.resources]
+            into.assumed_namespace = namespace
 
-    def _render_chart(self, chart: Path, into: Rendered, *, several: bool) -> None:
-        """Render a chart with the values of the environment, or with its defaults if nothing else supplies any.
-
-        several: whether there are other units, from which a namespace that is named after the chart keeps it apart.
-        """
+    def _render_chart(self, chart: Path, into: Rendered, namespace: str) -> None:
+        """Render a chart with the values of the environment, or with its defaults if nothing else supplies any."""
         workspace, own = self.workspace, self.values.own(chart)
-        into.folders.add(chart)
         if not (own or workspace.settings.values) and (supplier := self.values.supplier(chart)):
             files = listed([*map(workspace.shown, supplier.files)])
             where = str(supplier.place) + f" ({files})" * bool(files) if supplier.recipe else files
@@ -272,7 +280,7 @@ class Search:
             kind=CHART,
             text=str(chart),
             place=Source(workspace.shown(chart / CHART_FILE), 1),
-            namespace=release_name(workspace, chart) if several and not workspace.settings.namespace else "",
+            namespace=namespace,
             values=[os.fspath(each) for each in own],
         )
         try:
@@ -311,6 +319,13 @@ class Search:
             doubtful=_doubtful_units(tree, weights),
             is_repository=self.workspace.folder == self.workspace.root,
         )
+
+
+def _usual_namespace(unit: Rendered, made_up: str) -> str:
+    """The only namespace that a unit names, if most of its objects do, and the rest have none or the made-up one."""
+    counts = Counter(each.namespace or made_up for each in unit.resources if each.kind not in CLUSTER_SCOPED)
+    without = counts.pop(made_up, 0)
+    return next(iter(counts)) if len(counts) == 1 and 0 < without < counts.total() else ""
 
 
 # ---------------------------------------------------------------- the weights of units
