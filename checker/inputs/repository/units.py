@@ -75,6 +75,8 @@ class Rendered:
     """The values files that were chosen for a chart."""
     assumed_namespace: str = ""
     """The namespace that objects without one were given, because most of the others name it."""
+    destination: str = ""
+    """The cluster that an Application names; empty for that of Argo CD itself."""
     is_release: bool = False
     """Whether helm has rendered it, so that values can change it."""
     folders: set[Path] = Factory(set)

@@ -107,9 +107,12 @@ def choices(deployed: Deployed) -> Iterator[str]:
     if deployed.guessed_in is not None:
         how = f"`{_init(deployed.guessed_in)}` lets you declare it"
         read.append(f"Guessed what is deployed ({how}): {_guess(deployed)} (--list-units).")
+    running = (e for e in deployed.units if any(one.keys("spec", "selector") for one in e.resources))  # no app of apps
+    if len(apart := {e.destination: e.unit.name for e in running if e.unit.applied_by == "argocd"}.values()) > 1:
+        read.append(f"Applications with different destinations ({listed(apart)}) are drilled as one cluster.")
     if moved := [_name(each.unit) for each in deployed.units if each.assumed_namespace]:
         read.append(f"In {listed(moved, 2)}, objects without a namespace are assumed to be in that of the others.")
-    if deployed.environment:
+    if deployed.environment and (others or deployed.declaration):  # a lone name may be that of any folder
         rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
         read.append(f"Environment: {deployed.environment}{rest}.")
     elif others and not values:

@@ -6,9 +6,22 @@ from pathlib import Path
 
 import pytest
 import yaml
-from unit.repository.repositories import chart, needs_helm, read, replicas, workload
+from unit.repository.repositories import (
+    ARGO,
+    URL,
+    argo,
+    chart,
+    custom,
+    deployed,
+    needs_helm,
+    read,
+    replicas,
+    workload,
+    write,
+)
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.targets.omissions import unit_rows
 
 
 def _in(namespace, text):
@@ -59,3 +72,44 @@ def test_a_chart_gets_the_namespace_that_most_of_its_objects_name():
 def test_no_namespace_is_guessed_without_a_clear_sign(files):
     """A single unit, a tie and a unit with two namespaces are read as kubectl applies them."""
     assert "web" in replicas(read(files))
+
+
+ORIGIN = {".git/config": f'[remote "origin"]\nurl = {URL}\n'}
+
+
+def _statuses():
+    return {row["name"]: row["status"] for row in unit_rows(deployed())}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("other", "is_named"), [({"server": "https://b.invalid"}, True), ({"name": "in-cluster"}, False)]
+)
+def test_applications_for_two_clusters_are_named(drill, other, is_named):
+    """The two spellings of Argo CD's own cluster are one destination."""
+    for name, to in (("web", {"server": "https://kubernetes.default.svc"}), ("db", other)):
+        application = custom(ARGO, "Application", name, source={"repoURL": URL, "path": name}, destination=to)
+        write(ORIGIN | {f"argo/{name}.yaml": application, f"{name}/all.yaml": workload(name)})
+
+    assert ("different destinations (db, web) are drilled as one cluster" in drill("-f", ".")[1]) is is_named
+
+
+@pytest.mark.slow
+def test_a_lone_folder_does_not_name_the_environment(drill):
+    """Without a choice, the name says nothing about the other units."""
+    write({"apps/web.yaml": workload("web"), "clusters/edge/db.yaml": workload("db")})
+    text = drill("-f", ".")[1]
+
+    assert ("Drilled 2 of 2" in text, "Environment" in text) == (True, False)
+
+
+def test_a_stray_application_is_not_read_where_others_are_listed():
+    """One that deploys the kustomization beside it still is."""
+    files = {"argo/kustomization.yaml": "resources: [web.yaml]", "argo/web.yaml": argo("web", "base/web")}
+    for name, path in (("db", "base/db"), ("old", "base/gone")):
+        files[f"base/{name}/kustomization.yaml"] = "resources: [all.yaml]"
+        files |= {f"base/{name}/all.yaml": workload(name), f"base/{name}/application.yaml": argo(name, path)}
+    found = read(ORIGIN | files | {"base/web/all.yaml": workload("web")})
+
+    assert (replicas(found), [*found.omitted]) == ({"web/web": 1, "db/db": 1}, [])
+    assert _statuses()["base/old/application.yaml"] == "not read: nothing that was read deploys it"

@@ -226,16 +226,17 @@ class Candidates:
     def _add_files(self, files: list[Path], written: list[Kustomization]) -> None:
         """Add a unit for each folder of files. A workload file that is named after a stage is a unit of its own.
 
-        So is an Application beside a kustomization, which usually deploys it, unless those above list Applications.
+        So is an Application beside a kustomization if none lists others, or none above does and it names the folder.
         """
         kustomized = {each.folder for each in written}
         lists = {e.folder for e in written if any(self._has_deployer(f) for one in e.tree() for f in one.manifests)}
         folders: dict[Path, list[Path]] = {}
         for file in (each for each in files if each.name not in NAMES and not is_check_file(each)):
+            is_free = file.parent in kustomized and lists.isdisjoint(file.parents) and self._has_deployer(file)
             if kustomized.isdisjoint(file.parents):
                 is_apart = stage_of(file.stem) and WORKLOAD.search(self._text(file))
                 folders.setdefault(file if is_apart else file.parent, []).append(file)
-            elif file.parent in kustomized and lists.isdisjoint(file.parents) and self._has_deployer(file):
+            elif is_free and (not lists or "/".join(self._parts(file.parent)) in self._text(file).lower()):
                 folders[file] = [file]
             elif self.has_pods(file):
                 self.skipped[self._unit(FILES, file)] = Skipped.FIXTURE if self.is_fixture(file) else Skipped.UNUSED
