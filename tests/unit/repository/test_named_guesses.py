@@ -113,3 +113,14 @@ def test_a_stray_application_is_not_read_where_others_are_listed():
 
     assert (replicas(found), [*found.omitted]) == ({"web/web": 1, "db/db": 1}, [])
     assert _statuses()["base/old/application.yaml"] == "not read: nothing that was read deploys it"
+
+
+@pytest.mark.parametrize(("wanted", "used", "left"), [("", "prod", "dev"), ("dev", "dev", "prod")])
+def test_folders_of_routes_for_two_stages_are_alternatives(wanted, used, left):
+    """The workloads beside them belong to both."""
+    routes = {f"k8s-{each}/in.yaml": custom("networking.k8s.io/v1", "Ingress", each) for each in ("dev", "prod")}
+    write({"k8s/web.yaml": workload("web")} | routes)
+    found = deployed(environment=wanted)
+
+    assert {each.unit.name for each in found.units} == {"k8s", f"k8s-{used}"}
+    assert {unit.name: why.name for unit, why in found.skipped.items()} == {f"k8s-{left}": "ENVIRONMENT"}

@@ -61,6 +61,8 @@ _IN_A_CHART = {"charts", "ci", "crds", "files", "templates", "values"}
 _FLUX, _ARGO = "kustomize.toolkit.fluxcd.io/v", "argoproj.io/v1alpha1"
 _MOUNT = re.compile(r"""^[^#\n]*?(?:- (?=\S+:["']?/)|source: )["']?\./([\w./-]+)""", re.MULTILINE)
 """Matches a volume of a Compose file that is below its folder, in the short or the long form."""
+SERVING = re.compile(rf"{WORKLOAD.pattern}|^kind: *[\"']?(Ingress|HTTPRoute)\b", re.MULTILINE)
+"""Matches workloads and routes. Only with one of them does the name of a unit say something about environments."""
 _APPLICATION = re.compile(r"^kind: *[\"']?Application(Set)?\b", re.MULTILINE)
 
 
@@ -102,7 +104,7 @@ class Candidates:
         named = {file for each in written for one in each.tree() for file in one.files.values()}
         self._add_files([each for each in free if each.resolve() not in named], written)
         mounted = {e.parent / path for e in files if "compose" in e.name for path in _MOUNT.findall(self._text(e))}
-        for each in [each for each in self.found if each.path in mounted and not self.runs_pods(each)]:
+        for each in [each for each in self.found if each.path in mounted and not self.may_have(each, WORKLOAD)]:
             self.found.remove(each)  # a proxy may read routes from files; a cluster in a container gets workloads
             if any("apiVersion" in self._text(file) for file in each.files):
                 self.skipped[each.unit] = Skipped.MOUNTED
@@ -123,9 +125,9 @@ class Candidates:
         """Whether a candidate seems to have Kustomizations of Flux or Applications of Argo CD."""
         return any(map(self._has_deployer, candidate.files))
 
-    def runs_pods(self, candidate: Candidate) -> bool:
-        """Whether a candidate may have workloads. Only then does its name say something about environments."""
-        return candidate.unit.kind != FILES or any(WORKLOAD.search(self._text(each)) for each in candidate.files)
+    def may_have(self, candidate: Candidate, kinds: re.Pattern[str]) -> bool:
+        """Whether a candidate may have objects of some kinds. Only plain files show that without rendering."""
+        return candidate.unit.kind != FILES or any(kinds.search(self._text(each)) for each in candidate.files)
 
     def has_pods(self, file: Path) -> bool:
         """Whether a file has a whole workload, or an object that deploys or runs some. A patch has no selector."""

@@ -17,12 +17,12 @@ from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.deployed import Deployed, deployed_of
 from clusterproof.checker.inputs.repository.environments import rank
 from clusterproof.checker.inputs.repository.gitops import UnitTree, is_read_with, rendered
-from clusterproof.checker.inputs.repository.guessing.candidates import Candidate, Candidates, values_of
+from clusterproof.checker.inputs.repository.guessing.candidates import SERVING, Candidate, Candidates, values_of
 from clusterproof.checker.inputs.repository.guessing.chart_values import ChartValues
 from clusterproof.checker.inputs.repository.guessing.other_tools import Tool, tool_of, unit_of
 from clusterproof.checker.inputs.repository.kustomizations import NAMES
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
-from clusterproof.checker.inputs.repository.plain_files import PlainFiles
+from clusterproof.checker.inputs.repository.plain_files import WORKLOAD, PlainFiles
 from clusterproof.checker.inputs.repository.sources import DeclaredSource
 from clusterproof.checker.inputs.repository.standalone_charts import release_name, render_chart
 from clusterproof.checker.inputs.repository.units import (
@@ -160,16 +160,16 @@ class Search:
         environments.clusters, environments.together = candidates.clusters(), candidates.together
         fixtures = {each for each in candidates.found if self._is_fixture(each) and not self._is_wanted(each)}
         real = [each for each in candidates.found if each not in fixtures]
-        real = real if any(map(candidates.runs_pods, real)) else candidates.found
+        real = real if any(candidates.may_have(each, WORKLOAD) for each in real) else candidates.found
         values = (alternative for each in real if each.unit.kind == CHART for alternative in values_of(each.path))
-        environments.choose((each.path for each in real if candidates.runs_pods(each)), values, wanted)
+        environments.choose((each.path for each in real if candidates.may_have(each, SERVING)), values, wanted)
         others = [each for each in real if environments.excludes(each.path)]
         clusters = {environments.name_of(each.path) for each in others if candidates.deploys(each)}
         clusters -= {environments.chosen}
         others += [each for each in real if not clusters.isdisjoint(self._parts(each))]  # apps/eu, for clusters/eu
         chosen = [each for each in real if self._is_wanted(each) or each not in others]
         for each in candidates.found:
-            if each not in chosen and candidates.runs_pods(each):
+            if each not in chosen and candidates.may_have(each, SERVING if each in real else WORKLOAD):
                 self.tree.skipped[each.unit] = Skipped.ENVIRONMENT if each in real else Skipped.FIXTURE
         self.tree.skipped |= candidates.skipped
         return sorted(chosen, key=self._preference)
