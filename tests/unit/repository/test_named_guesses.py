@@ -124,3 +124,14 @@ def test_folders_of_routes_for_two_stages_are_alternatives(wanted, used, left):
 
     assert {each.unit.name for each in found.units} == {"k8s", f"k8s-{used}"}
     assert {unit.name: why.name for unit, why in found.skipped.items()} == {f"k8s-{left}": "ENVIRONMENT"}
+
+
+@pytest.mark.slow
+@needs_helm
+@pytest.mark.parametrize(
+    ("template", "reason"),
+    [("{{ .Values.db.host }}", "values missing"), ("{{ if }}", "rendering failed"), ("a: b: c", "rendering failed")],
+)
+def test_values_are_blamed_only_if_helm_names_them(template, reason):
+    """A broken template is not mended by --values."""
+    assert [each.reason.value for each in read(chart(".") | {"templates/x.yaml": template}).omitted] == [reason]

@@ -287,7 +287,8 @@ class Search:
             render_chart(workspace, source, into)
         except NotRenderedError as error:
             needs_values = error.reason is Reason.FAILED and not workspace.settings.values
-            raise NotRenderedError(Reason.VALUES, error.detail) if needs_values else error from None
+            is_sign = re.search(r"execution error|\.Values\b|schema", error.detail)  # the first is `required` or `fail`
+            raise NotRenderedError(Reason.VALUES, error.detail) if needs_values and is_sign else error from None
 
     def weights(self) -> Counter[Rendered]:
         """The number of workloads of each top-level unit and of all that it deploys."""
