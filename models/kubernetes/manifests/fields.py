@@ -81,7 +81,7 @@ class Fields:
 
     def fail(self, name: str, message: str) -> NoReturn:
         """Raise ManifestError about a field."""
-        hint = "; fill in the variables first, for example with envsubst" if _VARIABLE.search(message) else ""
+        hint = "; use envsubst, or --live if Flux fills in the variables" if _VARIABLE.search(message) else ""
         raise ManifestError(self.document.file, self.line_of(name), self.place(name), message + hint)
 
     def note(self, name: str, remark: str) -> None:

@@ -350,4 +350,4 @@ def test_variables_that_nobody_filled_in(refusal):
     said = refusal("{apiVersion: v1, kind: ConfigMap, metadata: {name: '${APP}'}}")
 
     assert "is not a valid name" in said
-    assert said.endswith("fill in the variables first, for example with envsubst")
+    assert said.endswith("use envsubst, or --live if Flux fills in the variables")

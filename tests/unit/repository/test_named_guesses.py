@@ -13,6 +13,7 @@ from unit.repository.repositories import (
     chart,
     custom,
     deployed,
+    flux,
     needs_helm,
     read,
     replicas,
@@ -135,3 +136,18 @@ def test_folders_of_routes_for_two_stages_are_alternatives(wanted, used, left):
 def test_values_are_blamed_only_if_helm_names_them(template, reason):
     """A broken template is not mended by --values."""
     assert [each.reason.value for each in read(chart(".") | {"templates/x.yaml": template}).omitted] == [reason]
+
+
+def test_an_unused_folder_of_the_only_cluster_is_no_other_environment():
+    """Flux bootstraps a subfolder of the cluster, and the applications lie beside it."""
+    top = "clusters/home"
+    sync = flux("flux-system", f"./{top}/boot") + flux("web", f"./{top}/apps/web")
+    write(
+        {
+            f"{top}/boot/flux-system/sync.yaml": sync,
+            f"{top}/boot/flux-system/kustomization.yaml": "resources: [sync.yaml]",
+        }
+    )
+    write({f"{top}/apps/{each}/all.yaml": workload(each) for each in ("web", "old")})
+
+    assert _statuses()[f"{top}/apps/old"] == "not read: nothing that was read deploys it"

@@ -170,7 +170,9 @@ class Search:
         chosen = [each for each in real if self._is_wanted(each) or each not in others]
         for each in candidates.found:
             if each not in chosen and candidates.may_have(each, SERVING if each in real else WORKLOAD):
-                self.tree.skipped[each.unit] = Skipped.ENVIRONMENT if each in real else Skipped.FIXTURE
+                is_beside = environments.chosen.startswith(f"{environments.name_of(each.path)}/")  # eu/apps, eu/flux
+                why = Skipped.UNUSED if is_beside else Skipped.ENVIRONMENT
+                self.tree.skipped[each.unit] = why if each in real else Skipped.FIXTURE
         self.tree.skipped |= candidates.skipped
         return sorted(chosen, key=self._preference)
 
