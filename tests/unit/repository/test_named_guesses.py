@@ -151,3 +151,10 @@ def test_an_unused_folder_of_the_only_cluster_is_no_other_environment():
     write({f"{top}/apps/{each}/all.yaml": workload(each) for each in ("web", "old")})
 
     assert _statuses()[f"{top}/apps/old"] == "not read: nothing that was read deploys it"
+
+
+def test_routes_alone_do_not_outrank_a_stage_with_workloads():
+    """Production would have nothing to drill."""
+    route = custom("networking.k8s.io/v1", "Ingress", "web")
+
+    assert replicas(read({"k8s/dev/web.yaml": workload("web"), "k8s/prod/in.yaml": route})) == {"web": 1}

@@ -162,7 +162,8 @@ class Search:
         real = [each for each in candidates.found if each not in fixtures]
         real = real if any(candidates.may_have(each, WORKLOAD) for each in real) else candidates.found
         values = (alternative for each in real if each.unit.kind == CHART for alternative in values_of(each.path))
-        environments.choose((each.path for each in real if candidates.may_have(each, SERVING)), values, wanted)
+        staged = [e.path for e in real if candidates.may_have(e, WORKLOAD) and environments.place_of(e.path)]
+        environments.choose(staged or [e.path for e in real if candidates.may_have(e, SERVING)], values, wanted)
         others = [each for each in real if environments.excludes(each.path)]
         clusters = {environments.name_of(each.path) for each in others if candidates.deploys(each)}
         clusters -= {environments.chosen}
@@ -187,8 +188,7 @@ class Search:
 
     def _is_fixture(self, candidate: Candidate) -> bool:
         """A folder `test` beside `prod` is an environment."""
-        place = self.tree.environments.place_of(candidate.path)
-        return self.candidates.is_fixture(place or candidate.path)
+        return self.candidates.is_fixture(self.tree.environments.place_of(candidate.path) or candidate.path)
 
     def _parts(self, candidate: Candidate) -> tuple[str, ...]:
         inside = candidate.path.is_relative_to(self.workspace.folder)
