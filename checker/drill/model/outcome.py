@@ -8,7 +8,7 @@ from enum import Enum
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.story import Line, Reason, Scene
+from clusterproof.checker.drill.model.story import Line, Reason, Scene, Why
 from clusterproof.data_classes import frozen
 
 HOUR, DAY, WEEK = 3600, 86_400, 604_800
@@ -164,6 +164,11 @@ class Outcome:
     def is_outage(self) -> bool:
         """Whether all requests fail for a time, or the event does not end, and that counts."""
         return bool(self.seconds or self.stuck) and not self.excuse
+
+    @property
+    def needs_bad_luck(self) -> bool:
+        """Whether the worst placements aim at it: they keep pods together, but apart if these share a volume."""
+        return self.needs_pods_together or (self.stuck is not None and self.stuck.why.kind is Why.NOT_MOUNTED)
 
     @property
     def is_blip(self) -> bool:

@@ -62,7 +62,7 @@ class Drill:
             raise KeyboardInterrupt
         rows = played.rows()
         cells = (each for row in rows.values() for each in row.own.outcomes.values())
-        disagree = any(fact.likelihood for each in cells for fact in each.facts)
+        disagree = any(e.likelihood or (e.stuck and e.needs_bad_luck) for each in cells for e in each.facts)
         if drawn[first:] and (disagree or not cluster.has_ample_capacity):
             self._play(player, drawn[first:], played)
             rows = played.rows()

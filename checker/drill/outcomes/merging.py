@@ -189,7 +189,7 @@ def _merged(key: Key, used: Sequence[PlacementResult]) -> Outcome:
     tried = [each for each in used if key[1] in each.events]
     drawn = [each for each in tried if each.placement.source is Source.RANDOM]
     count = sum(each in alike for each in drawn)
-    if count == len(drawn) and (drawn or (len(alike) == len(tried) and not worst.needs_pods_together)):
+    if count == len(drawn) and (drawn or (len(alike) == len(tried) and not worst.needs_bad_luck)):
         return worst
     now = any(each.placement.source is Source.REAL and (key, worst.grade) in each.at_once for each in alike)
     return attrs.evolve(worst, likelihood=Likelihood(count, len(drawn), now))

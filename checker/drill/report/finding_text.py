@@ -104,7 +104,8 @@ class Wording:
         elif not is_namesake:
             who += f" (behind the {row.sort} {self._names[row.name]})" * (who != "It" and row.takes_requests)
         yield f"{outage_text(who, cell.event, outcome)}."
-        if obstacle := reason_text(outcome.remedy and outcome.remedy.obstacle).rstrip("."):
+        obstacle = reason_text(outcome.remedy and outcome.remedy.obstacle).rstrip(".")
+        if obstacle and not outcome.fails_with:  # otherwise it may be the obstacle of what it needs
             yield f"{obstacle[0].upper()}{obstacle[1:]}."
         if row.needed > 1 and outcome.seconds:
             yield f"It is assumed to need a quorum of {row.needed} pods."
@@ -113,7 +114,8 @@ class Wording:
                 yield f"A failover is assumed to take {duration(note.data['seconds'])}."
         whole = row.outcomes[cell.event.name]
         if whole.fails_with and (outcome.fails_with or whole.seconds > outcome.seconds):
-            yield f"It also fails with {some_names(self._names[name] for name in whole.fails_with)}."
+            needed = some_names(self._names[name] for name in whole.fails_with)
+            yield f"That counts the outage of {needed}." if outcome.fails_with else f"It also fails with {needed}."
 
     def _reach(self, finding: Finding) -> Iterator[str]:
         """The rows that go down with it, with the evidence of one that needs it directly."""
@@ -166,9 +168,12 @@ class Wording:
         if _asks_for_a_second_pod(fix):
             facts = f" ({finding.single.reason})" if finding.single and finding.single.reason else ""
             step = "raise the autoscaler's minimum" if finding.row.is_at_minimum else "add a pod"
-            return f"may two pods run at once{facts}? If so, {step}. --twice {who} drills it with two."
+            return f"may two pods run at once{facts}? If so, {step}. --twice {who} tries that."
         whose = f"in {who}, " * (who != self.who(finding) and len(finding.row.workloads) > 1)
         text = f"{question_of(fix)} If so, " * bool(question_of(fix)) + f"{whose}{fix.what_to_do}."
+        events = [e.says for e in self._result.events if any(each.event == e.name for each in fix.effects)]
+        if events and finding.cells and all(left_by(fix, cell) == UNCHANGED for cell in finding.cells):
+            return f"{text} That does not help here; it helps when {events[0]}."
         left = [left_by(fix, cell) for cell in finding.cells[:1]]
         confirmed = [each for each in finding.steps if not question_of(each)]  # these are measured together
         is_joint = fix.is_stacked or (fix in confirmed and len(confirmed) > 1)
@@ -251,6 +256,10 @@ def _evidence(edge: Dependency, names: Mapping[str, str]) -> str:
 def _gain(effects: Sequence[Effect], left: Sequence[Outcome]) -> tuple[str, str]:
     """What a fix does in one event, and the words for the needed Services that are still down."""
     worst = max(effects, key=lambda each: each.after.badness)
+    if worst.before.stuck and worst.after.grade is Grade.DOWN and not worst.after.stuck:
+        return f"lets the event end, with an outage of {length(worst.after)}", ""
+    if worst.before.stuck and worst.after.grade is Grade.UNFINISHED:
+        return "ends the outages", ", but the event still does not end"
     if worst.after.badness[0]:
         verb = "worsens" if worst.after.badness > worst.before.badness else "shortens"
         return f"{verb} {length(worst.before)} to {length(worst.after)}", ""

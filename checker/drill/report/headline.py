@@ -50,8 +50,19 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
         if down := [row for row in candidates if (each := row.outcomes[event.name]).is_outage and each.seconds]:
             down = [max(down, key=lambda row: row.pods != 1)] if is_one else down
             anyway = f", although it has {pods_text(down[0])}" * (is_one and down[0].pods != 1)
-            return f"{stuck}When {_down(down, event, ranking.names, is_alone=len(lines) == 1)}{anyway}."
+            text = _down(down, event, ranking.names, is_alone=len(lines) == 1)
+            return f"{stuck}When {text}{anyway}.{_maybe_longer(down, event, ranking)}"
     return ""
+
+
+def _maybe_longer(down: Sequence[ServiceResult], event: Event, ranking: Ranking) -> str:
+    """Name what stays down, if rows that come back by themselves are guessed to need it."""
+    outcomes = {name: row.outcomes[event.name] for name, row in ranking.result.by_name.items()}
+    needed = (
+        name for row in down if outcomes[row.name].grade is Grade.DOWN for name in outcomes[row.name].may_fail_with
+    )
+    names = some_names(ranking.names[name] for name in needed if outcomes[name].grade is Grade.NEVER)
+    return f" What probably calls {names} may stay down, too." * bool(names)
 
 
 def _never_ends(rows: Sequence[ServiceResult], event: Event, names: Mapping[str, str]) -> str:
@@ -66,7 +77,9 @@ def _down(down: Sequence[ServiceResult], event: Event, names: Mapping[str, str],
     outcomes = [row.outcomes[event.name] for row in down]
     seconds, until = how_long(outcomes)
     is_endless = [each.grade is Grade.NEVER for each in outcomes]
-    who = [names[row.name] for row, own in zip(down, is_endless, strict=True) if own == is_endless[0]]
+    alike = [row for row, own in zip(down, is_endless, strict=True) if own == is_endless[0]]
+    longest = max(alike, key=lambda row: row.outcomes[event.name].seconds)  # it has the number, so it is named
+    who = [names[row.name] for row in sorted(alike, key=lambda row: row is not alike[0] and row is not longest)]
     first, second = (until, seconds) if is_endless[0] else (seconds, until)
     verb = "can be" if event.strikes != "all" and not is_alone else "are" if len(who) > 1 else "is"
     others = f", and {counted(len(down) - len(who), 'other')}" if seconds and until else ""

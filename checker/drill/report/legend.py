@@ -6,7 +6,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import harmful
-from clusterproof.checker.drill.report.words import duration, how_often, some_names
+from clusterproof.checker.drill.report.words import cell, duration, how_often, some_names
 from clusterproof.wording import series
 
 
@@ -16,7 +16,7 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
     down = {"every request fails" if row.takes_requests else "no pod runs for over a minute" for row in rows}
     unknown = [*dict.fromkeys(reason_text(each.unknown).rstrip(".") for each in cells if each.unknown)]
     partly = {each.shown.stays_degraded for each in cells if each.shown.grade is Grade.SOME}
-    often = [each.shown.likelihood for each in cells if each.shown.likelihood]
+    often = [fact.likelihood for each in cells for fact in each.shown.facts if fact.likelihood]
     seen = next((each for each in often if each.count and not each.now), None)
     rare = next((each for each in often if not each.count and not each.now), None)
     random = f"none of {rare.drawn} random ones has it" if rare and rare.drawn else "--placements 20 shows how often"
@@ -29,10 +29,12 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
         "-: cannot happen.": Grade.NOT_POSSIBLE in grades,
         f"?: no answer ({'; '.join(unknown if verbose else unknown[:1])}).": Grade.NO_ANSWER in grades,
         "*: a Service that it probably calls is down.": any(o.may_fail_with and not o.is_outage for o in cells),
-        "An outage with ? depends on a guess: see the questions.": any(each.feared for each in cells),
+        f"An outage with ? depends on a guess: see the questions{' (-v)' * (not verbose)}.": any(
+            e.feared for e in cells
+        ),
         "now: with the pods where they are now, but not in every placement.": any(each.now for each in often),
         f"{seen.count}/{seen.drawn}: {how_often(seen)} of the pods, drawn at random." if seen else "": seen,
-        f"~: only in an unlucky placement of the pods; {random}.": rare,
+        f"~: {how_often(rare)} of the pods; {random}." if rare else "": any("~" in cell(e) for e in cells),
     }
     return [text for text, occurs in entries.items() if occurs]
 

@@ -73,7 +73,7 @@ def says(*notes: Note) -> str:
 
 def subjects(*notes: Note) -> str:
     """What one note is about, or a group from `joined`; empty if it is about no object."""
-    return _filled("{0}", notes)
+    return _filled("{0}[[; {others} more with that setting]]", notes)
 
 
 def fix(*notes: Note) -> str:

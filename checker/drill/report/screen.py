@@ -7,7 +7,7 @@ from functools import cache, cached_property
 from itertools import chain, takewhile
 
 from clusterproof.checker.drill.model.notes import Note, Severity
-from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.commands import commands_for
 from clusterproof.checker.drill.report.coverage import coverage_notes, coverage_text, missing_part
 from clusterproof.checker.drill.report.finding_text import Wording, acceptance, pause_facts, pause_summary, the_same
@@ -48,9 +48,9 @@ LEAST = {"rows": 2} | dict.fromkeys(
 """The limits with which any report fits: for the lines of a paragraph, and for the items of each list; else 0."""
 WISHES = (
     *({"lines": each} for each in (2, 3, 6, 9)),
-    {"findings": 2, "rows": 3, "risks": 3},
-    {"findings": 3, "rows": 4, "now": 3, "refused": 3, "read": 2, "lines": MAX_LINES, "mistakes": 2, "warnings": 1},
-    {"rows": 6, "advice": 2, "now": 6, "mistakes": 4, "read": 4, "accepted": 4, "remarks": 1, "findings": MAX_FINDINGS},
+    {"findings": 2, "rows": 3, "risks": 3, "read": 2},
+    {"read": 4, "findings": 3, "rows": 4, "now": 3, "refused": 3, "lines": MAX_LINES, "mistakes": 2, "warnings": 1},
+    {"rows": 6, "advice": 2, "now": 6, "mistakes": 4, "accepted": 4, "remarks": 1, "findings": MAX_FINDINGS},
     {"warnings": 2, "read": 9, "rows": 8, "pauses": 1, "risks": 6},
     {"warnings": 3, "advice": 3, "harmless": 1, "remarks": 4},
 )
@@ -137,8 +137,9 @@ class Screen:
         """The first items of a list, and the number of the others. flows: they make one paragraph."""
         shown = self._lists[key][: self._limits[key]]
         left, texts = len(self._lists[key]) - len(shown), [" ".join(shown)] if flows else shown
+        more = " (-v says more on what was read.)" if flows else f" (-v has {left} more.)"
         for number, text in enumerate(texts, 1):
-            yield from self._paragraph(text, last=f" (-v has {left} more.)" if left and number == len(texts) else "")
+            yield from self._paragraph(text, last=more if left and number == len(texts) else "")
 
     @cached_property
     def _lists(self) -> dict[str, list[str]]:
@@ -214,7 +215,8 @@ class Screen:
         yield from self._paragraph(wording.summary(finding) + same, f"{number}. ", INDENT)
         for cell in finding.cells[:1] if number <= limits["stories"] else ():
             is_new = self._about or all(cell.event != other.event for each in earlier for other in each.cells[:1])
-            for line in cell.outcome.story if is_new else ():
+            is_told = not (cell.outcome.stuck and cell.outcome.grade is Grade.DOWN)  # the story is of the outage
+            for line in cell.outcome.story if is_new and is_told else ():
                 yield from self._paragraph(line_text(line), f"{duration(line.seconds):>9}", 11)
         advice = wording.advice(finding, with_template=limits["fixes"] > 0)
         for each in [each for each in advice if self._is_full or finding.cells or not each.fix][: limits["advice"]]:
@@ -251,7 +253,10 @@ class Screen:
 
     @cached_property
     def _warnings(self) -> list[list[Note]]:
-        return [each for each in self._notes(*_WARNINGS) if each[0].rule not in RISKS]
+        """Those about a surprising finding come first, because they may explain it."""
+        own = {name for each in _leading(self._findings) for name in (each[0].row.name, each[0].workload)}
+        groups = (each for each in self._notes(*_WARNINGS) if each[0].rule not in RISKS)
+        return sorted(groups, key=lambda group: own.isdisjoint(str(one) for note in group for one in note.objects))
 
     def _ending(self) -> Iterator[str]:
         """The lesser findings, the warnings, and what was not checked."""

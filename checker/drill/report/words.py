@@ -79,7 +79,9 @@ def how_often(likelihood: Likelihood) -> str:
     """Describe a likelihood, such as "in 7 of 20 placements"."""
     if likelihood.now:
         return "with the pods where they are now"
-    return f"in {likelihood.count} of {likelihood.drawn} placements" if likelihood.count else "in an unlucky placement"
+    if likelihood.count:
+        return f"in {likelihood.count} of {likelihood.drawn} placements"
+    return "in an unlucky placement" if likelihood.drawn else "in the worst placement"
 
 
 def how_long(outcomes: Sequence[Outcome]) -> tuple[str, str]:
@@ -98,8 +100,9 @@ def outage_text(who: str, event: Event, outcome: Outcome) -> str:
     when = f"when {circumstances(event, [outcome])}"
     if outcome.stuck and outcome.seconds != inf:
         what = "the drain" if event.kind is Kind.DRAIN else "the rollout" if event.release == "good" else "that"
-        when = "" if event.name == "rollout" and outcome.likelihood is None else f" {when}"
-        why = outcome.stuck.why
+        why, often = outcome.stuck.why, outcome.stuck.likelihood
+        when = f" when {circumstances(event, [Outcome(remedy=outcome.remedy)])}" * (event.name != "rollout")
+        when += f" {how_often(often)}" if often else ""
         return f"{who} blocks {what} permanently{when}{assuming(why)}: {reason_text(why).rstrip('.')}"
     if outcome.seconds:
         seconds, until = how_long([outcome])
@@ -112,10 +115,8 @@ def outage_text(who: str, event: Event, outcome: Outcome) -> str:
 def cell(outcome: Outcome) -> str:
     """The cell for a Service and an event. A mark follows an outage that does not occur in every placement."""
     if outcome.feared is not None:
-        return f"{cell(outcome.feared)}?"
-    often = outcome.likelihood
-    marks = "" if often is None else " now" if often.now else f" {often.count}/{often.drawn}" if often.count else "~"
-    marks += "*" if outcome.may_fail_with and not outcome.is_outage else ""
+        return f"{cell(outcome.feared).replace('~', '')}?"
+    marks = _mark(outcome.likelihood) + "*" * bool(outcome.may_fail_with and not outcome.is_outage)
     words = {
         Grade.NOT_POSSIBLE: "-",
         Grade.OK: "ok",
@@ -125,7 +126,12 @@ def cell(outcome: Outcome) -> str:
         Grade.UNFINISHED: "STUCK",
         Grade.NO_ANSWER: "?",
     }
-    return words[outcome.grade] + marks + (", STUCK" if outcome.stuck and outcome.seconds else "")
+    stuck = f", STUCK{_mark(outcome.stuck.likelihood)}" if outcome.stuck and outcome.seconds else ""
+    return words[outcome.grade] + marks + stuck
+
+
+def _mark(often: Likelihood | None) -> str:
+    return "" if often is None else " now" if often.now else f" {often.count}/{often.drawn}" if often.count else "~"
 
 
 def short_names(names: Iterable[str]) -> dict[str, str]:

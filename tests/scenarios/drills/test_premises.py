@@ -371,3 +371,59 @@ def test_nobody_asks_for_a_service_that_was_skipped() -> None:
 
     assert re.findall(r"Service/(\w+)\. Is that among what was not read", found.said) == ["gone"]
     assert "1 Service with variables that are not filled in" in found.said
+
+
+def test_a_stuck_rollout_has_its_own_share_of_placements() -> None:
+    """Without a probe, the old pod stops wherever the new one starts, so the two shares differ."""
+    found = drill("rollout", app("web", NO_PROBE, pod=mounts("data")), disk(), options="--placements=9 -v")
+    down, stuck = map(int, re.findall(r"DOWN 10s (\d)/9, STUCK (\d)/9", found.out)[0])
+
+    assert down + stuck == 9
+    assert f"web blocks the rollout permanently in {stuck} of 9 placements" in found.said
+    assert "lets the event end, with an outage of 10s" in found.said
+    assert "answers again" not in found.said
+
+
+def test_a_rollout_that_the_worst_placement_blocks_is_not_certain() -> None:
+    """A new pod beside the old one would get the disk."""
+    said = drill_cells("rollout", app("web", pod=mounts("data")), disk()).said
+
+    assert said.startswith("The rollout restart may never end for web")
+    assert "STUCK~" in said
+    assert "~: in the worst placement of the pods; --placements 20 shows how often." in said
+
+
+def test_the_obstacle_of_a_needed_service_is_not_told_of_its_caller() -> None:
+    """The new pod of web is scheduled, and only waits for db."""
+    web = app("web", pod=init("until nc -z db 80; do sleep 1; done"))
+    said = drill_cells("zone-lost", web, app("db", pod=mounts("data"), strategy=RECREATE), disk(), options="-v").said
+
+    assert said.count("volume node affinity conflict") == 1
+    assert "That counts the outage of db." in said
+
+
+def test_a_fix_for_another_event_says_so() -> None:
+    """The pod is tied to its worker, whatever its probe does."""
+    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 300}}
+    web = app("web", slow, pod={"nodeSelector": {HOSTNAME: "worker-1"}})
+
+    said = drill("worker-lost container-crash", web, options="-v").said
+
+    assert "That does not help here; it helps when a container crashes." in said
+
+
+def test_the_headline_names_the_row_with_the_longest_outage() -> None:
+    """Its number is otherwise about none of the names."""
+    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 120}}
+    apps = [app(name) for name in "abc"]
+
+    assert "a, z and 2 more can be down for up to 7m50" in drill_cells("worker-lost", *apps, app("z", slow)).said
+
+
+def test_the_headline_names_a_guessed_call_that_stays_down() -> None:
+    """The bound of the caller holds only if it does not need the database."""
+    db = app("db", pod=mounts("data"), strategy=RECREATE)
+
+    said = drill_cells("worker-lost", app("web", env(DB_HOST="db")), db, disk(), ingress()).said
+
+    assert "What probably calls db may stay down, too." in said
