@@ -63,11 +63,11 @@ def tiny_limit(facts: Facts) -> Iterator[Note]:
 )
 def large_empty_dir(facts: Facts) -> Iterator[Note]:
     """The workloads that expect a large emptyDir on the node's disk, and do not request it."""
-    written = {each.source: each for each in facts.manifests.written}
+    written = {Ref.to(each): each for each in facts.manifests.written}
     for workload in workloads_of(facts.manifests):
         requested = sum(each.requests.get(DISK, 0) for each in template_of(workload).spec.containers)
         path = "spec.volumes" if isinstance(workload, api.Pod) else "spec.template.spec.volumes"
-        for volume in items_of(written[workload.source].value(path) if workload.source in written else None):
+        for volume in items_of(text.value(path) if (text := written.get(Ref.to(workload))) else None):
             size, medium = at(volume, "emptyDir", "sizeLimit"), at(volume, "emptyDir", "medium")
             with suppress(ValueError):
                 if size and not medium and memory_bytes(str(size)) > max(requested, LARGE_VOLUME):
