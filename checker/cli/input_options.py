@@ -103,9 +103,5 @@ def _rendering(options: argparse.Namespace, manifests: Sequence[str]) -> Setting
         commands=options.run_commands,
         environment=options.environment,
         values=tuple(options.values),
-        progress=_announce,
+        progress=lambda unit: stage(f"rendering {unit}"),
     )
-
-
-def _announce(unit: str) -> None:
-    stage(f"rendering {unit}")

@@ -40,7 +40,8 @@ class Findings:
     errors: dict[Key, str] = field(init=False, factory=dict)
     """The exception of each property that raised one, with the steps before it."""
     _found: dict[Key, dict[str, Finding]] = field(init=False, factory=dict)
-    _statuses: dict[Key, list[PropertyStatus]] = field(init=False, factory=dict)
+    statuses: dict[Key, list[PropertyStatus]] = field(init=False, factory=dict)
+    """The status of each property instance in each scope."""
     _of_scopes: dict[int, list[PropertyStatus]] = field(init=False, factory=dict)
 
     def expect(self, scope: int, property_instances: Sequence[PropertyInstance]) -> None:
@@ -48,7 +49,7 @@ class Findings:
         self._of_scopes[scope] = [PropertyStatus(instance) for instance in property_instances]
         for status in self._of_scopes[scope]:
             key = key_of(status.instance)
-            self._statuses.setdefault(key, []).append(status)
+            self.statuses.setdefault(key, []).append(status)
             status.broken.update(self._found.get(key, {}))
 
     def note_claims(self, scope: int, number: int, claims: Iterable[str]) -> None:
@@ -62,17 +63,13 @@ class Findings:
     def add(self, finding: Finding) -> bool:
         """Add a finding, and return whether it is new. Only the first counterexample to a claim is kept."""
         key, says = key_of(finding.example.instance), finding.example.says
-        for status in self._statuses.get(key, ()):
+        for status in self.statuses.get(key, ()):
             status.broken.add(says)
         return self._found.setdefault(key, {}).setdefault(says, finding) is finding
 
     def of(self, key: Key) -> list[Finding]:
         """The findings for a property and object, the shortest first."""
         return sorted(self._found.get(key, {}).values(), key=lambda finding: len(finding.example.path.steps))
-
-    def statuses(self) -> Iterator[tuple[Key, list[PropertyStatus]]]:
-        """The key of each property instance, with its status in each scope."""
-        return iter(self._statuses.items())
 
     def all(self) -> Iterator[Finding]:
         """All findings."""
@@ -81,6 +78,6 @@ class Findings:
     @property
     def nothing_is_left(self) -> bool:
         """Whether more walks cannot show anything new."""
-        return bool(self._statuses) and all(
-            key in self.errors or any(status.settled for status in statuses) for key, statuses in self._statuses.items()
+        return bool(self.statuses) and all(
+            key in self.errors or any(status.settled for status in statuses) for key, statuses in self.statuses.items()
         )

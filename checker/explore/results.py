@@ -89,11 +89,11 @@ def _explored(tally: Tally, cut: StopReason | None) -> Explored:
 def _results(exploration: Exploration) -> list[PropertyResult]:
     """A result for each property and object: first those of the first scope, then those that only exist in others."""
     obligations = Obligations.of(exploration.context(0).compiled, exploration.chosen)
-    found = {key: _result(exploration, key, statuses) for key, statuses in exploration.findings.statuses()}
+    found = {key: _result(exploration, key, statuses) for key, statuses in exploration.findings.statuses.items()}
     if not found and exploration.error:  # with a property, the property reports it
         return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=exploration.error)]
     first = {key_of(each): each for each in obligations.listed}
-    others = [statuses[0].instance for key, statuses in exploration.findings.statuses() if key not in first]
+    others = [statuses[0].instance for key, statuses in exploration.findings.statuses.items() if key not in first]
     skipped = {each: result for each, result in obligations.skipped.items() if key_of(each) not in found}
     obligations = attrs.evolve(obligations, listed=[*first.values(), *others], skipped=skipped)
     return list(obligations.results(lambda each: found.get(key_of(each))).values())
@@ -157,12 +157,12 @@ def _coverage(
     estimates = [tally.estimate() for tally in tallies]
     claims = {
         (key, claim)
-        for key, statuses in exploration.findings.statuses()
+        for key, statuses in exploration.findings.statuses.items()
         for status in statuses
         for claim in status.claims
     }
     names_with_claims = {key[0] for key, _ in claims}
-    silent = [key[0] for key, _ in exploration.findings.statuses() if key[0] not in names_with_claims]
+    silent = [key[0] for key in exploration.findings.statuses if key[0] not in names_with_claims]
     return Coverage(
         seed=exploration.seed,
         profile=profile_name,

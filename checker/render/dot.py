@@ -50,12 +50,6 @@ _COLOURS = {"plain": INK, "heading": INK, "quiet": GREY, "fault": RED}
 class GraphTooLarge(ValueError):
     """The graph has too many nodes to be readable."""
 
-    def __init__(self, nodes: int) -> None:
-        super().__init__(
-            f"a graph of {nodes} nodes is unreadable, the limit is {MAX_NODES}: check a smaller scope, or draw a "
-            "trace of it"
-        )
-
 
 def trace_graph(trace: Trace, siblings: Mapping[int, Sequence[str]] | None = None) -> graphviz.Digraph:
     """Draw a trace as a column of states, with the action on the edge and its changes in the node.
@@ -168,7 +162,8 @@ def state_space_graph(
 
 def _refuse_above_limit(nodes: int) -> None:
     if nodes > MAX_NODES:
-        raise GraphTooLarge(nodes)
+        advice = "check a smaller scope, or draw a trace of it"
+        raise GraphTooLarge(f"a graph of {nodes} nodes is unreadable, the limit is {MAX_NODES}: {advice}")
 
 
 def _new_graph(title: Sequence[str]) -> graphviz.Digraph:

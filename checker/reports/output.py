@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, redirect_stdout, suppress
 from typing import Any, TextIO, cast
 
 from attrs import field
@@ -71,13 +71,9 @@ def standard_output() -> Iterator[Output]:
         os.open(os.devnull, os.O_RDWR)
     if sys.stderr is None:
         sys.stderr = open(os.devnull, "w")  # noqa: SIM115, PTH123  (for as long as the process lives)
-    before = sys.stdout
-    output = Output(sys.stderr, "standard output is closed") if before is None else Output(before)
-    sys.stdout = cast(TextIO, output)
-    try:
+    output = Output(sys.stderr, "standard output is closed") if sys.stdout is None else Output(sys.stdout)
+    with redirect_stdout(cast(TextIO, output)):
         yield output
-    finally:
-        sys.stdout = before
 
 
 def is_written(write: Callable[[], object]) -> bool:

@@ -6,6 +6,7 @@ import math
 from collections.abc import Iterator
 
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
 
@@ -41,10 +42,8 @@ class FieldVariety:
 
 def most_varied(schema: Schema) -> tuple[FieldVariety, ...]:
     """The fields that allow the most combinations, by the values that functions have given them so far."""
-    counts: dict[str, list[int]] = {}
-    for name, slot in _slots(schema.root, ()):
-        if len(schema.decode[slot]) > 1:
-            counts.setdefault(name, []).append(len(schema.decode[slot]))
+    sizes = ((name, len(schema.decode[slot])) for name, slot in _slots(schema.root, ()))
+    counts = grouped((name, size) for name, size in sizes if size > 1)
     fields = sorted((FieldVariety(name, tuple(own)) for name, own in counts.items()), key=lambda each: -each.bits)
     return tuple(each for each in fields[:MAX_FIELDS] if each.bits >= MIN_SHARE * fields[0].bits)
 

@@ -12,7 +12,7 @@ import os
 import shlex
 import tempfile
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from http import HTTPStatus
 from pathlib import Path
@@ -164,8 +164,8 @@ class _Handler(LocalHandler):
 def kubeconfig(addresses: Sequence[str], steps: Sequence[str], current: int) -> str:
     """The text of the file. Each state has the address of its cluster and the step that led to it."""
     names = [printable(f"{number} {step}") for number, step in enumerate(steps)]
-    contexts = [_named(f"step-{number}", context={"cluster": name, "user": ""}) for number, name in enumerate(names)]
-    clusters = [_named(name, cluster={"server": address}) for name, address in zip(names, addresses, strict=True)]
+    contexts = [{"name": f"step-{n}", "context": {"cluster": name, "user": ""}} for n, name in enumerate(names)]
+    clusters = [{"name": name, "cluster": {"server": url}} for name, url in zip(names, addresses, strict=True)]
     config = {
         "apiVersion": "v1",
         "kind": "Config",
@@ -174,10 +174,6 @@ def kubeconfig(addresses: Sequence[str], steps: Sequence[str], current: int) -> 
         "clusters": clusters,
     }
     return yaml_text(config)
-
-
-def _named(name: str, **what: Mapping[str, str]) -> dict[str, object]:
-    return {"name": name, **what}
 
 
 @contextmanager

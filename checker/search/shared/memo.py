@@ -19,6 +19,7 @@ from clusterproof.checker.search.shared.images import Images
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.claims import StepInfo
 from clusterproof.data_classes import define
+from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
@@ -98,9 +99,7 @@ class Memo:
 
     def __attrs_post_init__(self) -> None:
         self._images = Images(self.compiled)
-        by_object: dict[object, list[Instance]] = {}
-        for instance in self.compiled.instances:
-            by_object.setdefault(instance.arguments[-1:] or instance.component, []).append(instance)
+        by_object = grouped((each.arguments[-1:] or each.component, each) for each in self.compiled.instances)
         self.groups = [Group(instances) for instances in by_object.values()]
         self._actions = [None] * (1 + max((i.number for i in self.compiled.instances), default=0))
 

@@ -14,6 +14,7 @@ from clusterproof.claims import RESPONSES, Claims, Kind, Property, StepInfo, cla
 from clusterproof.data_classes import define, frozen
 from clusterproof.deadlines import Overdue
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import PropertyInstance, Step
@@ -160,10 +161,7 @@ class Monitor:
 
     def __attrs_post_init__(self) -> None:
         self.wants_steps = any(finding.kind == "step" for finding in self.findings)
-        by_object: dict[object, list[Finding]] = {}
-        for finding in self.findings:
-            if finding.kind == "step":
-                by_object.setdefault(finding.instance.arguments[-1:], []).append(finding)
+        by_object = grouped((each.instance.arguments[-1:], each) for each in self.findings if each.kind == "step")
         self._groups = [_StepGroup(findings) for findings in by_object.values()]
         self.wants_graph = self.always_graph or any(finding.kind in LIVENESS for finding in self.findings)
 

@@ -15,6 +15,7 @@ from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, NO
 from clusterproof.claims import Kind, StepInfo
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.groups import grouped
 from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import PropertyInstance, Step
 
@@ -201,7 +202,5 @@ def _readers_of(slots: Iterable[int], readers: dict[int, set[int]]) -> set[int]:
 
 def _grouped(statuses: Iterable[PropertyStatus]) -> list[_Group]:
     """Group the properties by object. Those that read the acting instance are separate, as they see every step."""
-    by_object: dict[object, list[PropertyStatus]] = {}
-    for status in statuses:
-        by_object.setdefault((status.instance.arguments[-1:], status.instance.prop.wants_step), []).append(status)
+    by_object = grouped(((each.instance.arguments[-1:], each.instance.prop.wants_step), each) for each in statuses)
     return [_Group(of_object) for of_object in by_object.values()]

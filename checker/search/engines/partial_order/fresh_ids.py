@@ -12,6 +12,7 @@ from clusterproof.checker.search.symmetry.id_types import id_types_in
 from clusterproof.checker.search.symmetry.renaming import id_types_of
 from clusterproof.claims import Property
 from clusterproof.data_classes import define
+from clusterproof.groups import grouped
 
 
 @define(eq=False, slots=False)
@@ -23,9 +24,7 @@ class FreshIds:
 
     def groups(self) -> list[Sequence[EngineAnswer]]:
         """The answers that other ids cannot change, in groups that can only be kept together."""
-        by_property: dict[Property[Any], list[EngineAnswer]] = {}
-        for answer in self.run.answers:
-            by_property.setdefault(answer.instance.prop, []).append(answer)
+        by_property = grouped((answer.instance.prop, answer) for answer in self.run.answers)
         groups: list[Sequence[EngineAnswer]] = []
         for prop, answers in by_property.items():
             if self._keeps_its_objects(prop):

@@ -65,7 +65,7 @@ def _progressing(instant: Instant, d: DeploymentId, new: ReplicaSetId) -> list[d
             status=status,
             reason=reason.value,
             message=_MESSAGES[reason].format(new),
-            lastUpdateTime=instant.last(lambda step: _rewrites_condition(step, d)) or instant.since(lambda _: True),
+            lastUpdateTime=instant.last_or_start(lambda step: _rewrites_condition(step, d)),
             lastTransitionTime=instant.since(lambda c: status_of(c.rollout_progress[d].reason) == status),
         )
     ]

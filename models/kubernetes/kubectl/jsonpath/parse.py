@@ -209,11 +209,7 @@ class _Parser:
 
     def _take_word(self, word: str) -> bool:
         """Read a word after blanks, if it is here and not the beginning of a longer one."""
-        found = re.compile(rf"\s*{word}(?![\w.\[])").match(self.text, self.at)
-        if found is None:
-            return False
-        self.at = found.end()
-        return True
+        return bool(self._match(re.compile(rf"\s*{word}(?![\w.\[])")))
 
     def _expect(self, text: str, otherwise: str) -> None:
         self._skip_space()
