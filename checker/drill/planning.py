@@ -25,7 +25,7 @@ from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_names
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
-from clusterproof.checker.inputs.clusters.assumed_storage import with_named_volumes_bound, with_shared_classes
+from clusterproof.checker.inputs.clusters.assumed_storage import with_assumed_storage
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
@@ -143,7 +143,7 @@ def _cluster(
 
 def as_drilled(read: Manifests) -> Manifests:
     """Manifests as they were read, with what only a drill assumes about them."""
-    return with_named_volumes_bound(with_shared_classes(with_leaders(without_namesakes(read))))
+    return with_assumed_storage(with_leaders(without_namesakes(read)))
 
 
 def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:

@@ -59,7 +59,9 @@ def quorum_of(workload: Workload, budgets: Iterable[api.PodDisruptionBudget]) ->
         return majority
     if workload.replicas < 3 or _NO_VOTE.search(workload.metadata.name) or not is_protected(workload, budgets):
         return 1
-    return majority if any(map(_USUALLY.search, programs)) or _VOTES.search(settings_of(workload.template.spec)) else 1
+    # A product with one image for all its parts says only in the name which one this is.
+    votes = any(map(_USUALLY.search, programs)) or _ALWAYS.search(workload.metadata.name.rpartition("-")[2])
+    return majority if votes or _VOTES.search(settings_of(workload.template.spec)) else 1
 
 
 def is_protected(workload: Workload, budgets: Iterable[api.PodDisruptionBudget]) -> bool:

@@ -37,7 +37,7 @@ def coverage_text(coverage: Coverage) -> str:
     if coverage.omitted:
         parts.append(f"Not drilled: {summary(coverage.omitted)}.")
     if coverage.unknown_kinds:
-        parts.append(f"Objects of unknown kinds may make pods, too: {listed(coverage.unknown_kinds)}.")
+        parts.append(f"It is not known whether these kinds make pods: {listed(coverage.unknown_kinds)}.")
     others = [counted(count, kind) for kind, count in Counter(coverage.jobs).items()]
     names = workload_names(map(full_name, coverage.idle))
     idle = grouped((is_load_generator(e) and replicas_of(e) != 0, names[full_name(e)]) for e in coverage.idle)

@@ -32,7 +32,7 @@ MAX_LINES = 40
 SMALL = 4
 """Up to this number of Services, the default report tells stories and shows YAML."""
 INDENT = 3
-ALWAYS_SHOWN = ("defaults", "network-disk", "shared-file-system", "date", "memory-headroom")
+ALWAYS_SHOWN = ("defaults", "network-disk", "shared-file-system", "host-path", "date", "memory-headroom")
 """The rules whose assumptions the default report has, too."""
 RISKS = ("near-memory-limit", "drain-pace")
 """The warnings that have a place of their own, so that no others crowd them out."""
@@ -212,6 +212,8 @@ class Screen:
         others = wording.others(group, with_places=self._is_full)
         earlier = [each[0] for each in self._shown[: number - 1]]
         same = f" {the_same(group, some_names(others))}" if others and not self._is_full else ""
+        if finding.rank is Rank.NO_OUTAGE and any(each.rank is Rank.OBVIOUS for each in earlier[-1:]):
+            yield "No outage:"  # which ends the heading of the obvious findings
         yield from self._paragraph(wording.summary(finding) + same, f"{number}. ", INDENT)
         for cell in finding.cells[:1] if number <= limits["stories"] else ():
             is_new = self._about or all(cell.event != other.event for each in earlier for other in each.cells[:1])

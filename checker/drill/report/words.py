@@ -109,6 +109,8 @@ def outage_text(who: str, event: Event, outcome: Outcome) -> str:
         return f"{who} is down{seconds} {when}{until and ','}{until}"
     if outcome.remedy is not None:
         return f"{who} lacks a pod {when}, until you {reason_text(outcome.remedy)}{assuming(outcome.remedy)}"
+    if outcome.stays_degraded:
+        return f"{who} keeps failing some requests {when}"
     return f"{who} fails some requests for {duration(outcome.partly_seconds)} {when}"
 
 

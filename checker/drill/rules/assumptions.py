@@ -10,13 +10,20 @@ from clusterproof.checker.drill.plan import quorums
 from clusterproof.checker.drill.plan.invented import missing_claims
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
 from clusterproof.checker.drill.simulate.timeline import SWITCHOVER_SECONDS
-from clusterproof.checker.inputs.clusters.assumed_storage import assumed_classes, assumed_disks, missing_classes
+from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
+from clusterproof.checker.inputs.clusters.assumed_storage import (
+    assumed_classes,
+    assumed_disks,
+    claims_a_host_path,
+    missing_classes,
+)
 from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.setup.constants.storage import kind_made_by
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, waits_for_deletion, workloads_of
 
@@ -83,6 +90,17 @@ def shared_file_system(facts: Facts) -> Iterator[Note]:
     return (
         note_on(Ref("StorageClass", e.metadata.name), origin=Basis.ASSUMED) for e in assumed_classes(facts.manifests)
     )
+
+
+@assumption(
+    "A pod can do without its hostPath",
+    "{0} can run on another worker, although {0:its|their} data stays behind in a hostPath.",
+)
+def host_path(facts: Facts) -> Iterator[Note]:
+    """Kubernetes starts the new pod with the folder of its new worker."""
+    movable = (each for each in facts.workloads if not isinstance(each, api.DaemonSet))
+    free = (e for e in movable if not (HOSTNAME in asked_keys(spec := template_of(e).spec) or spec.node_name))
+    return (note_on(each, origin=Basis.ASSUMED) for each in free if claims_a_host_path(each, facts.manifests))
 
 
 @assumption("A claim is in no manifest", "{0:kind} {0:exists|exist}, although no manifest has {0:it|them}.")

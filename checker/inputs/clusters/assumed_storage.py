@@ -6,8 +6,9 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.storage import StorageClass
-from clusterproof.models.kubernetes.setup.constants.storage import build_storage, claims_given
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
+from clusterproof.models.kubernetes.setup.constants.sets import claims_of_pod
+from clusterproof.models.kubernetes.setup.constants.storage import Storage, build_storage, claims_given
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_each_workload, with_pod_spec
 from clusterproof.models.kubernetes.state.names import PodId
 
 _SHARED = {"azurefile", "cephfs", "cifs", "efs", "nfs", "smb"}
@@ -15,15 +16,39 @@ _SHARED = {"azurefile", "cephfs", "cifs", "efs", "nfs", "smb"}
 _ASSUMED = api.Source(file="", line=0)
 
 
-def assumed_disks(workload: Workload, manifests: api.Manifests, topology: api.Topology) -> list[str | None]:
-    """The classes of a workload's volumes that are taken for network disks. None stands for the default class."""
+def with_assumed_storage(manifests: api.Manifests) -> api.Manifests:
+    """The manifests with all that a drill assumes about storage."""
+    return _with_claimed_host_paths(_with_named_volumes_bound(_with_shared_classes(manifests)))
+
+
+def _storage_of(workload: Workload, manifests: api.Manifests, topology: api.Topology) -> Storage:
+    """The claims of a workload's first pod, and the volumes that these can get."""
     pod, template = f"{workload.metadata.name}-0", template_of(workload)
     own = workload.volume_claim_templates if isinstance(workload, api.StatefulSet) else ()
-    spec = attrs.evolve(template.spec, claims=(*template.spec.claims, *(f"{e.metadata.name}-{pod}" for e in own)))
+    spec = attrs.evolve(template.spec, claims=(*template.spec.claims, *claims_of_pod(own, pod)))
     pods = [(PodId(pod), workload.metadata.namespace, attrs.evolve(template, spec=spec))]
-    claims, volumes = build_storage([manifests], topology, pods)
+    return build_storage([manifests], topology, pods)
+
+
+def assumed_disks(workload: Workload, manifests: api.Manifests, topology: api.Topology) -> list[str | None]:
+    """The classes of a workload's volumes that are taken for network disks. None stands for the default class."""
+    claims, volumes = _storage_of(workload, manifests, topology)
     disks = (c for c, each in claims.items() if any(volumes[v].attached and not volumes[v].given for v in each.volumes))
     return [each.storage_class for each in claims_given([manifests], disks).values()]
+
+
+def claims_a_host_path(workload: Workload, manifests: api.Manifests) -> bool:
+    """Whether a claim can get a hostPath without node affinity. On another worker, that is another folder."""
+    loose = {f"PersistentVolume/{e.metadata.name}" for e in manifests.persistent_volumes if e.is_loose_host_path}
+    anywhere = api.Topology(name="", nodes=())
+    return bool(loose) and not loose.isdisjoint(_storage_of(workload, manifests, anywhere).volumes)
+
+
+def _with_claimed_host_paths(manifests: api.Manifests) -> api.Manifests:
+    """Mark the pods that get a hostPath through a claim like those that name one, so that no fix moves them unasked."""
+    return with_each_workload(
+        manifests, lambda e: with_pod_spec(e, has_host_path=True) if claims_a_host_path(e, manifests) else e
+    )
 
 
 def missing_classes(manifests: api.Manifests) -> list[str]:
@@ -35,7 +60,7 @@ def missing_classes(manifests: api.Manifests) -> list[str]:
     return [name for name in used if name and name not in known]
 
 
-def with_shared_classes(manifests: api.Manifests) -> api.Manifests:
+def _with_shared_classes(manifests: api.Manifests) -> api.Manifests:
     """Add the missing classes that are named after a shared file system. Charts often create them."""
     assumed = tuple(
         StorageClass(metadata=api.ObjectMeta(name=name), provisioner="nfs.csi.k8s.io", waits=True, source=_ASSUMED)
@@ -46,11 +71,11 @@ def with_shared_classes(manifests: api.Manifests) -> api.Manifests:
 
 
 def assumed_classes(manifests: api.Manifests) -> list[StorageClass]:
-    """The classes that `with_shared_classes` has added."""
+    """The classes that `_with_shared_classes` has added."""
     return [each for each in manifests.storage_classes if each.source == _ASSUMED]
 
 
-def with_named_volumes_bound(manifests: api.Manifests) -> api.Manifests:
+def _with_named_volumes_bound(manifests: api.Manifests) -> api.Manifests:
     """Reserve each volume for the claim that names it, so that no other claim takes it.
 
     Source: pkg/controller/volume/persistentvolume/pv_controller.go (syncUnboundClaim), which waits for no pod.

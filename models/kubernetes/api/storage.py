@@ -45,6 +45,8 @@ class PersistentVolume:
     """Whether it is a disk that nodes attach, and not a file system or a folder."""
     nodes: tuple[NodeSelectorTerm, ...] | None = None
     """The nodes that can use it; None for all."""
+    is_loose_host_path: bool = False
+    """Whether it is a hostPath without node affinity, which is another folder on each node."""
     source: Source
 
 

@@ -116,6 +116,7 @@ def read_volume(top: Fields) -> PersistentVolume:
         claim=None if claim is None else (claim.text("namespace", "") or "default", claim.text("name", "")),
         attached=one_of(spec, VOLUME_SOURCES) in DISKS,
         nodes=terms,
+        is_loose_host_path=spec.has("hostPath") and not terms,
         source=top.source,
     )
     spec.ignore("persistentVolumeReclaimPolicy", *VOLUME_SOURCES)

@@ -12,8 +12,10 @@ from support.kubernetes.builder import (
     NO_PROBE,
     RECREATE,
     ZONE,
+    apart,
     app,
     autoscaler,
+    budget,
     claim,
     disk,
     env,
@@ -427,3 +429,33 @@ def test_the_headline_names_a_guessed_call_that_stays_down() -> None:
     said = drill_cells("worker-lost", app("web", env(DB_HOST="db")), db, disk(), ingress()).said
 
     assert "What probably calls db may stay down, too." in said
+
+
+@pytest.mark.parametrize(
+    ("source", "is_left"), [({"hostPath": {"path": "/d"}}, True), ({"nfs": {"server": "n"}}, False)]
+)
+def test_a_host_path_behind_a_claim_stays_behind(source: dict[str, object], *, is_left: bool) -> None:
+    """The report says so, and an earlier eviction is then only a question."""
+    volume = thing("PersistentVolume", "v", spec={"accessModes": ONE_NODE, "capacity": {"storage": "1Gi"}, **source})
+
+    found = drill("worker-lost", app("db", pod=mounts("data"), strategy=RECREATE), disk(), volume)
+
+    assert ("db can run on another worker, although its data stays behind" in found.said) == is_left
+    assert found.kinds("questions" if is_left else "changes") == ["leave-lost-nodes-early"]
+
+
+@pytest.mark.parametrize(("name", "outcome"), [("bus-zookeeper", "never"), ("zookeeper-ui", "some")])
+def test_a_voting_program_in_the_image_of_a_product(name: str, outcome: str) -> None:
+    """Only the end of the name tells it, because the rest may be the name of a release."""
+    members = app(name, {"image": "bus:1"}, kind="StatefulSet", replicas=3, pod=apart(name))
+
+    assert drill_cells("zone-lost", members, budget(name, maxUnavailable=1)).cell(name)["outcome"] == outcome
+
+
+def test_a_finding_without_an_outage_is_not_under_the_heading_of_single_pods() -> None:
+    """It has several pods and a probe."""
+    apps = app("a"), app("b"), app("c", kind="StatefulSet", replicas=3, pod=apart("c"))
+
+    said = drill_cells("worker-lost", *apps).said
+
+    assert re.search(r"no readiness probe \(2 workloads\): 1\. a .* No outage: 2\. c has 3 pods", said)

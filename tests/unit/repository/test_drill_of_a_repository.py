@@ -31,7 +31,7 @@ def test_what_is_not_drilled_is_counted(drill):
         "No outage in what was drilled: 1 Service keeps answering. "
         "Drilled 1 of 3 workloads (a source counts as one). "
         "Not drilled: 1 HelmRelease not downloaded (--fetch); 1 Keycloak. "
-        "Objects of unknown kinds may make pods, too: Widget."
+        "It is not known whether these kinds make pods: Widget."
     )
     assert "No outage in what was drilled" in text
     assert [(each["name"], each["reason"]) for each in coverage["not_drilled"]] == [

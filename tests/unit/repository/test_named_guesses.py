@@ -131,7 +131,8 @@ def test_folders_of_routes_for_two_stages_are_alternatives(wanted, used, left):
 @needs_helm
 @pytest.mark.parametrize(
     ("template", "reason"),
-    [("{{ .Values.db.host }}", "values missing"), ("{{ if }}", "rendering failed"), ("a: b: c", "rendering failed")],
+    [("{{ .Values.db.host }}", "values missing")]
+    + [(each, "rendering failed") for each in ("{{ if }}", "a: b: c", "{{ (.Values.a) and (.Values.b) }}")],
 )
 def test_values_are_blamed_only_if_helm_names_them(template, reason):
     """A broken template is not mended by --values."""

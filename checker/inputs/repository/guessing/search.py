@@ -289,7 +289,7 @@ class Search:
             render_chart(workspace, source, into)
         except NotRenderedError as error:
             needs_values = error.reason is Reason.FAILED and not workspace.settings.values
-            is_sign = re.search(r"execution error|\.Values\b|schema", error.detail)  # the first is `required` or `fail`
+            is_sign = re.search(r"execution error|\bnil\b|invalid value|schema", error.detail)  # the first: `required`
             raise NotRenderedError(Reason.VALUES, error.detail) if needs_values and is_sign else error from None
 
     def weights(self) -> Counter[Rendered]:
