@@ -17,7 +17,7 @@ MERGE_KEYS = {
 def merged(old: Any, patch: Any, field: str = "", keys: Mapping[str, Sequence[str]] = MERGE_KEYS) -> Any:
     """A value after a strategic merge patch. field: the name of the field that holds it.
 
-    keys: the lists that are merged. A custom kind has none.
+    keys: the lists that are merged. A custom kind has none, which makes it a merge patch (RFC 7386).
 
     >>> merged({"a": 1, "containers": [{"name": "x"}]}, {"a": None, "containers": [{"name": "x", "b": 2}]})
     {'containers': [{'name': 'x', 'b': 2}]}

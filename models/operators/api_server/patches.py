@@ -1,4 +1,4 @@
-"""JSON patches, merge patches and strategic merge patches. The patched value may be changed in place."""
+"""JSON patches and strategic merge patches. The patched value may be changed in place."""
 
 from __future__ import annotations
 
@@ -11,19 +11,6 @@ from clusterproof.models.kubernetes.decisions.three_way_merge import element_ord
 
 _ORDER = "$setElementOrder/"
 _DELETE = "$deleteFromPrimitiveList/"
-
-
-def merge_patched(old: Json, patch: Json) -> Json:
-    """Apply a merge patch. Source: RFC 7386"""
-    if not isinstance(patch, dict):
-        return patch
-    new = dict(old) if isinstance(old, dict) else {}
-    for name, value in patch.items():
-        if value is None:
-            new.pop(name, None)
-        else:
-            new[name] = merge_patched(new.get(name), value)
-    return new
 
 
 def json_patched(old: Body, operations: Json) -> Json:

@@ -12,11 +12,11 @@ from clusterproof.models.kubernetes.api.rest.decoding import DecodingError, deco
 from clusterproof.models.kubernetes.api.rest.schemas import built_in_schema
 from clusterproof.models.kubernetes.api.rest.selection import selector_text
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at
+from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.operators.api_server.deletion import delete
 from clusterproof.models.operators.api_server.etcd import find_all
 from clusterproof.models.operators.api_server.exchange import Exchange, Handled
 from clusterproof.models.operators.api_server.messages import Response
-from clusterproof.models.operators.api_server.patches import merge_patched
 from clusterproof.models.operators.api_server.writes import check_patch_type, patched, replace
 
 _METADATA = ("name", "namespace", "uid", "resourceVersion", "creationTimestamp")
@@ -44,7 +44,7 @@ def set_scale(x: Exchange) -> Handled:
     for name in reversed(names):
         change = {name: change}
     version = scale["metadata"].get("resourceVersion", old["metadata"]["resourceVersion"])
-    new = merge_patched(old, change | {"metadata": {"resourceVersion": version}})
+    new = merged(old, change | {"metadata": {"resourceVersion": version}}, keys={})
     objects, response = replace(x, stored, new, tuple(f"f:{name}" for name in names))
     return objects, Response(200, text_of(_scale_of(x, response.body())))
 

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.api.rest.decoding import DecodingError, add_
 from clusterproof.models.kubernetes.api.rest.errors import NotModelledError, StatusError
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, copy_field, text_of, value_at
+from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.operators.api_server import admission, patches
 from clusterproof.models.operators.api_server.etcd import bodies, with_stored, without
 from clusterproof.models.operators.api_server.exchange import Exchange, Handled
@@ -88,7 +89,7 @@ def patched(x: Exchange, old: Body, schema: Schema) -> Json:
             "error decoding patch: json: cannot unmarshal into Go value of type map[string]interface {}"
         )
     if x.request.content_type == MERGE_PATCH:
-        return patches.merge_patched(old, sent)
+        return merged(old, sent, keys={})
     return patches.strategically_patched(old, sent, schema)
 
 

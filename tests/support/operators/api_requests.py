@@ -11,6 +11,7 @@ import yaml
 from attrs import Factory, define, frozen
 from hypothesis import strategies as st
 
+from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.operators.api_server import ApiServer, Fresh, Objects, Request, Response
 from clusterproof.models.operators.api_server.messages import (
     APPLY_PATCH,
@@ -19,7 +20,6 @@ from clusterproof.models.operators.api_server.messages import (
     MERGE_PATCH,
     STRATEGIC_MERGE_PATCH,
 )
-from clusterproof.models.operators.api_server.patches import merge_patched
 
 DATA = yaml.safe_load(Path(__file__).with_name("api_objects.yaml").read_text())
 SERVER = ApiServer(DATA["crds"])
@@ -152,8 +152,8 @@ class Conversation:
         pinned = {"metadata": {"resourceVersion": version["metadata"]["resourceVersion"]}} if version else {}
         change = {}
         for each in (*step.changes, pinned):
-            whole, change = merge_patched(whole, each), _combined(change, each)
-        generated = merge_patched(whole, {"metadata": {"name": None, "generateName": "z-", "resourceVersion": None}})
+            whole, change = merged(whole, each, keys={}), _combined(change, each)
+        generated = merged(whole, {"metadata": {"name": None, "generateName": "z-", "resourceVersion": None}}, keys={})
         return {
             "create": ("POST", collection, whole, JSON),
             "generate": ("POST", collection, generated, JSON),
