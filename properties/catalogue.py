@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from clusterproof import Property
+from clusterproof.groups import grouped
 from clusterproof.properties import (
     addresses,
     admission,
@@ -130,14 +131,9 @@ _OPT_IN: tuple[Property[Any], ...] = (
 """The properties that are checked only when named: the laws of the store, and what Kubernetes does not promise."""
 
 
-def _by_name() -> dict[str, tuple[Property[Any], ...]]:
-    found: dict[str, tuple[Property[Any], ...]] = {}
-    for part in (*_DEFAULT, *_OPT_IN):
-        found[part.name] = (*found.get(part.name, ()), part)
-    return found
-
-
-CATALOGUE: Mapping[str, tuple[Property[Any], ...]] = _by_name()
+CATALOGUE: Mapping[str, tuple[Property[Any], ...]] = {
+    name: tuple(parts) for name, parts in grouped((part.name, part) for part in (*_DEFAULT, *_OPT_IN)).items()
+}
 """The parts of each property, by its name."""
 
 CLUSTER_WIDE: frozenset[str] = frozenset({"fresh-uids"})

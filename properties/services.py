@@ -7,8 +7,7 @@ from __future__ import annotations
 
 from clusterproof import Claims, StepInfo, always, always_eventually, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
-from clusterproof.models.kubernetes.components import kube_proxy
-from clusterproof.models.kubernetes.components.endpoints import entry_ports, is_answered, port_targets
+from clusterproof.models.kubernetes.components.endpoints import entry_ports, is_answered, live_endpoints, port_targets
 from clusterproof.models.kubernetes.components.wanted_pods import is_wanted
 from clusterproof.models.kubernetes.decisions.service_ports import Target
 from clusterproof.models.kubernetes.setup.initial.settled_services import is_settled
@@ -67,7 +66,7 @@ def entry_point_reachable(c: Cluster, s: EntryServiceId) -> Claims:
         yield claim(port is not None, "the host's port has the protocol of the Service", n)
         if up and port is not None:
             programmed = list(c.proxies[n].rules[s])
-            live = bool(kube_proxy.live_endpoints(c, n, s, port))
+            live = bool(live_endpoints(c, n, s, port))
             yield claim(live, "a pod behind the Service answers", n, *programmed)
 
 
@@ -76,7 +75,7 @@ def no_request_to_dead_endpoint(c: Cluster, s: EntryServiceId) -> Claims:
     """The node behind the host's port sends requests only to pods that answer; Kubernetes does not promise this."""
     for n, port in entry_ports(c, s):
         if c.machines[n].up and port is not None:
-            live = kube_proxy.live_endpoints(c, n, s, port)
+            live = live_endpoints(c, n, s, port)
             asked = [p for p in c.proxies[n].rules[s] if port_targets(c, p, s)[port] is not Target.ABSENT]
             dead = [p for p in asked if p not in live]
             yield claim(not dead, "every pod that gets connections answers", n, *dead)

@@ -96,17 +96,13 @@ def steps_for(result: CheckResult) -> int:
 def _proved(compiled: Compiled, results: Sequence[PropertyResult]) -> list[PropertyInstance]:
     """The properties and objects to audit. A result may be that of a whole property, or of one of its functions."""
     keys = {one.key for one in results if one.needs_audit}
-    others = {_part(one) for one in results if one.verdict not in (Verdict.PROVED, None)}
+    others = {(*one.key, one.kind, one.doc) for one in results if one.verdict not in (Verdict.PROVED, None)}
     return [
         instance
         for instance in instances_of(compiled, selected(compiled.system, None))
         if instance.key in keys and (*instance.key, instance.prop.kind, instance.prop.doc) not in others
         if instance.prop.kind not in ("reachable", "promise") and out_of_scope(compiled, instance) is None
     ]
-
-
-def _part(result: PropertyResult) -> tuple[str, str, str, str]:
-    return *result.key, result.kind, result.doc
 
 
 def _corrected(results: Sequence[PropertyResult], found: Sequence[PropertyResult]) -> tuple[PropertyResult, ...]:

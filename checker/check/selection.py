@@ -20,6 +20,7 @@ from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.claims import Property
 from clusterproof.errors import ImpureError, SpecError, UserCodeError
+from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Representatives, System
@@ -43,11 +44,9 @@ def report_refuted(results: Iterable[PropertyResult], on_refuted: OnRefuted | No
 
 def selected(system: System[Any], chosen: Sequence[str] | None) -> list[Property[Any]]:
     """The properties with these names. Raises SpecError for an unknown name, with a similar one."""
-    known: dict[str, list[Property[Any]]] = {}
-    if system.deadlock == "forbidden":
-        known[NO_DEADLOCK.name] = [NO_DEADLOCK]
-    for prop in system.properties:  # properties with the same name are parts of one property
-        known.setdefault(prop.name, []).append(prop)
+    implied = [NO_DEADLOCK] if system.deadlock == "forbidden" else []
+    # Properties with the same name are parts of one property.
+    known = grouped((prop.name, prop) for prop in (*implied, *system.properties))
     if chosen is None:
         return [prop for parts in known.values() for prop in parts]
     for name in chosen:

@@ -23,6 +23,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.github import write_for_github
 from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.report_files import REPORT_FILES, Report
+from clusterproof.wording import dashed
 
 STANDARD_OUTPUT = "-"
 FOLDER_OPTIONS = ("out", "write_fixes", "checkpoint", "resume")
@@ -79,7 +80,7 @@ def check_destinations(options: argparse.Namespace, request: Request) -> None:
     folders = {name: path for name in FOLDER_OPTIONS if (path := getattr(options, name, None))}
     for name, path in folders.items():
         if path == STANDARD_OUTPUT:
-            raise UsageError(f"{_option(name)} -: these are several files, so write the name of a folder")
+            raise UsageError(f"--{dashed(name)} -: these are several files, so write the name of a folder")
     inside = (each for path in folders.values() for each in Path(path).glob("*"))
     for each in (*map(Path, (*folders.values(), *destinations_of(options).values())), *inside):
         _refuse_link(each)
@@ -88,7 +89,7 @@ def check_destinations(options: argparse.Namespace, request: Request) -> None:
         place = path if path == STANDARD_OUTPUT else os.path.realpath(path)
         if place in taken and place != os.devnull:
             where = "standard output" if path == STANDARD_OUTPUT else path
-            raise UsageError(f"{_option(taken[place])} and --{name} both write to {where}; give each its own file")
+            raise UsageError(f"--{dashed(taken[place])} and --{name} both write to {where}; give each its own file")
         taken[place] = name
         problem = "" if path == STANDARD_OUTPUT else next(_problems(path, inputs, folders.get("write_fixes")), "")
         if problem:
@@ -101,10 +102,6 @@ def _refuse_link(path: Path) -> None:
         from clusterproof.checker.inputs.repository.isolation.border import refuse_links_out
 
         refuse_links_out(path)
-
-
-def _option(name: str) -> str:
-    return f"--{name.replace('_', '-')}"
 
 
 def _problems(name: str, inputs: Sequence[Path], fixes: str | None) -> Iterator[str]:

@@ -36,7 +36,8 @@ from clusterproof.models.operators.running.reconcile_function import ReconcileFu
 from clusterproof.models.operators.running.replacing import Replacer
 from clusterproof.models.operators.running.rerun import Runner
 from clusterproof.models.operators.running.sandbox import Sandbox, Unwind, entered_sandbox, replaced
-from clusterproof.models.operators.transports import NetworkError, intercepted
+from clusterproof.models.operators.transports.connection import NetworkError
+from clusterproof.models.operators.transports.interception import intercepted
 from clusterproof.models.operators.world import BEGINNING, ArgumentError, ServiceCall
 
 _MAX_SLEEPS = 20

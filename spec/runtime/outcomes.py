@@ -65,11 +65,14 @@ def stored_value(schema: Schema, recorder: Recorder, number: int) -> Any:
     """The value that a run has assigned to a slot, as a row holds it. Raises SpecError if the slot cannot hold it."""
     slot, value = schema.slots[number], unwatched(recorder.writes[number])
     if slot.role == "timer" and not (value is None or isinstance(value, Timer)):
-        _refuse_no_timer(slot, value, recorder.who)
-    elif slot.role in _SERIALS:
+        message = f"{recorder.who} assigns {value!r} to {slot.path}, a Timer.\n"
+        raise SpecError(message + "  write e.g. Timer(5), or Timer() to stop it")
+    if slot.role in _SERIALS:
         _refuse_plain_number(slot, value, recorder)
     elif isinstance(value, SerialNumber) or is_fresh(value):
-        _refuse_no_serial(slot, value, recorder.who)
+        what = "fresh" if is_fresh(value) else "a serial number"
+        message = f"{recorder.who} assigns {what} to {slot.path}, which is not a serial number.\n"
+        raise SpecError(message + "  annotate the field Serial (or HeldSerial, for a number that is remembered)")
     if type(value) is SerialNumber:
         return int.__int__(value) - value.shift  # int() is refused
     return schema.untimed(value) if slot.role == "timer" and not recorder.timed else value
@@ -114,13 +117,3 @@ def _refuse_plain_number(slot: Slot, value: object, recorder: Recorder) -> None:
     if type(value) is int and recorder.tracks_lines and (value or slot.hint == HeldSerial):
         message = f"{recorder.who} assigns {value} to {slot.path}, but only the order of serial numbers is known.\n"
         raise SpecError(message + "  assign fresh, another serial number, or None for a HeldSerial")
-
-
-def _refuse_no_timer(slot: Slot, value: object, who: str) -> None:
-    raise SpecError(f"{who} assigns {value!r} to {slot.path}, a Timer.\n  write e.g. Timer(5), or Timer() to stop it")
-
-
-def _refuse_no_serial(slot: Slot, value: object, who: str) -> None:
-    what = "fresh" if is_fresh(value) else "a serial number"
-    message = f"{who} assigns {what} to {slot.path}, which is not a serial number.\n"
-    raise SpecError(message + "  annotate the field Serial (or HeldSerial, for a number that is remembered)")

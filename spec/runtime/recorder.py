@@ -22,7 +22,7 @@ from clusterproof.runtime.guards import Comparisons
 from clusterproof.runtime.ordered_sets import ordered
 from clusterproof.runtime.plain_values import plain_identity
 from clusterproof.runtime.radix_trees import Trees
-from clusterproof.runtime.records import SIMPLE, everything_in, is_ordinary, parts_of, without_views
+from clusterproof.runtime.records import SIMPLE, everything_in, has_hash, is_ordinary, parts_of, without_views
 from clusterproof.state_class import View
 
 T = TypeVar("T")
@@ -330,9 +330,7 @@ class Recorder:
         if value.__class__ in SIMPLE or plain_identity(value) or hasattr(type(value), "IS_WATCHED"):
             return value
         value = ordered(value)
-        try:
-            hash(value)
-        except TypeError:
+        if not has_hash(value):
             self._refuse_value(_changing_part(value))
         return ordered(without_views(value)) if self._holds_views(value) else value
 
@@ -362,15 +360,13 @@ class Recorder:
 
     def _refuse_value(self, value: object) -> NoReturn:
         message = f"{self.who} stores a {type(value).__name__}, which could change later.\n"
-        raise SpecError(message + "  store a tuple or a frozenset") from None
+        raise SpecError(message + "  store a tuple or a frozenset")
 
 
 def _changing_part(value: object) -> object:
     """The innermost part that makes a value unhashable, such as the list in a tuple."""
     for part in parts_of(value) or ():
-        try:
-            hash(part)
-        except TypeError:
+        if not has_hash(part):
             return _changing_part(part)
     return value
 

@@ -105,7 +105,7 @@ def identity_of(value: Any, around: tuple[int, ...] = ()) -> Any:
         return cls, value
     if id(value) in around:
         return around.index(id(value))
-    itself = None if around and not _has_hash(value) else value
+    itself = None if around and not has_hash(value) else value
     if is_ordinary(cls) or isinstance(value, CONTAINERS):
         return cls, itself, tuple([identity_of(part, (*around, id(value))) for part in contents_of(value)])
     return cls, itself, repr(value)
@@ -127,7 +127,8 @@ def _shows_all_in_equality(cls: Any) -> bool:
     return cls.__eq__ is object.__eq__ or is_built_in(cls) or issubclass(cls, enum.Enum)
 
 
-def _has_hash(value: Any) -> bool:
+def has_hash(value: Any) -> bool:
+    """Whether a value and all its parts can be hashed."""
     try:
         hash(value)
     except TypeError:

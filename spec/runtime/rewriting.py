@@ -36,7 +36,8 @@ class Rewriter:
         closure = tuple(
             called.get(name, cell) for name, cell in zip(variables, function.__closure__ or (), strict=True)
         )
-        made = FunctionType(self._compiled(tree, function), names, function.__name__, function.__defaults__, closure)
+        code = compiled_like(self.change().visit(copy.deepcopy(tree)), function)
+        made = FunctionType(code, names, function.__name__, function.__defaults__, closure)
         made.__kwdefaults__ = function.__kwdefaults__
         self._made[function] = made
         for name, cell in called.items():
@@ -45,9 +46,6 @@ class Rewriter:
             if _is_of(names.get(name), self.module):
                 names[name] = self.function(names[name])
         return made
-
-    def _compiled(self, tree: ast.FunctionDef, function: FunctionType) -> CodeType:
-        return compiled_like(self.change().visit(copy.deepcopy(tree)), function)
 
 
 def function_like(tree: ast.FunctionDef, function: FunctionType, names: Mapping[str, Any]) -> FunctionType:

@@ -62,13 +62,9 @@ def _is_same(stored: Any, value: Any) -> bool:
     return stored == value and (shape.kind == "set" or all(_is_same(stored[key], value[key]) for key in stored))
 
 
-def _itself(value: Any) -> Any:
-    return value
-
-
 def _object_view(node: Node) -> Any:
     shape, reader, cls = node.shape, node.reader, node.shape.cls
-    compared = {each.name: each.eq_key or _itself for each in attrs.fields(cls) if each.eq}
+    compared = {each.name: each.eq_key or (lambda value: value) for each in attrs.fields(cls) if each.eq}
     unvalidated = {each.name for each in attrs.fields(cls) if each.validator is None}
     is_record = bool(shape.path) and all(child.kind in ("scalar", "object") for child in shape.walk())
 

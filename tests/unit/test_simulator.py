@@ -8,7 +8,7 @@ from typing import NewType
 import pytest
 
 from clusterproof import Component, Map, SpecError, System, Table, Timer, choose, require, state
-from clusterproof.checker.search.simulator import Change, OutOfIdsError, Simulator, StepLimitError
+from clusterproof.checker.search.simulator.simulator import Change, OutOfIdsError, Simulator, StepLimitError
 
 Oven = NewType("Oven", str)
 Cake = NewType("Cake", str)

@@ -80,10 +80,6 @@ class Group:
     """The enabled instances for each key of `seen`."""
 
 
-def _number(enabled: tuple[Instance, Evaluation]) -> int:
-    return enabled[0].number
-
-
 @define(eq=False)
 class Memo:
     """A decision tree for each instance of an action and of a property."""
@@ -107,7 +103,9 @@ class Memo:
         """The slots that an instance reads in a row, and its outcomes."""
         node = find(self._actions[instance.number], row)
         if node is None:
-            self._count_call()
+            if self.max_calls is not None and self.calls >= self.max_calls:
+                raise Cut(calls_bound(self.max_calls))
+            self.calls += 1
             node = self.compiled.evaluate(row, instance)
             self._actions[instance.number] = insert(
                 self._actions[instance.number], node.reads, row, node, str(instance)
@@ -119,7 +117,7 @@ class Memo:
         found: list[tuple[Instance, Evaluation]] = []
         for group in self.groups:
             found += self.enabled_in(group, row)
-        found.sort(key=_number)
+        found.sort(key=lambda each: each[0].number)
         return found
 
     def enabled_in(self, group: Group, row: str) -> list[tuple[Instance, Evaluation]]:
@@ -147,11 +145,6 @@ class Memo:
             node = self.compiled.judge(instance, row, after or None, step)
             self._properties[key] = insert(root, node.reads, both, node, instance.prop.name)
         return node
-
-    def _count_call(self) -> None:
-        if self.max_calls is not None and self.calls >= self.max_calls:
-            raise Cut(calls_bound(self.max_calls))
-        self.calls += 1
 
 
 def remember(compiled: Compiled) -> Memo:

@@ -13,14 +13,6 @@ It trades all other orders of steps for scale: a step costs only what it touches
 tests/differential/test_simulator.py compares each step with that of a check.
 """
 
-from clusterproof.checker.search.simulator.simulator import (
-    Change,
-    LimitError,
-    Mark,
-    OutOfIdsError,
-    Simulator,
-    StepLimitError,
-    Taken,
-)
+from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError, Simulator
 
-__all__ = ["Change", "LimitError", "Mark", "OutOfIdsError", "Simulator", "StepLimitError", "Taken"]
+__all__ = ["LimitError", "OutOfIdsError", "Simulator"]

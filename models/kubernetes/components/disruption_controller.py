@@ -53,9 +53,7 @@ def covered_pods(c: Cluster, b: BudgetId) -> list[CoveredPod]:
         pod = c.pods.get(p)
         if pod is None or not _selects(c, b, p):
             continue
-        top = None
-        if pod.owner is not None:
-            top = _top_controller(c, pod.owner)
+        top = None if pod.owner is None else _top_controller(c, pod.owner)
         ready = not pod.deleting and pod.ready and (not pod.disrupted.armed or pod.disrupted.due())
         found.append(CoveredPod(name=p, ready=ready, deleting=pod.deleting, controller=top))
     return found

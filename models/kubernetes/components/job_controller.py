@@ -9,6 +9,8 @@ Source: pkg/controller/job/job_controller.go
 
 from __future__ import annotations
 
+from attrs import evolve
+
 from clusterproof import Component, Timer, require, weak
 from clusterproof.models.kubernetes.api.jobs import Job
 from clusterproof.models.kubernetes.components import apiserver
@@ -96,13 +98,7 @@ def counts_of(c: Cluster, j: JobId, job: JobView, *, ranked: bool = False) -> Jo
     seen = [(p, pod_view(c, j, p, pod, ranked=ranked)) for p, pod in pods_of(c, j)]
     everything = count_pods(job, [pod for _, pod in seen])
     fresh = count_pods(job, [pod for p, pod in seen if not has_ended(job, pod) or not is_counted(c, p)])
-    return JobCounts(
-        active=everything.active,
-        terminating=everything.terminating,
-        succeeded=fresh.succeeded,
-        failed=fresh.failed,
-        completed=fresh.completed,
-    )
+    return evolve(fresh, active=everything.active, terminating=everything.terminating)
 
 
 def plan_of(c: Cluster, j: JobId) -> JobPlan:

@@ -11,8 +11,6 @@ from clusterproof import Component, require, weak
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.components.endpoints import ANSWERING, listens, record_answers
-from clusterproof.models.kubernetes.components.endpoints import entry_nodes as entry_nodes  # noqa: PLC0414
-from clusterproof.models.kubernetes.components.endpoints import live_endpoints as live_endpoints  # noqa: PLC0414
 from clusterproof.models.kubernetes.decisions import proxy as decisions
 from clusterproof.models.kubernetes.decisions.proxy import EndpointView, Origin
 from clusterproof.models.kubernetes.state import Cluster, EndpointCondition

@@ -47,10 +47,6 @@ def is_selector_update_allowed(old: object, new: object, api_version: str = "app
     return api_version in MUTABLE_SELECTORS or old == new
 
 
-def _never(_: WrittenObject, __: WrittenObject) -> bool:
-    return False
-
-
 @frozen
 class ImmutableField:
     """A field that may not be changed."""
@@ -58,7 +54,7 @@ class ImmutableField:
     path: str
     default: object = None
     """The value if the manifest omits the field."""
-    unless: Callable[[WrittenObject, WrittenObject], bool] = _never
+    unless: Callable[[WrittenObject, WrittenObject], bool] = lambda _old, _new: False
     """Says whether the change from the old to the new object is allowed after all."""
     defaults: Mapping[str, object] = field(factory=dict, kw_only=True)
     """The defaults of the nested fields."""

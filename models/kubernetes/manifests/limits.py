@@ -28,10 +28,6 @@ MAX_RULES = 100_000
 Owner = api.Deployment | api.ReplicaSet | api.StatefulSet | api.DaemonSet | Job | CronJob | api.Pod | api.CustomResource
 
 
-class TooLargeError(ManifestError):
-    """A valid cluster exceeds a limit. A drill continues with the other applications."""
-
-
 def pool_size(replicas: int, per_replica: int = REPLACED_ONCE) -> int:
     """How many pods an owner may have at a time, including the pods that are being replaced.
 
@@ -99,4 +95,4 @@ def refuse_many_rules(nodes: int, pods_of_service: Sequence[tuple[api.Service, i
 
 
 def _error(source: api.Source, field: str, message: str) -> ManifestError:
-    return TooLargeError(source.file, source.line, field, message)
+    return ManifestError(source.file, source.line, field, message)

@@ -70,7 +70,15 @@ def load_topology(path: str | Path | None) -> Topology:
 
     Raises ManifestError, like `load_manifests`.
     """
-    return default_topology() if path is None else _read_file(Path(path))
+    if path is None:
+        return default_topology()
+    file = str(Path(path))
+    documents = parse_documents(read_text(Path(path)), file, unique_keys=True)
+    if len(documents) != 1:
+        line = documents[1].line if documents else 1
+        message = f"must hold one kind cluster configuration, not {len(documents)} documents; remove the others"
+        raise ManifestError(file, line, "document", message)
+    return _read_cluster(Fields.of(documents[0], "", Document(file, "Cluster", strict=True)))
 
 
 def default_topology() -> Topology:
@@ -78,16 +86,6 @@ def default_topology() -> Topology:
     roles = (CONTROL_PLANE, WORKER, WORKER)
     nodes = _name_nodes(DEFAULT_NAME, roles, ({}, {}, {}))
     return Topology(name=DEFAULT_NAME, nodes=nodes, default_storage=(NODE_DISK, NETWORK_DISK))
-
-
-def _read_file(path: Path) -> Topology:
-    file = str(path)
-    documents = parse_documents(read_text(path), file, unique_keys=True)
-    if len(documents) != 1:
-        line = documents[1].line if documents else 1
-        message = f"must hold one kind cluster configuration, not {len(documents)} documents; remove the others"
-        raise ManifestError(file, line, "document", message)
-    return _read_cluster(Fields.of(documents[0], "", Document(file, "Cluster", strict=True)))
 
 
 def _read_cluster(top: Fields) -> Topology:

@@ -29,7 +29,8 @@ from clusterproof.models.operators.running.memory import Memory
 from clusterproof.models.operators.running.operator import Operator, error_text
 from clusterproof.models.operators.running.outside import TIMED_OUT, Service, undescribed_call
 from clusterproof.models.operators.running.sandbox import FREE_SLEEPS, Sandbox, Unwind
-from clusterproof.models.operators.transports import NetworkError, intercepted
+from clusterproof.models.operators.transports.connection import NetworkError
+from clusterproof.models.operators.transports.interception import intercepted
 from clusterproof.models.operators.world import (
     Call,
     CannotFollowError,

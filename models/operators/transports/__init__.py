@@ -5,10 +5,3 @@
 
 The libraries are optional. Each is patched when it has been imported, and behaves as usual outside the block.
 """
-
-from __future__ import annotations
-
-from clusterproof.models.operators.transports.connection import NetworkError
-from clusterproof.models.operators.transports.interception import intercepted
-
-__all__ = ["NetworkError", "intercepted"]

@@ -24,6 +24,7 @@ from support.kubernetes.clusters import (
 
 from clusterproof.models.kubernetes.cluster import Scope, cluster_system
 from clusterproof.models.kubernetes.components import endpointslice_controller, faults, kube_proxy, kubectl
+from clusterproof.models.kubernetes.components.endpoints import entry_nodes, live_endpoints
 from clusterproof.models.kubernetes.state import Cluster, EndpointCondition
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ProcessId, ServiceId
 
@@ -112,7 +113,7 @@ def test_rules_are_gone_with_the_power() -> None:
 
 def test_the_entry_is_the_mapped_node() -> None:
     """The mapped host port leads to the node to which kind maps it."""
-    assert kube_proxy.entry_nodes(calm(), WEB) == [WORKER]
+    assert entry_nodes(calm(), WEB) == [WORKER]
     assert calm().services[WEB].has_been_reachable
 
 
@@ -120,7 +121,7 @@ def test_dead_endpoints_stay_programmed_until_somebody_notices() -> None:
     """A crashed container still gets connections until the rules change, but does not answer."""
     c = after(calm(), faults.crash_container, A)
 
-    assert (rules(c), kube_proxy.live_endpoints(c, WORKER, WEB)) == ([A, B], [B])
+    assert (rules(c), live_endpoints(c, WORKER, WEB)) == ([A, B], [B])
 
 
 def test_local_traffic_stays_on_its_node() -> None:

@@ -18,7 +18,8 @@ import pytest
 from support.operators.api_requests import Model
 
 from clusterproof.models.operators.api_server import Request, Response
-from clusterproof.models.operators.transports import NetworkError, intercepted
+from clusterproof.models.operators.transports.connection import NetworkError
+from clusterproof.models.operators.transports.interception import intercepted
 
 pytestmark = pytest.mark.filterwarnings("ignore::DeprecationWarning", "ignore:Kubernetes version")
 
@@ -153,7 +154,7 @@ def test_a_library_is_patched_when_it_is_imported() -> None:
     """A client that the operator imports inside a function is intercepted, too."""
     pytest.importorskip("pykube")
     program = """
-from clusterproof.models.operators.transports import intercepted
+from clusterproof.models.operators.transports.interception import intercepted
 from clusterproof.models.operators.api_server import Response
 with intercepted(lambda request: Response(200, '{"major": "7", "minor": "8"}')):
     import pykube

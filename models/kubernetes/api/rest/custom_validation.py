@@ -81,15 +81,10 @@ def _broken_limits(value: Json, rules: Body) -> Iterator[str]:
             if name in rules and beyond(len(value), rules[name]):
                 yield f"should have at {word} {rules[name]} {'characters' if size == 'Length' else size.lower()}"
     if isinstance(value, str):
-        if "pattern" in rules and not _matches(rules["pattern"], value):
+        if "pattern" in rules and (pattern := _compiled(rules["pattern"])) and not pattern.search(value):
             yield f"should match '{rules['pattern']}'"
         if rules.get("format") == "date-time" and not _DATE_TIME.fullmatch(value):
             yield "must be of type date-time"
-
-
-def _matches(pattern: str, text: str) -> bool:
-    compiled = _compiled(pattern)
-    return compiled is None or compiled.search(text) is not None
 
 
 def _compiled(pattern: str) -> re.Pattern[str] | None:

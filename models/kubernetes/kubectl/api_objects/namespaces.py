@@ -26,13 +26,9 @@ def _exists(c: Cluster, name: str) -> bool:
     return name not in c.scope.namespaces or c.namespaces[NamespaceId(name)].exists
 
 
-def _is_deleting(c: Cluster, name: str) -> bool:
-    return name in c.scope.namespaces and c.namespaces[NamespaceId(name)].deleting
-
-
 def _namespace(instant: Instant, name: str) -> dict[str, Any]:
     labels = instant.cluster.scope.namespace_labels.get(name) or namespace_labels(name, {})
-    gone = deletion(instant, lambda c: _is_deleting(c, name), 0)
+    gone = deletion(instant, lambda c: name in c.scope.namespaces and c.namespaces[NamespaceId(name)].deleting, 0)
     gone.pop("deletionGracePeriodSeconds", None)
     return typed(
         "Namespace",

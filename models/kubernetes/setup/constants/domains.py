@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from clusterproof.models.kubernetes.components import autoscaler_controller, kube_proxy, kubectl
+from clusterproof.models.kubernetes.components import autoscaler_controller, kubectl
+from clusterproof.models.kubernetes.components.endpoints import entry_nodes
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.decisions.job_containers import endless_container
 from clusterproof.models.kubernetes.decisions.probes import ProbeKind
@@ -57,7 +58,7 @@ def domains_of(start: Cluster) -> dict[Any, Sequence[Any]]:
         names.ForegroundReplicaSetId: constants.replica_sets_deleted(PropagationPolicy.FOREGROUND),
         PropagationPolicy: tuple(dict.fromkeys(how for d in constants.deployments for how in constants.cascades_of(d))),
         names.AddressId: tuple(constants.traffic.addresses),
-        names.EntryServiceId: tuple(s for s in constants.services if kube_proxy.entry_nodes(start, s)),
+        names.EntryServiceId: tuple(s for s in constants.services if entry_nodes(start, s)),
     }
 
 

@@ -8,7 +8,8 @@ import attrs
 
 from clusterproof import Map, System, evolve
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.components import kube_proxy, kubectl
+from clusterproof.models.kubernetes.components import kubectl
+from clusterproof.models.kubernetes.components.endpoints import entry_nodes
 from clusterproof.models.kubernetes.setup.constants.documents import document_count, late_documents
 from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
 from clusterproof.models.kubernetes.setup.initial.placements import why_in_any_placement
@@ -101,7 +102,7 @@ def _with_dead_ports_marked(c: Cluster, deployed: Sequence[Cluster]) -> Cluster:
     """
     services = {}
     for s, service in c.services.items():
-        mapped = bool(kube_proxy.entry_nodes(c, s))
+        mapped = bool(entry_nodes(c, s))
         never = bool(deployed) and mapped and not any(o.services[s].has_been_reachable for o in deployed)
         services[s] = evolve(service, has_been_reachable=True) if never else service
     return evolve(c, services=Map(services))
@@ -112,6 +113,6 @@ def counted_as_reachable(c: Cluster) -> Cluster:
 
     No property reads their flag, and a flag that starts as True has the same value in every order of steps.
     """
-    asked = {s for s in c.services if kube_proxy.entry_nodes(c, s)}
+    asked = {s for s in c.services if entry_nodes(c, s)}
     services = {s: each if s in asked else evolve(each, has_been_reachable=True) for s, each in c.services.items()}
     return evolve(c, services=Map(services))
