@@ -62,6 +62,8 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
         if workload is None or service_name(service) not in idle or selects_a_leader(service.selector or ()):
             continue
         labels, wanted = template_of(workload).labels, service.selector or {}
+        if wanted.items() <= labels.items():  # a StatefulSet without replicas has no pod to select
+            continue
         if REVISION_LABELS.get(kind_of(workload)) in wanted or ready_pods(service, manifests.status.pods):
             continue
         if not services[full_name(workload)] or any(labels.get(key, value) != value for key, value in wanted.items()):

@@ -26,7 +26,7 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
         "errors: only some requests fail.": False in partly,
         "errors stay: some fail until you act.": True in partly,
         "STUCK: the rollout or upgrade never ends.": Grade.UNFINISHED in grades,
-        "-: cannot happen.": Grade.NOT_POSSIBLE in grades,
+        "-: cannot happen, or is not simulated.": Grade.NOT_POSSIBLE in grades,
         f"?: no answer ({'; '.join(unknown if verbose else unknown[:1])}).": Grade.NO_ANSWER in grades,
         "*: a Service that it probably calls is down.": any(o.may_fail_with and not o.is_outage for o in cells),
         f"An outage with ? depends on a guess: see the questions{' (-v)' * (not verbose)}.": any(

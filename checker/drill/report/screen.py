@@ -47,14 +47,14 @@ LEAST = {"rows": 2} | dict.fromkeys(
 )
 """The limits with which any report fits: for the lines of a paragraph, and for the items of each list; else 0."""
 WISHES = (
-    *({"lines": each} for each in (2, 3, 6, 9)),
+    *({"lines": each, "summary": each} for each in (2, 3, 6, 9)),
     {"findings": 2, "rows": 3, "risks": 3, "read": 2},
     {"read": 4, "findings": 3, "rows": 4, "now": 3, "refused": 3, "lines": MAX_LINES, "mistakes": 2, "warnings": 1},
     {"rows": 6, "advice": 2, "now": 6, "mistakes": 4, "accepted": 4, "remarks": 1, "findings": MAX_FINDINGS},
     {"warnings": 2, "read": 9, "rows": 8, "pauses": 1, "risks": 6},
     {"warnings": 3, "advice": 3, "harmless": 1, "remarks": 4},
 )
-"""Higher limits, the most important first. Each is granted if the report still fits."""
+"""Higher limits, the most important first. Each is granted if the report still fits. summary: a finding's lines."""
 FOR_SMALL_INPUTS = ({"fixes": 1, "stories": 1}, {"fixes": 3, "stories": 3})
 
 
@@ -130,7 +130,9 @@ class Screen:
         return self._paragraph(f"One pod, or no readiness probe (-v): {names}." * bool(obvious))
 
     def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "") -> list[str]:
-        limit = self._limits["lines"] * (1 if self._width >= PLAIN_WIDTH else 3)
+        limit = max(self._limits["lines"], self._limits["summary"] if first else 0) * (
+            1 if self._width >= PLAIN_WIDTH else 3
+        )
         return paragraph(text, self._width, first.ljust(indent), indent, last, limit)
 
     def _list(self, key: str, *, flows: bool = False) -> Iterator[str]:

@@ -122,7 +122,7 @@ def vital_webhook(facts: Facts) -> Iterator[Note]:
 
 
 @warning(
-    "The API server refuses writes while a webhook is down",
+    "The API server refuses some writes while a webhook is down",
     "While the {0:webhook|webhooks} {0} {0:is|are} down, the API server refuses {operations} of {resources}.",
 )
 def blocking_webhook(facts: Facts) -> Iterator[Note]:

@@ -112,13 +112,13 @@ def test_the_cause_of_a_recreated_deployment() -> None:
 
 @pytest.mark.slow
 def test_a_daemon_set_that_stops_everywhere() -> None:
-    """A DaemonSet whose rollout stops all pods at once gets a rollout that goes from node to node."""
+    """A DaemonSet whose rollout stops all pods at once is asked about a rollout that goes from node to node."""
     agent = app("web", kind="DaemonSet", updateStrategy={"rollingUpdate": {"maxUnavailable": "100%"}})
 
     [(kind, fix)] = fixes_for("bad-release rollout", 3, (agent,)).items()
 
     assert (kind, fix["what_to_do"]) == ("no-surge", "replace the pod of one node at a time")
-    assert {*events_of(fix)} == {"bad-release", "rollout"}
+    assert ({*events_of(fix)}, fix["question"]) == ({"rollout"}, "may old and new pods run side by side?")
 
 
 @pytest.mark.slow

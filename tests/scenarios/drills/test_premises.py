@@ -411,7 +411,7 @@ def test_a_fix_for_another_event_says_so() -> None:
 
     said = drill("worker-lost container-crash", web, options="-v").said
 
-    assert "That does not help here; it helps when a container crashes." in said
+    assert "That is for another event: it helps when a container crashes." in said
 
 
 def test_the_headline_names_the_row_with_the_longest_outage() -> None:
@@ -459,3 +459,17 @@ def test_a_finding_without_an_outage_is_not_under_the_heading_of_single_pods() -
     said = drill_cells("worker-lost", *apps).said
 
     assert re.search(r"no readiness probe \(2 workloads\): 1\. a .* No outage: 2\. c has 3 pods", said)
+
+
+def test_a_parked_stateful_set_has_no_wrong_selector() -> None:
+    """It has the labels, but no pod."""
+    found = drill_cells("container-crash", app("web"), app("db", kind="StatefulSet", replicas=0))
+
+    assert ("never answer" in found.said, "db (0 replicas)" in found.said) == (False, True)
+
+
+def test_pod_security_does_not_judge_the_invented_pod_of_an_operator() -> None:
+    """Its real security context is not in the manifests."""
+    strict = with_metadata(thing("Namespace", "default"), labels={"pod-security.kubernetes.io/enforce": "restricted"})
+
+    assert drill_cells("container-crash", strict, postgres(2)).outage("db-rw")[0] == "down"

@@ -41,7 +41,17 @@ MIN_STAGED = 4
 
 _EXAMPLES = {"example", "examples", "sample", "samples"}
 _TESTS = {"e2e", "fixtures", "test", "test-data", "testdata", "testing", "tests", "__tests__"}
-_SET_ASIDE = {"archive", "archived", "cue.mod", "deprecated", "experimental", "starters", "third_party", "vendor"}
+_SET_ASIDE = {
+    "archive",
+    "archived",
+    "cue.mod",
+    "deprecated",
+    "disabled",
+    "experimental",
+    "starters",
+    "third_party",
+    "vendor",
+}
 _FIXTURES = _EXAMPLES | _TESTS | _SET_ASIDE
 _FIXTURES_AT_THE_TOP = {
     "benchmarks",

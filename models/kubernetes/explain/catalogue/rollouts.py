@@ -47,6 +47,7 @@ def stop_first(target: Target) -> Fix | None:
     workload, what_to_do, question = target.workload, "stop the old pod first", ""
     if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
         found, what_to_do = _rolling(workload, surge=0, unavailable=1), "replace the pod of one node at a time"
+        question = _SIDE_BY_SIDE * (workload.max_unavailable not in (0, 1, "0%"))  # some must all change at once
     elif not isinstance(workload, api.Deployment):
         return None
     elif workload.replicas != 1:

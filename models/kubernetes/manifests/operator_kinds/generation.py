@@ -25,6 +25,13 @@ SCHEDULING = ("affinity", "nodeSelector", "priorityClassName", "tolerations", "t
 """The fields of a pod that are taken from a custom object."""
 IMAGE = "made-by-an-operator:1"
 """The image has a tag, because operators pin a version. Without a tag, every restart would need the registry."""
+_RESTRICTED = {
+    "runAsNonRoot": True,
+    "allowPrivilegeEscalation": False,
+    "capabilities": {"drop": ["ALL"]},
+    "seccompProfile": {"type": "RuntimeDefault"},
+}
+"""The real security context is unknown, so no level of Pod Security may refuse the invented pod."""
 
 
 @frozen(kw_only=True)
@@ -153,7 +160,7 @@ def _workload(part: Yaml, written: WrittenObject, namespace: str, static: Sequen
 def _pod(part: Yaml, labels: Mapping[str, str]) -> Yaml:
     """The pod spec. The operator's default scheduling rules apply where the custom object gives none."""
     ports = [{"name": name, "containerPort": number} for name, number in dict(part.get("ports", {})).items()]
-    container: Yaml = {"name": "main", "image": IMAGE, "ports": ports}
+    container: Yaml = {"name": "main", "image": IMAGE, "ports": ports, "securityContext": _RESTRICTED}
     container |= {"resources": part["resources"]} if "resources" in part else {}
     container |= {"readinessProbe": {"tcpSocket": {"port": ports[0]["containerPort"]}}} if ports else {}
     if "preStop" in part:
