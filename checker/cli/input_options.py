@@ -103,5 +103,10 @@ def _rendering(options: argparse.Namespace, manifests: Sequence[str]) -> Setting
         commands=options.run_commands,
         environment=options.environment,
         values=tuple(options.values),
-        progress=lambda unit: stage(f"rendering {unit}"),
+        progress=_announce,
     )
+
+
+def _announce(unit: str) -> None:
+    """Not a lambda, because the settings are pickled for other processes."""
+    stage(f"rendering {unit}")

@@ -6,7 +6,6 @@ import argparse
 import gc
 import math
 import time
-from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -57,8 +56,8 @@ def run(options: argparse.Namespace) -> int:
             result = joined(unexplored(first))
             return deliver(check_report(result, first, options, "undetermined", expected, command="explore"), options)
         started = first.request.settings.get("start", "")
-        others = (attrs.evolve(scope, settings=_with_start(scope, started)) for scope in scopes[1:])
-        makers: list[Callable[[], System[Any]]] = [lambda: first.system, *(partial(_system, each) for each in others)]
+        makers = [partial(_system, attrs.evolve(scope, settings=_with_start(scope, started))) for scope in scopes]
+        makers[0] = partial(_same, first.system)
         gc.freeze()  # Hypothesis begins with a full collection, which would visit every module
         result = explore_scopes(
             [ScopeChoice(make=make, settings=given) for make, given in zip(makers, differing(scopes), strict=True)],
@@ -151,3 +150,7 @@ def _with_start(scope: Request, start: str) -> dict[str, str]:
 
 def _system(scope: Request) -> System[Any]:
     return resolve(scope, Preparation(bounds=PLACEMENT_BOUNDS)).system
+
+
+def _same(system: System[Any]) -> System[Any]:
+    return system
