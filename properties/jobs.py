@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.decisions.job_indexes import parse_indexes_from_string, total
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import Job, JobEnd, PodCount
-from clusterproof.models.kubernetes.state.names import JobId, PodId
+from clusterproof.models.kubernetes.state.names import JobId
 from clusterproof.models.kubernetes.state.pods import ENDED, is_active
 from clusterproof.properties.control_plane_loss import NO_WRITE, unwritten
 from clusterproof.properties.store import next_revision
@@ -46,15 +46,11 @@ def jobs_converge(c: Cluster, j: JobId) -> Claims:
     if job is None or job.deleting:
         yield from was_created(c, j, j)
         return
-    active = _active(c, j)
+    active = [p for p, pod in job_controller.pods_of(c, j) if is_active(pod)]
     yield claim(job.active == len(active), "status.active counts the pods that are active", j, *active)
     if job.finished or job_controller.manifest_of(c, j).suspend:
         running = [p for p in c.scope.jobs[j].pods if runs(c, p)]
         yield claim(not active and not running, "a Job that is finished or suspended runs no pod", j, *active, *running)
-
-
-def _active(c: Cluster, j: JobId) -> list[PodId]:
-    return [p for p, pod in job_controller.pods_of(c, j) if is_active(pod)]
 
 
 # ---------------------------------------------------------------- while it runs

@@ -121,24 +121,16 @@ def _never_changes(condition: Condition, mixed: Iterable[Collection[str]]) -> st
 
 def _unknown_text(condition: Condition, words: Collection[str], *, is_complete: bool) -> str:
     """The reason if a condition compares texts with one that the specification never produces."""
-    for text in _compared_texts(condition.node) if condition.texts and not condition.is_setting else ():
+    compared = (each.value for each in _compared_constants(condition.node) if isinstance(each.value, str))
+    for text in compared if condition.texts and not condition.is_setting else ():
         if text and text not in words and text not in condition.texts:
             near = difflib.get_close_matches(text, sorted({*words, *condition.texts}), 1, 0.7)
             is_built = any(each.isdigit() for each in text)  # as by f"n{number}", perhaps in a state that was left out
-            is_argument = len(condition.texts) == 1 and not any(map(_is_lookup, ast.walk(condition.node)))
+            has_lookup = any(isinstance(each, (ast.Attribute, ast.Subscript)) for each in ast.walk(condition.node))
+            is_argument = len(condition.texts) == 1 and not has_lookup
             if (is_complete and not is_argument) or (near and not is_built):
                 return f"looks for {text!r}, which never occurs" + (f"; did you mean {near[0]!r}?" if near else "")
     return ""
-
-
-def _is_lookup(node: ast.AST) -> bool:
-    return isinstance(node, (ast.Attribute, ast.Subscript))
-
-
-def _compared_texts(node: ast.AST) -> Iterator[str]:
-    for constant in _compared_constants(node):
-        if isinstance(constant.value, str):
-            yield constant.value
 
 
 def _compared_constants(node: ast.AST) -> list[ast.Constant]:

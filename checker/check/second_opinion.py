@@ -256,15 +256,12 @@ class _Opinion:
 
     def corrected(self, result: PropertyResult) -> PropertyResult:
         """A result, as UNDETERMINED if the two implementations disagree about it, or about anything beside a proof."""
-        if not self.contradicted or not (id(result) in self.contradicted or _is_exhaustive_proof(result)):
+        is_exhaustive_proof = result.verdict is Verdict.PROVED and result.rests_on_every_state
+        if not self.contradicted or not (id(result) in self.contradicted or is_exhaustive_proof):
             return result
         own = self.contradicted.get(id(result))
         reason = "the kernel contradicts another verdict" if own is None else f"the kernel disagrees: {own}"
         return attrs.evolve(result, verdict=Verdict.UNDETERMINED, reason=reason, traces=())
-
-
-def _is_exhaustive_proof(result: PropertyResult) -> bool:
-    return result.verdict is Verdict.PROVED and result.rests_on_every_state
 
 
 def _text(found: Violation) -> str:

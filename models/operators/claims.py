@@ -17,6 +17,7 @@ from clusterproof.models.operators.oracle.counting import what_repeats
 from clusterproof.models.operators.oracle.fault_free import MAX_TASKS
 from clusterproof.models.operators.oracle.oracle import Oracle
 from clusterproof.models.operators.oracle.waiting import hidden_work, work_hidden_so_far
+from clusterproof.models.operators.running.kopf_start import source_of
 from clusterproof.models.operators.steps.data_loss import DATA_RESOURCES
 from clusterproof.models.operators.steps.environment import is_at_rest
 from clusterproof.models.operators.world import World
@@ -201,7 +202,7 @@ def _invariant_violations(
             result.close()
         message = f"the invariant {name} returns a {type(result).__name__}.\n"
         raise SpecError(message + "  return True or False, without yield or async; for many conditions, use all(...)")
-    if result is None and not _asserts(invariant):
+    if result is None and not (__debug__ and "assert" in source_of(invariant)):
         raise SpecError(
             f"the invariant {name} returns nothing.\n  return True or False, or use assert without python -O"
         )
@@ -213,10 +214,3 @@ def _hides_its_truth(result: object) -> bool:
     if isinstance(result, tuple | list | set):
         return any(isinstance(each, bool) for each in cast("Iterable[object]", result))
     return callable(result) or isinstance(result, Iterator | Awaitable | AsyncIterator)
-
-
-def _asserts(invariant: Invariant) -> bool:
-    try:
-        return __debug__ and "assert" in inspect.getsource(invariant)
-    except (OSError, TypeError):
-        return False

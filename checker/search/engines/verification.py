@@ -195,10 +195,6 @@ def _differences(expected: EngineRun, found: EngineRun) -> Iterator[str]:
         yield f"only one of them saw {_listed(found.fired ^ expected.fired)}"
     if found.marks != expected.marks:
         yield f"only one of them met {_listed(found.marks ^ expected.marks)}"
-    yield from _disagreements(expected, found)
-
-
-def _disagreements(expected: EngineRun, found: EngineRun) -> Iterator[str]:
     for ours, theirs in zip(found.answers, expected.answers, strict=True):
         if _summary(ours) != _summary(theirs):
             name = f"{theirs.instance.prop.name} {theirs.instance.object_name}".strip()

@@ -75,18 +75,6 @@ class FairLoop(FairRun[int]):
         return (self.entry, *(state for _, state in self.loop[:-1]))
 
 
-@frozen(kw_only=True)
-class _Query:
-    """A query for a fair run that stays in allowed states and visits wanted states infinitely often."""
-
-    graph: Graph
-    fairness: Mapping[int, Fairness]
-    allowed: StateSet
-    wanted: StateSet
-    costs: Sequence[int]
-    """The number of steps from the start to each allowed state."""
-
-
 def find_violation(
     kind: str, graph: Graph, fairness: Mapping[int, Fairness], good: StateSet, given: StateSet = ()
 ) -> FairLoop | None:
@@ -108,7 +96,7 @@ def find_violation(
         allowed = wanted = bytearray(cost >= 0 for cost in costs)
     else:
         assert kind == "always_eventually"
-    found = _shortest_lasso(_Query(graph=graph, fairness=fairness, allowed=allowed, wanted=wanted, costs=costs))
+    found = _shortest_lasso(graph, fairness, allowed, wanted, costs)
     if found is None:
         return None
     states = [found.entry]
@@ -154,17 +142,21 @@ def _waiting_states(
     return costs, parents
 
 
-def _shortest_lasso(query: _Query) -> FairLoop | None:
-    """The shortest fair run among some candidates: first those that stop in a state, then loops."""
-    graph, costs = query.graph, query.costs
-    constraints = FairnessConstraints.of(query.fairness)
-    allowed, wanted = query.allowed, query.wanted
+def _shortest_lasso(
+    graph: Graph, fairness: Mapping[int, Fairness], allowed: StateSet, wanted: StateSet, costs: Sequence[int]
+) -> FairLoop | None:
+    """A fair run that stays in allowed states and visits wanted states infinitely often.
+
+    It is the shortest among some candidates: first those that stop in a state, then loops.
+    costs: the number of steps from the start to each allowed state.
+    """
+    constraints = FairnessConstraints.of(fairness)
     stutters = (state for state in graph.states_without(constraints.fair) if allowed[state] and wanted[state])
     entry = min(stutters, key=costs.__getitem__, default=-1)
     loop: Steps = ()
     fewest = costs[entry] if entry >= 0 else None
     components = fair_components(graph, constraints, allowed, wanted)
-    for component, start in _candidates(query, components):
+    for component, start in _candidates(components, wanted, costs):
         if fewest is not None and min(costs[state] for state in component) + 2 >= fewest:
             continue
         steps = short_fair_loop(graph, constraints, component, start)
@@ -174,20 +166,17 @@ def _shortest_lasso(query: _Query) -> FairLoop | None:
     if fewest is None:
         return None
     return FairLoop(
-        stem_state=entry, path=(), entry=entry, loop=loop, starved=starved_labels(graph, query.fairness, entry, loop)
+        stem_state=entry, path=(), entry=entry, loop=loop, starved=starved_labels(graph, fairness, entry, loop)
     )
 
 
-def _candidates(query: _Query, components: list[set[int]]) -> Iterator[tuple[set[int], int]]:
+def _candidates(components: list[set[int]], wanted: StateSet, costs: Sequence[int]) -> Iterator[tuple[set[int], int]]:
     """Some components with a wanted state each, those near the start first; at least one if there is any."""
-    costs = query.costs
-    nearest_first = sorted((min(costs[state] for state in component), at) for at, component in enumerate(components))
     visited = 0
     tried = 0
-    for _, at in nearest_first:
-        component = components[at]
-        wanted = (state for state in component if query.wanted[state])
-        for state in nsmallest(STARTS_TRIED, wanted, key=lambda state: (costs[state], state)):
+    for component in sorted(components, key=lambda states: min(costs[state] for state in states)):
+        starts = (state for state in component if wanted[state])
+        for state in nsmallest(STARTS_TRIED, starts, key=lambda state: (costs[state], state)):
             if tried and (tried >= LOOPS_TRIED or visited + len(component) > STATES_VISITED_BY_TRIES):
                 return
             yield component, state

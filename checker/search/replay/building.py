@@ -93,6 +93,7 @@ class _TraceBuilder:
         if messages:
             steps = [attrs.evolve(step, process=process) for step, process in zip(steps, processes, strict=True)]
         narrations = [narrated(compiled, rows[number - 1], found.path.steps[number - 1]) for number in self.shown]
+        starts = compiled.initial_rows()
         return Trace(
             property_name=prop.name,
             object_name=found.instance.object_name,
@@ -116,7 +117,7 @@ class _TraceBuilder:
             why=self._why(),
             run={
                 "system": compiled.system.name,
-                "initial": _initial_number(compiled, rows[0]),
+                "initial": starts.index(rows[0]) if rows[0] in starts else -1,
                 "steps": [[str(instance), label] for instance, label in found.path.steps],
                 "loop_from": found.loop_from,
                 "sliced": False,
@@ -157,9 +158,8 @@ class _TraceBuilder:
     def _why(self) -> Why:
         found, prop = self.found, self.found.instance.prop
         if prop.kind in RESPONSES:
-            return self._finished(
-                Why(says=found.says, witnesses=self._witnesses(found.instance.arguments, self._slots()))
-            )
+            slots = self.compiled.judge(found.instance, found.path.rows[self.loop[0]]).reads
+            return self._finished(Why(says=found.says, witnesses=self._witnesses(found.instance.arguments, slots)))
         broken = [] if prop is NO_DEADLOCK else self._broken()
         if not broken:
             return self._finished(Why(says=found.says))
@@ -193,9 +193,6 @@ class _TraceBuilder:
         judgements = judged_at_the_end(self.compiled, self.compiled.explained, found.instance, found.path)
         broken = [j for j in judgements if any(not made.holds and made.says == found.says for made, _ in j.claims)]
         return (broken or judgements)[0]
-
-    def _slots(self) -> tuple[int, ...]:
-        return self.compiled.judge(self.found.instance, self.found.path.rows[self.loop[0]]).reads
 
     def _witnesses(self, blamed: Sequence[object], slots: Sequence[int]) -> tuple[Witness, ...]:
         """The blamed objects, each with the step since which it has had the values that the claim read."""
@@ -296,8 +293,3 @@ def shown_steps(compiled: Compiled, steps: Sequence[StepName], loop_from: int | 
 def seconds_of(step_name: StepName) -> int:
     """The duration of a step of the clock: 50 for the label "+50s"."""
     return int(step_name[1].removeprefix("+").removesuffix("s"))
-
-
-def _initial_number(compiled: Compiled, row: str) -> int:
-    rows: list[Any] = compiled.initial_rows()
-    return rows.index(row) if row in rows else -1

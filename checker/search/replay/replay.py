@@ -8,7 +8,7 @@ from typing import Any
 
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import Instance, Step
+from clusterproof.runtime.instances import Instance
 from clusterproof.wording import listed
 
 START_SEED = "start_seed"
@@ -73,7 +73,8 @@ def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None,
         later = compiled.steps(compiled.with_timers_due(row)).steps
         matching = [step for step in later if step.instance is instance and step.label == label]
     if not matching:
-        raise ReplayError(f"{named} is not enabled; enabled are {_listed(enabled)}")
+        names = dict.fromkeys(step_text(step.instance, step.label) for step in enabled)
+        raise ReplayError(f"{named} is not enabled; enabled are {listed(names, 9) or 'there are no steps'}")
     if wanted is None:
         return matching[0].row
     if not any(step.row == wanted for step in matching):
@@ -84,11 +85,6 @@ def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None,
             f"{named} has another result: {schema.slots[slot].path} becomes {now!r}, it was {seen!r} before"
         )
     return wanted
-
-
-def _listed(steps: Sequence[Step]) -> str:
-    names = dict.fromkeys(step_text(step.instance, step.label) for step in steps)
-    return listed(names, 9) or "there are no steps"
 
 
 def steps_named(compiled: Compiled, names: Sequence[Sequence[str]]) -> list[StepName]:

@@ -6,6 +6,7 @@ import ctypes
 import mmap
 import re
 import sys
+from contextlib import suppress
 from pathlib import Path
 
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
@@ -34,14 +35,9 @@ def resident_bytes() -> int:
 
 def peak_mib() -> float:
     """The largest amount of memory that this process has used, in MiB; 0 if the system does not report it."""
-    try:  # `resource` also counts what the parent process used when this one started
+    with suppress(OSError, IndexError, ValueError):  # `resource` also counts what the parent used when this one started
         text = _STATUS.read_text().partition("VmHWM:")[2].split()[0]
         return int(text) / (1 << 10)
-    except (OSError, IndexError, ValueError):
-        return _peak_mib_from_resource()
-
-
-def _peak_mib_from_resource() -> float:
     try:
         import resource  # noqa: PLC0415  (not on Windows)
     except ImportError:

@@ -375,7 +375,8 @@ class LiveTable(_Members, Table[Any, Any]):
 
     def _is_referred_to(self, key: Any) -> bool:
         memory = self._memory
-        there = (cell for cell in memory.presences[self._key_type, key] if _is_there(memory.read(cell)))
+        entries = ((cell, memory.read(cell)) for cell in memory.presences[self._key_type, key])
+        there = (cell for cell, entry in entries if entry is not None and entry is not False)
         holders = memory.cells_with(self._key_type)
         return any(map(memory.is_in_state, there)) or any(refers(memory.read(c), key, holds_id=True) for c in holders)
 
@@ -390,7 +391,3 @@ class LiveTable(_Members, Table[Any, Any]):
 
     def _frozen(self) -> Table[Any, Any]:
         return Table(self._ids, {key: frozen_value(self[key]) for key in self})
-
-
-def _is_there(entry: object) -> bool:
-    return entry is not None and entry is not False

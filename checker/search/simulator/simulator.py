@@ -189,7 +189,8 @@ class Simulator(Generic[S]):
         if runs_when is None:
             return None
         if (runs_when, lane) not in self._gates:
-            self._gates[runs_when, lane] = self._derive(FOLLOWERS, lambda s: _holds(runs_when, s, lane), _ignore).cell
+            gate = self._derive(FOLLOWERS, lambda s: _holds(runs_when, s, lane), lambda _: None)
+            self._gates[runs_when, lane] = gate.cell
         return self._gates[runs_when, lane]
 
     def _derive(self, stage: int, function: Callable[[S], Any], on_change: Callable[[Any], None]) -> Derived:
@@ -480,7 +481,3 @@ def _holds(runs_when: Callable[..., bool], state: object, lane: tuple[Any, ...])
         return bool(runs_when(state, *lane))
     except Disabled:
         return False
-
-
-def _ignore(_value: object) -> None:
-    pass

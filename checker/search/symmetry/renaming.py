@@ -280,11 +280,8 @@ class Renamer:
     def handing_out(self) -> Iterator[None]:
         """In this context, pools allocate ids in the renamed order: any of several equal ids may be taken."""
         recorder = self.compiled.evaluator.recorder
-        recorder.pool_order = self._pool_order
+        recorder.pool_order = lambda hint, ids: tuple(self.value(identity, hint) for identity in ids)
         try:
             yield
         finally:
             recorder.pool_order = None
-
-    def _pool_order(self, hint: Any, ids: tuple[Any, ...]) -> tuple[Any, ...]:
-        return tuple(self.value(identity, hint) for identity in ids)

@@ -59,7 +59,7 @@ class KopfStart:
         """Run the block `if __name__ == "__main__"`, unless the import has started kopf already."""
         if self.is_called:
             return
-        tests = (each for each in ast.parse(_source_of(module)).body if isinstance(each, ast.If))
+        tests = (each for each in ast.parse(source_of(module)).body if isinstance(each, ast.If))
         block = [line for each in tests if ast.unparse(each.test) == "__name__ == '__main__'" for line in each.body]
         self._is_in_main = True
         with suppress(_Started):
@@ -68,11 +68,12 @@ class KopfStart:
 
 def starts_kopf(code: Any) -> bool:
     """Whether a module or a function calls kopf's main function."""
-    source = _source_of(code)
+    source = source_of(code)
     return any(each in source for each in ("kopf.run(", "kopf.operator(", "kopf.cli.main("))
 
 
-def _source_of(code: Any) -> str:
+def source_of(code: Any) -> str:
+    """The source of a module or a function; empty if it has none."""
     try:
         return inspect.getsource(code)
     except (OSError, TypeError):

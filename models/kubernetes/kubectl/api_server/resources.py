@@ -90,10 +90,6 @@ class Resource(Kind):
                 yield from (f"{name}.{self.group}", f"{name}.{self.version}.{self.group}")
 
 
-def _all_pods(instant: Instant) -> Iterator[dict[str, Any]]:
-    return chain(pods(instant), static_pods(instant), add_on_pods(instant))
-
-
 def _served(api_version: str, entry: dict[str, Any], printer: Printer, objects: Objects) -> Resource:
     """A resource without subresources. entry: its entry in discovery."""
     group, _, version = api_version.rpartition("/")
@@ -116,7 +112,7 @@ def _built_in(resource: str, printer: Printer, objects: Objects) -> Resource:
 
 
 RESOURCES = (
-    _built_in("pods", printers.POD, _all_pods),
+    _built_in("pods", printers.POD, lambda now: chain(pods(now), static_pods(now), add_on_pods(now))),
     _built_in("services", printers.SERVICE, services),
     _built_in("daemonsets.apps", printers.DAEMON_SET, daemon_sets),
     _built_in("deployments.apps", printers.DEPLOYMENT, deployments),

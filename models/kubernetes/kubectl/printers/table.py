@@ -74,12 +74,4 @@ def lay_out(rows: Sequence[Sequence[str | int]]) -> list[str]:
     """The lines of a table. All columns except the last are as wide as their widest cell and three blanks."""
     texts = [[str(cell) for cell in row] for row in rows]
     widths = [max(MIN_WIDTH, PADDING + max(map(len, column))) for column in zip(*texts, strict=True)]
-    return [
-        "".join(f"{cell:<{width}}" for cell, width in zip(row, widths, strict=True))[: _end(row, widths)]
-        for row in texts
-    ]
-
-
-def _end(row: Sequence[str], widths: Sequence[int]) -> int:
-    """Where a line ends: the last cell has no padding."""
-    return sum(widths[:-1]) + len(row[-1])
+    return ["".join(map(str.ljust, row[:-1], widths)) + row[-1] for row in texts]
