@@ -64,6 +64,10 @@ def _no_lines(*_: object) -> Sequence[str]:
     return ()
 
 
+def _all_of_them(changes: Sequence[ChangedField]) -> Sequence[ChangedField]:
+    return changes
+
+
 @frozen(kw_only=True)
 class BrokenClaim:
     """A false claim of a property."""
@@ -85,17 +89,21 @@ class Diagnosis:
     """Sentences that say what the user can change. Each may be a `SuggestedChange`."""
 
 
+def _no_diagnosis(*_: object) -> Diagnosis:
+    return Diagnosis()
+
+
 @frozen(kw_only=True)
 class Narration:
     """The functions with which a system describes its steps and states to its users."""
 
     describe: Callable[[Any], Sequence[str]] = _no_lines
     """Summarizes an initial state in a few lines."""
-    tidy: Callable[[Sequence[ChangedField]], Sequence[ChangedField]] = lambda changes: changes
+    tidy: Callable[[Sequence[ChangedField]], Sequence[ChangedField]] = _all_of_them
     """Selects the changed fields that are worth showing."""
     explain: Callable[[Any, str], Sequence[str]] = _no_lines
     """Adds lines about a state in which a claim is false."""
-    diagnose: Callable[[Any, BrokenClaim], Diagnosis] = lambda *_: Diagnosis()
+    diagnose: Callable[[Any, BrokenClaim], Diagnosis] = _no_diagnosis
     """Says what went wrong in such a state, and what to change."""
     show: Callable[[Any], Mapping[str, Mapping[str, str]]] | None = None
     """Returns a state as {object: {path: value}}, if traces should show that instead of its fields."""
@@ -108,6 +116,10 @@ class Narration:
         return self.describe is not _no_lines or self.show is not None
 
 
+def _no_obstacle(*_: object) -> str:
+    return ""
+
+
 @frozen(kw_only=True)
 class LastInProofs:
     """A promise that some urgent actions may run last in a proof without changing a verdict. No check tests it.
@@ -116,7 +128,7 @@ class LastInProofs:
     """
 
     actions: tuple[Action[...], ...] = ()
-    obstacle: Callable[[System[Any], Collection[Action[Any]], Collection[Property[Any]]], str] = lambda *_: ""
+    obstacle: Callable[[System[Any], Collection[Action[Any]], Collection[Property[Any]]], str] = _no_obstacle
     """Gets the system, its actions and the properties to prove. Returns why the promise does not apply, or ""."""
 
 

@@ -74,7 +74,8 @@ def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None,
         matching = [step for step in later if step.instance is instance and step.label == label]
     if not matching:
         names = dict.fromkeys(step_text(step.instance, step.label) for step in enabled)
-        raise ReplayError(f"{named} is not enabled; enabled are {listed(names, 9) or 'there are no steps'}")
+        others = f"enabled are {listed(names, 9)}" if names else "no step is"
+        raise ReplayError(f"{named} is not enabled; {others}")
     if wanted is None:
         return matching[0].row
     if not any(step.row == wanted for step in matching):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes import builtin
 from clusterproof.models.kubernetes.api import PortMapping, Taint
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
@@ -200,3 +201,13 @@ def test_the_short_import_path_works():
     from clusterproof.models.kubernetes.topology import load_topology as short
 
     assert [node.role for node in short(None).nodes] == ["control-plane", "worker", "worker"]
+
+
+@pytest.mark.slow
+def test_a_check_names_the_unmodelled_settings(tmp_path, capsys):
+    """They may change what the real cluster does."""
+    file = tmp_path / "kind.yaml"
+    file.write_text("{kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, networking: {ipFamily: ipv6}}")
+    main(["check", f"--cluster={file}", "--property=replicas-converge", "--fault=stop-control-plane=0", "-v"])
+
+    assert "Cluster networking is not modelled." in " ".join(capsys.readouterr().out.split())
