@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.report.findings import Rank, Ranking
+from clusterproof.checker.drill.report.findings import Cell, Finding, Rank, Ranking
 from clusterproof.checker.drill.report.notes import warns
 from clusterproof.checker.drill.report.running import urgency
 from clusterproof.checker.drill.report.story import assuming
@@ -43,7 +43,8 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
     stuck = "".join(f"{_never_ends(rows, c.event, ranking.names)}. " for _, c in told[:1] if c.outcome.stuck)
     lines = sorted(table_rows(rows), key=lambda row: urgency(ranking.result, [row], None))
     # Cells without a finding of their own come last, so that no outage is ever denied.
-    hits = [(each, cell.event) for each, cell in told if cell.outcome.seconds]
+    ordered = told if ranking.result.is_running else _longer_first(told)
+    hits = [(each, cell.event) for each, cell in ordered if cell.outcome.seconds]
     for finding, event in (*hits, *((None, event) for event in ranking.result.events)):
         is_one = finding is not None and finding.rank is not Rank.OBVIOUS
         candidates = [*finding.down, finding.row] if finding and is_one else lines
@@ -53,6 +54,12 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
             text = _down(down, event, ranking.names, is_alone=len(lines) == 1)
             return f"{stuck}When {text}{anyway}." + _maybe_longer(down, event, ranking) * (not is_one)
     return ""
+
+
+def _longer_first(told: Sequence[tuple[Finding, Cell]]) -> list[tuple[Finding, Cell]]:
+    """Obvious findings are ranked by their reach, so the first may be about a milder event than the others."""
+    longest = max((cell.outcome.seconds for _, cell in told if cell.outcome.grade is Grade.DOWN), default=0)
+    return sorted(told, key=lambda e: e[0].rank is Rank.OBVIOUS and e[1].outcome.seconds < longest / 2)
 
 
 def _maybe_longer(down: Sequence[ServiceResult], event: Event, ranking: Ranking) -> str:

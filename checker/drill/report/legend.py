@@ -28,7 +28,9 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
         "STUCK: the rollout or upgrade never ends.": Grade.UNFINISHED in grades,
         "-: cannot happen, or is not simulated.": Grade.NOT_POSSIBLE in grades,
         f"?: no answer ({'; '.join(unknown if verbose else unknown[:1])}).": Grade.NO_ANSWER in grades,
-        "*: a Service that it probably calls is down.": any(o.may_fail_with and not o.is_outage for o in cells),
+        "*: it may also fail with a Service that it probably calls.": any(
+            o.may_fail_with and not o.is_outage for o in cells
+        ),
         f"An outage with ? depends on a guess: see the questions{' (-v)' * (not verbose)}.": any(
             e.feared for e in cells
         ),

@@ -56,7 +56,7 @@ def repeated_field(facts: Facts) -> Iterator[Note]:
     return _remarks(facts, Flaw.REPEATED_FIELD)
 
 
-@warning("A valid value is probably a mistake", _QUOTED)
+@warning("A value is probably a mistake", _QUOTED)
 def doubtful_value(facts: Facts) -> Iterator[Note]:
     """Such as a preStop pause that outlasts the grace period."""
     return _remarks(facts, Flaw.DOUBTFUL_VALUE)

@@ -113,7 +113,7 @@ def choices(deployed: Deployed) -> Iterator[str]:
     if moved := [_name(each.unit) for each in deployed.units if each.assumed_namespace]:
         read.append(f"In {listed(moved, 2)}, objects without a namespace are assumed to be in that of the others.")
     if deployed.environment and (others or deployed.declaration):  # a lone name may be that of any folder
-        rest = f"; there are also {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
+        rest = f"; also available: {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
         read.append(f"Environment: {deployed.environment}{rest}.")
     elif others and not values:
         read.append(f"No environment was chosen; --environment takes {listed(others)}.")

@@ -473,3 +473,33 @@ def test_pod_security_does_not_judge_the_invented_pod_of_an_operator() -> None:
     strict = with_metadata(thing("Namespace", "default"), labels={"pod-security.kubernetes.io/enforce": "restricted"})
 
     assert drill_cells("container-crash", strict, postgres(2)).outage("db-rw")[0] == "down"
+
+
+@pytest.mark.parametrize(
+    ("loop", "is_needed"), [("while !", True), ("until", True), ("while", False), ("until !", False)]
+)
+def test_a_loop_that_ends_when_the_host_is_down(loop: str, *, is_needed: bool) -> None:
+    """Such a pod does not wait for the Service."""
+    web = app("web", pod=init(f"{loop} nc -z db 80; do sleep 1; done"))
+
+    assert ("web needs it to start" in drill_cells("worker-lost", web, app("db"), options="-v").said) == is_needed
+
+
+def test_a_faster_probe_tolerates_as_much_as_before() -> None:
+    """Six failures in periods of 30 seconds are 60 in periods of 3."""
+    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "periodSeconds": 30, "initialDelaySeconds": 60}}
+    slow["readinessProbe"]["failureThreshold"] = 6
+
+    said = drill("container-crash", app("web", slow), options="-v").said
+
+    assert "{initialDelaySeconds: 0, periodSeconds: 3, failureThreshold: 60}" in said
+
+
+def test_the_headline_is_not_about_a_milder_event() -> None:
+    """The workload behind the address leaves lost workers early, but the other one does not."""
+    keys = ("node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready")
+    early = [{"key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 30} for key in keys]
+
+    said = drill_cells("worker-reboot worker-lost", app("web", pod={"tolerations": early}), app("db"), ingress()).said
+
+    assert said.startswith("When a worker is lost,")

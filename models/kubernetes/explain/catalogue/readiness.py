@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from itertools import product
+from math import ceil
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.decisions.ports import listening_port
@@ -12,6 +13,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, object_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.setup.workloads import template_of
 
+_SHORT_PERIOD = 3
 _OWN_PORT = re.compile(r"(?:\s-p[ =]|\s--?(?:listen-|http-)?port[ =]|[ =](?:0\.0\.0\.0)?:)([0-9]{1,5})(?!\S)")
 """A port in a command line that is not said to be on another host, such as `-p 80` or `--listen=:80`."""
 
@@ -47,16 +49,19 @@ def _reached(target: Target) -> Iterator[tuple[api.Container, int]]:
 
 def ask_earlier(target: Target) -> Fix | None:
     """Remove the initial delay of late readiness probes, and shorten their period."""
-    early = {"readinessProbe": {"initialDelaySeconds": 0, "periodSeconds": 3}}
-    late = [{"name": each.name, **early} for each in template_of(target.workload).spec.containers if _is_late(each)]
-    if not late:
-        return None
-    return pod_fix(target.workload, {"containers": late}).saying("let the probe ask from the beginning")
+    late = [
+        {"name": each.name, "readinessProbe": _earlier(probe)}
+        for each in template_of(target.workload).spec.containers
+        if (probe := each.readiness_probe) and probe.initial_delay_seconds + probe.period_seconds > 20
+    ]
+    what_to_do = f"let the probe ask from the beginning, every {_SHORT_PERIOD} seconds"
+    return pod_fix(target.workload, {"containers": late}).saying(what_to_do) if late else None
 
 
-def _is_late(container: api.Container) -> bool:
-    probe = container.readiness_probe
-    return probe is not None and probe.initial_delay_seconds + probe.period_seconds > 20
+def _earlier(probe: api.Probe) -> dict[str, int]:
+    """A slow pod must not leave its Service sooner than before, so more failures are allowed."""
+    failures = max(ceil(probe.failure_threshold * probe.period_seconds / _SHORT_PERIOD), probe.failure_threshold)
+    return {"initialDelaySeconds": 0, "periodSeconds": _SHORT_PERIOD, "failureThreshold": failures}
 
 
 def add_readiness_gate(target: Target) -> Fix | None:
