@@ -85,7 +85,7 @@ FIX_RULES: Sequence[FixRule] = (
     FixRule("rolling-update", rollouts.start_first, _RELEASES, Reach.CAPACITY),
     FixRule("rolling-update-with-probe", rollouts.start_first_with_probe, _RELEASES, Reach.CAPACITY),
     FixRule("quota", resources.raise_quota, (Kind.ROLLOUT, *_LOSSES), Reach.CAPACITY),
-    FixRule("no-surge", rollouts.stop_first, (Kind.ROLLOUT,)),
+    FixRule("no-surge", rollouts.stop_first, _RELEASES),
     FixRule("share-workers", spread.share_workers, (Kind.ROLLOUT, *_NODES), Reach.CAPACITY),
     FixRule("nodes-that-count", spread.leave_out_tainted, _NODES, Reach.CAPACITY, finds_places=True),
     FixRule("one-budget", budgets.one_budget, (Kind.DRAIN,)),

@@ -85,7 +85,7 @@ def blocks_in(manifests: api.Manifests, backends: Sequence[Backend], needs: Sequ
     calls = [each for each in needs if each.origin not in _WITHOUT_CONNECTION]
     found = [*network.to_backends(backends), *(block for each in calls for block in network.to_needed(each))]
     if any(map(is_of_plugin, manifests.written)):
-        return [evolve(each, doubt=Doubt.PLUGIN) for each in found]
+        return [evolve(each, doubt=Doubt.PLUGIN) if each.doubt is Doubt.NONE else each for each in found]
     return found
 
 

@@ -173,7 +173,7 @@ class Wording:
         text = f"{question_of(fix)} If so, " * bool(question_of(fix)) + f"{whose}{fix.what_to_do}."
         events = [e.says for e in self._result.events if any(each.event == e.name for each in fix.effects)]
         if events and finding.cells and all(left_by(fix, cell) == UNCHANGED for cell in finding.cells):
-            return f"{text} That is for another event: it helps when {events[0]}."
+            return f"{text} That helps when {events[0]}."
         left = [left_by(fix, cell) for cell in finding.cells[:1]]
         confirmed = [each for each in finding.steps if not question_of(each)]  # these are measured together
         is_joint = fix.is_stacked or (fix in confirmed and len(confirmed) > 1)

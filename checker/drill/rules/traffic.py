@@ -66,7 +66,7 @@ def _service_names(value: object, *, is_reference: bool = False) -> Iterator[str
     """The names below a key such as `services`, `backendRef` or `serviceName`, or beside `kind: Service`."""
     if isinstance(value, Mapping):
         is_reference |= value.get("kind") == "Service"
-        for key, each in value.items():
+        for key, each in (e for e in value.items() if e[0] != "matchLabels"):  # a label names no object
             is_name = bool(_SERVICE_KEY.search(key)) or (is_reference and key == "name")
             yield from _service_names(each, is_reference=is_name)
     elif isinstance(value, list):

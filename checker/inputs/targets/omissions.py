@@ -57,9 +57,11 @@ def headline(deployed: Iterable[Deployed]) -> str:
         return ""
     what = "A declared source" if found.declaration else "What seems to be the main part of this folder"
     first, *more = found.missing
-    parts = len(found.contents.omitted)
-    if parts > 1 and not found.declaration:  # the first alone is not the main part
-        return f"{what} could not be read: {parts} parts (--list-units), such as {sentence(first)}."
+    parts = [*dict.fromkeys((first, *more, *found.contents.omitted))]
+    if parts[1:] and not found.declaration:  # the first alone is not the main part
+        reasons = Counter(each.reason for each in parts)
+        typical = max(parts, key=lambda each: reasons[each.reason])
+        return f"{what} could not be read: {len(parts)} parts (--list-units), such as {sentence(typical)}."
     return f"{what} could not be read: {sentence(first)}{f' ({len(more)} more: --list-units)' * bool(more)}."
 
 

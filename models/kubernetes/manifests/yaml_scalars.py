@@ -57,7 +57,8 @@ def resolve_plain(text: str) -> Scalar:
         return text
     number = text.replace("_", "") if text[0] in "+-0123456789" else text
     if _INTEGER.fullmatch(number):
-        return _integer(number)
+        value = _integer(number)  # one beyond 64 bits stays text, such as a long hash, unless it looks like a float
+        return value if -(2**63) <= value < 2**64 or _FLOAT.fullmatch(number) else text
     if _FLOAT.fullmatch(number):
         return text if isinf(float(number)) else float(number)
     if _SPECIAL_FLOAT.fullmatch(text):

@@ -118,7 +118,10 @@ def test_a_daemon_set_that_stops_everywhere() -> None:
     [(kind, fix)] = fixes_for("bad-release rollout", 3, (agent,)).items()
 
     assert (kind, fix["what_to_do"]) == ("no-surge", "replace the pod of one node at a time")
-    assert ({*events_of(fix)}, fix["question"]) == ({"rollout"}, "may old and new pods run side by side?")
+    assert ({*events_of(fix)}, fix["question"]) == (
+        {"bad-release", "rollout"},
+        "may old and new pods run side by side?",
+    )
 
 
 @pytest.mark.slow

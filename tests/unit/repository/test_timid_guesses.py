@@ -385,4 +385,6 @@ def test_a_small_part_is_not_called_the_main_part(drill):
     apps = {"apps/web.yaml": workload("web"), "apps/db.yaml": _remote("db"), "apps/logs.yaml": _remote("logs")}
     write(ORIGIN | apps | {"root/root.yaml": argo("root", "apps"), "ansible/vip.yaml.j2": workload("vip")})
 
-    assert "could not be read: 3 parts (--list-units)" in " ".join(drill("-f", ".", event="container-crash")[1].split())
+    text = " ".join(drill("-f", ".", event="container-crash")[1].split())
+
+    assert "could not be read: 3 parts (--list-units), such as apps/db.yaml:2: Application db" in text

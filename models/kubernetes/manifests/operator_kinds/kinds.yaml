@@ -276,7 +276,7 @@
       gateway.envoyproxy.io/owning-gateway-name: $(name)
       gateway.envoyproxy.io/owning-gateway-namespace: $(metadata.namespace|default)
     ports: {http: 10080}
-    preStop: 10
+    preStop: 5  # it drains for 10 seconds, but fails its readiness probe, which has a period of 5
     resources:
       requests:
         cpu: $(proxy.spec.provider.kubernetes.envoyDeployment.container.resources.requests.cpu|100m)

@@ -1,0 +1,198 @@
+"""A sentence of the first screen is about the object, the event and the trial that it names."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import pytest
+from support.kubernetes.builder import (
+    HOSTNAME,
+    NO_PROBE,
+    RECREATE,
+    apart,
+    app,
+    disk,
+    env,
+    ingress,
+    init,
+    mounts,
+    postgres,
+    service,
+    thing,
+    with_metadata,
+    workload,
+)
+from support.kubernetes.drills import drill, drill_cells
+
+pytestmark = pytest.mark.slow
+
+
+def test_a_drilled_workload_is_not_listed_as_unchecked() -> None:
+    """Objects can share their place with one of an unknown kind, as in a packed chart or a list on one line."""
+    items = [workload("db", kind="StatefulSet", serviceName="db"), service("db"), thing("Task", "t", "b.io/v1")]
+    found = drill_cells("container-crash", {"apiVersion": "v1", "kind": "List", "items": items})
+
+    assert "db" in found.rows
+    assert "names a Service" not in found.said
+
+
+@pytest.mark.parametrize(
+    ("container", "field"),
+    [
+        ({"command": ["run", "--to=http://db"]}, "command"),
+        ({"args": ["--to=http://db"]}, "args"),
+        ({"command": ["run", "--to=http://db"], "args": ["-v"]}, "command or args"),
+    ],
+)
+def test_the_field_that_names_a_service(container: Any, field: str) -> None:
+    """The evidence is no field that the container lacks."""
+    found = drill_cells("worker-lost", app("web", container), app("db"), options="--explain db")
+
+    assert f"(web names it in {field})" in found.said
+
+
+def test_each_idle_workload_has_its_own_reason() -> None:
+    """One has no pods, and the other one has pods but only sends requests."""
+    found = drill_cells("container-crash", app(), workload("old", replicas=0), workload("load-test", replicas=2))
+
+    assert "Left out on purpose: old (0 replicas); load-test (taken for a load test)." in found.said
+
+
+def test_nobody_asks_for_a_service_that_was_skipped() -> None:
+    """The report has the skipped Service, and asks only about the one that is in no file."""
+    skipped = thing("Service", "nas", spec={"type": "ExternalName", "externalName": "nas.${DOMAIN}"})
+    other = with_metadata(ingress("gone", "gone.example.com"), name="other")
+    found = drill_cells("container-crash", app(), skipped, ingress("nas"), other)
+
+    assert re.findall(r"Service/(\w+)\. Is that among what was not read", found.said) == ["gone"]
+    assert "1 Service with variables that are not filled in" in found.said
+
+
+def test_a_stuck_rollout_has_its_own_share_of_placements() -> None:
+    """Without a probe, the old pod stops wherever the new one starts, so the two shares differ."""
+    found = drill("rollout", app("web", NO_PROBE, pod=mounts("data")), disk(), options="--placements=9 -v")
+    down, stuck = map(int, re.findall(r"DOWN 10s (\d)/9, STUCK (\d)/9", found.out)[0])
+
+    assert down + stuck == 9
+    assert f"web blocks the rollout permanently in {stuck} of 9 placements" in found.said
+    assert "lets the event end, with an outage of 10s" in found.said
+    assert "answers again" not in found.said
+
+
+def test_a_rollout_that_the_worst_placement_blocks_is_not_certain() -> None:
+    """A new pod beside the old one would get the disk."""
+    said = drill_cells("rollout", app("web", pod=mounts("data")), disk()).said
+
+    assert said.startswith("The rollout restart may never end for web")
+    assert "STUCK~" in said
+    assert "~: in the worst placement of the pods; --placements 20 shows how often." in said
+
+
+def test_the_obstacle_of_a_needed_service_is_not_told_of_its_caller() -> None:
+    """The new pod of web is scheduled, and only waits for db."""
+    web = app("web", pod=init("until nc -z db 80; do sleep 1; done"))
+    said = drill_cells("zone-lost", web, app("db", pod=mounts("data"), strategy=RECREATE), disk(), options="-v").said
+
+    assert said.count("volume node affinity conflict") == 1
+    assert "That counts the outage of db." in said
+
+
+def test_a_fix_for_another_event_says_so() -> None:
+    """The pod is tied to its worker, whatever its probe does."""
+    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 300}}
+    web = app("web", slow, pod={"nodeSelector": {HOSTNAME: "worker-1"}})
+
+    said = drill("worker-lost container-crash", web, options="-v").said
+
+    assert "That helps when a container crashes." in said
+
+
+def test_the_headline_names_the_row_with_the_longest_outage() -> None:
+    """Its number is otherwise about none of the names."""
+    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 120}}
+    apps = [app(name) for name in "abc"]
+
+    assert "a, z and 2 more can be down for up to 7m50" in drill_cells("worker-lost", *apps, app("z", slow)).said
+
+
+def test_the_headline_names_a_guessed_call_that_stays_down() -> None:
+    """The bound of the caller holds only if it does not need the database."""
+    db = app("db", pod=mounts("data"), strategy=RECREATE)
+
+    said = drill_cells("worker-lost", app("web", env(DB_HOST="db")), db, disk(), ingress()).said
+
+    assert "What probably calls db may stay down, too." in said
+
+
+def test_a_finding_without_an_outage_is_not_under_the_heading_of_single_pods() -> None:
+    """It has several pods and a probe."""
+    apps = app("a"), app("b"), app("c", kind="StatefulSet", replicas=3, pod=apart("c"))
+
+    said = drill_cells("worker-lost", *apps).said
+
+    assert re.search(r"no readiness probe \(2 workloads\): 1\. a .* No outage: 2\. c has 3 pods", said)
+
+
+def test_a_parked_stateful_set_has_no_wrong_selector() -> None:
+    """It has the labels, but no pod."""
+    found = drill_cells("container-crash", app("web"), app("db", kind="StatefulSet", replicas=0))
+
+    assert ("never answer" in found.said, "db (0 replicas)" in found.said) == (False, True)
+
+
+def test_pod_security_does_not_judge_the_invented_pod_of_an_operator() -> None:
+    """Its real security context is not in the manifests."""
+    strict = with_metadata(thing("Namespace", "default"), labels={"pod-security.kubernetes.io/enforce": "restricted"})
+
+    assert drill_cells("container-crash", strict, postgres(2)).outage("db-rw")[0] == "down"
+
+
+@pytest.mark.parametrize(
+    ("loop", "is_needed"), [("while !", True), ("until", True), ("while", False), ("until !", False)]
+)
+def test_a_loop_that_ends_when_the_host_is_down(loop: str, *, is_needed: bool) -> None:
+    """Such a pod does not wait for the Service."""
+    web = app("web", pod=init(f"{loop} nc -z db 80; do sleep 1; done"))
+
+    assert ("web needs it to start" in drill_cells("worker-lost", web, app("db"), options="-v").said) == is_needed
+
+
+def test_a_faster_probe_tolerates_as_much_as_before() -> None:
+    """Six failures in periods of 30 seconds are 60 in periods of 3."""
+    slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "periodSeconds": 30, "initialDelaySeconds": 60}}
+    slow["readinessProbe"]["failureThreshold"] = 6
+
+    said = drill("container-crash", app("web", slow), options="-v").said
+
+    assert "{initialDelaySeconds: 0, periodSeconds: 3, failureThreshold: 60}" in said
+
+
+def test_the_headline_is_not_about_a_milder_event() -> None:
+    """The workload behind the address leaves lost workers early, but the other one does not."""
+    keys = ("node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready")
+    early = [{"key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 30} for key in keys]
+
+    said = drill_cells("worker-reboot worker-lost", app("web", pod={"tolerations": early}), app("db"), ingress()).said
+
+    assert said.startswith("When a worker is lost,")
+
+
+def test_a_label_names_no_service() -> None:
+    """A policy that selects pods by the label `service` is no route."""
+    selecting = {"podSelector": {"matchLabels": {"service": "web"}}, "policyTypes": ["Egress"]}
+    policy = thing("NetworkPolicy", "out", "networking.k8s.io/v1", spec=selecting)
+
+    assert "names a Service" not in drill_cells("container-crash", app("web"), policy).said
+
+
+def test_a_policy_that_may_allow_the_proxy_is_not_said_to_block_it() -> None:
+    """That holds also beside a policy of the network plugin."""
+    proxies = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "traefik"}}}
+    rules = {"podSelector": {}, "ingress": [{"from": [proxies]}]}
+    policy = thing("NetworkPolicy", "in", "networking.k8s.io/v1", spec=rules)
+    other = thing("CiliumNetworkPolicy", "out", "cilium.io/v2", spec={})
+
+    said = drill_cells("container-crash", app("web"), ingress(), policy, other, options="-v").said
+
+    assert "Does NetworkPolicy/in let the proxy or load balancer of shop.example.com in?" in said
