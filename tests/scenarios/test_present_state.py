@@ -430,6 +430,7 @@ def test_an_export_among_manifests_has_no_present(tmp_path: Path, objects: list[
     found = drill_with(tmp_path, "-f", str(tmp_path / "k8s"), "--event=worker-lost")
 
     assert (bool(found.said("down-now")), bool(found.said("date"))) == (has_present, has_present)
+    assert ("ignored the status in" in str(found.said("input"))) != has_present
 
 
 @pytest.mark.slow

@@ -16,7 +16,7 @@ from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, Placement, ServiceResult, Source
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Why
-from clusterproof.checker.drill.outcomes.cluster_drill import Drill
+from clusterproof.checker.drill.outcomes.cluster_drill import MAX_DRAWN, Drill
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.outcomes.twins import Renaming
 from clusterproof.checker.drill.plan.grouping import Application, parts_of
@@ -152,7 +152,9 @@ class _Search:
         own = {p for each in part.application.workloads for p in world.pods_of[full_name(each)]}
         topology = attrs.evolve(whole.topology, nodes=tuple(world.sim.scope.nodes.values()))
         around = attrs.evolve(whole, topology=topology, background=tuple(world.sim.fixed_pods(lambda p: p not in own)))
-        return _SmallCluster(around, self._seed, has_neighbours=True)
+        small = _SmallCluster(around, self._seed, has_neighbours=True)
+        is_rare = any(each.likelihood for each in missed and _missed(part.rows, small.rows(part.application, events)))
+        return _SmallCluster(around, self._seed, has_neighbours=True, drawn=MAX_DRAWN) if is_rare else small
 
 
 def _missed(rows: Rows, baseline: Rows) -> list[Outcome]:
@@ -175,10 +177,12 @@ class _SmallCluster:
     has_neighbours: whether the trials use the nodes as they are. Otherwise they use a few large ones.
     """
 
-    def __init__(self, around: DrilledCluster, seed: int, *, has_neighbours: bool) -> None:
+    def __init__(
+        self, around: DrilledCluster, seed: int, *, has_neighbours: bool, drawn: int = DRAWN_WITH_NEIGHBOURS
+    ) -> None:
         self._around, self._has_neighbours = around, has_neighbours
         is_drawn = has_neighbours and len(around.topology.nodes) <= SMALL_CLUSTER
-        self._seed, self._drawn = seed, DRAWN_WITH_NEIGHBOURS if is_drawn else 0
+        self._seed, self._drawn = seed, drawn if is_drawn else 0
         self._known: dict[object, tuple[Application, Mapping[str, ServiceResult]]] = {}
         self._last: Player | None = None  # a fix is tried with some events, then with the others
 

@@ -41,6 +41,7 @@ class Invented:
             PersistentVolumeClaim(
                 metadata=api.ObjectMeta(name=each.name, namespace=each.namespace),
                 access_modes=("ReadWriteMany",),
+                selector=api.LabelSelector(match_labels={"invented": ""}),  # so that it takes no real claim's volume
                 source=api.Source(file="", line=0),
             )
             for each in self.claims

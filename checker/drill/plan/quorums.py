@@ -59,8 +59,9 @@ def quorum_of(workload: Workload, budgets: Iterable[api.PodDisruptionBudget]) ->
         return majority
     if workload.replicas < 3 or _NO_VOTE.search(workload.metadata.name) or not is_protected(workload, budgets):
         return 1
-    # A product with one image for all its parts says only in the name which one this is.
-    votes = any(map(_USUALLY.search, programs)) or _ALWAYS.search(workload.metadata.name.rpartition("-")[2])
+    part = workload.metadata.name.rpartition("-")[2]  # a product may have one image for all its parts
+    is_started = any(part in re.split(r"[\s;]", each.command_line) for each in workload.template.spec.containers)
+    votes = any(map(_USUALLY.search, programs)) or (is_started and _ALWAYS.search(part))
     return majority if votes or _VOTES.search(settings_of(workload.template.spec)) else 1
 
 

@@ -66,6 +66,8 @@ def coverage_notes(coverage: Coverage, *, verbose: bool) -> Iterator[str]:
         same = (each for each in coverage.omitted if each.reason is reason)
         if names := [f"{each.kind}/{each.name}" if each.kind[0].isupper() else each.name for each in same]:
             yield f"Not drilled: {listed(sorted(names, key=len))}, because {why}."
+    if verbose and listed(coverage.unknown_kinds) != ", ".join(coverage.unknown_kinds):
+        yield f"All unknown kinds: {', '.join(coverage.unknown_kinds)}."
     yield from fixtures(coverage.folders)
 
 

@@ -189,7 +189,7 @@ class Wording:
             twice = f" If two may run, pass --twice {self.who(finding)}." * single.is_guess
             yield "No second pod was tried", f"{single.reason}.{twice}"
         elif not (finding.steps or self._result.only_nodes or finding.rank is Rank.NO_OUTAGE):
-            yield "No fix", "none was tried." if self._result.is_interrupted else "no known patch applies and helps."
+            yield "No fix", "none was tried." if self._result.is_interrupted else "no known patch helped in a trial."
 
     def place(self, finding: Finding, fix: ProposedFix | None = None, *, with_template: bool = True) -> str:
         """The place to edit for a step, or that of the workload; empty for input from a program."""

@@ -92,11 +92,12 @@ class Finding:
         """Equal for findings with the same outages, remedies and victims, and if `by_advice` the same fixes."""
         outcomes = [(each.event.name, each.outcome) for each in self.cells]
         cells = [(name, o.seconds, o.likelihood, o.stuck and o.stuck.why.kind, o.remedy) for name, o in outcomes]
+        needed = [o.fails_with for _, o in outcomes]
         steps = [(each.cause, each.what_to_do, each.question, each.doubt) for each in self.steps]
         facts = self.rank, self.expected, self.row.pods, self.row.needed, self.is_unprobed, self.defect, cells
         reach = [row.name for row in self.down if self.workload not in row.workloads]
         is_against = self.single and self.single.is_against
-        return repr((facts, reach, is_against, by_advice and (steps, self.single)))
+        return repr((facts, reach, needed, is_against, by_advice and (steps, self.single)))
 
 
 def joined_findings(findings: Iterable[Finding], *, by_advice: bool) -> list[list[Finding]]:

@@ -29,7 +29,7 @@ def headline(ranking: Ranking) -> str:
         found.append(f"{some_names(broken)} may never answer.")
     elif defects := {names[each.row.name]: each.defect for each in ranking.findings if each.defect}:
         may = "may " * any(each.placements or each.premise for each in defects.values())
-        found.append(f"Some pods of {some_names(defects)} {may}never run.")
+        found.append(f"Some pods of {some_names(defects)} {may}never run{assuming(*defects.values())}.")
     if any(note.rule == "certificate-expired" and note.severity is Severity.ERROR for note in result.notes):
         found.append("The rest assumes valid certificates.")
     if rows := [row for row in result.all_rows if not row.broken]:

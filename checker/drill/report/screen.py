@@ -225,7 +225,8 @@ class Screen:
         advice = wording.advice(finding, with_template=limits["fixes"] > 0)
         for each in [each for each in advice if self._is_full or finding.cells or not each.fix][: limits["advice"]]:
             place = f" ({each.place})" * bool(each.place)
-            yield from self._paragraph(f"{each.heading}{place}: {each.text}", indent=INDENT)
+            whose = f" for {wording.who(finding)}" * (bool(same) and not each.fix)  # the others may have a fix
+            yield from self._paragraph(f"{each.heading}{whose}{place}: {each.text}", indent=INDENT)
             if each.fix and number <= limits["fixes"]:
                 tried = wording.tried(each.fix)
                 yield from self._code(wording.yaml(each.fix))
@@ -264,9 +265,12 @@ class Screen:
 
     def _ending(self) -> Iterator[str]:
         """The lesser findings, the warnings, and what was not checked."""
-        if left := [each[0] for each in self._findings if each not in self._shown and each[0].rank is not Rank.OBVIOUS]:
+        hidden = chain(*(each for each in self._findings if each not in self._shown))
+        if left := [each for each in hidden if each.rank is not Rank.OBVIOUS]:
             but = ", but goes down" * (left[0].rank is Rank.SEVERAL_PODS and left[0].row.pods != 1)
-            yield from self._more(len(left), "more finding", f"{self._wording.title(left[0])}{but}.")
+            yield from self._more(
+                len({e.workload for e in left}), "more affected workload", f"{self._wording.title(left[0])}{but}."
+            )
         yield from (*self._list("risks"), *self._list("pauses"))
         told = [note for each in self._shown for note in self._wording.blocked(each[0])]
         groups = [group for group in self._warnings if not all(note in told for note in group)]

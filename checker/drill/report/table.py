@@ -155,7 +155,8 @@ def _cells(row: ServiceResult, events: Sequence[Event]) -> tuple[str, ...]:
 
 
 def _badness(outcome: Outcome) -> tuple[object, ...]:
-    return outcome.badness, outcome.shown.badness, bool(outcome.may_fail_with), outcome.is_possible
+    is_certain = outcome.likelihood is None
+    return outcome.badness, outcome.shown.badness, is_certain, bool(outcome.may_fail_with), outcome.is_possible
 
 
 def _label(group: Group, events: Sequence[Event], names: Mapping[str, str], longest: int) -> str:

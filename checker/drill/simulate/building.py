@@ -41,7 +41,8 @@ def drilled_cluster(
     if not bare.labels_known:
         cluster = attrs.evolve(cluster, unknown_labels=contested_labels(cluster.manifests))
         labelled = with_wanted_labels(cluster.topology, cluster.manifests)
-        unknown = cluster.unknown_labels.union(shunned_labels(labelled, cluster.manifests))
+        usual = {key for node in cluster.topology.nodes for key in node.labels}  # every real node has these, too
+        unknown = cluster.unknown_labels | ({*shunned_labels(labelled, cluster.manifests)} - usual)
         cluster = attrs.evolve(cluster, topology=labelled, unknown_labels=unknown)
     cluster = attrs.evolve(cluster, invented=invented_facts(manifests, topology, cluster.topology))
     pairs = zip(applications, cluster.simulated, strict=True)

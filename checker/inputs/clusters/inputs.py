@@ -244,4 +244,5 @@ def file_warnings(inputs: Inputs) -> tuple[str, ...]:
 def not_modelled(inputs: Inputs) -> tuple[str, ...]:
     """The parts of the manifests that are not modelled."""
     lines = [f"{o.kind}/{o.metadata.name} is not modelled ({o.source})" for m in inputs.applied for o in m.others]
-    return (*lines, *(line for each in (*inputs.applied, inputs.topology) for line in each.not_modelled))
+    lines += (line for manifests in inputs.applied for line in manifests.not_modelled)
+    return (*lines, *inputs.topology.not_modelled)

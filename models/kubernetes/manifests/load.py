@@ -46,6 +46,7 @@ from clusterproof.models.kubernetes.manifests.routes import missing_backends
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.status import StatusReader
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects, is_dump
+from clusterproof.wording import listed
 
 KIND_CONFIG = ("kind.x-k8s.io", "Cluster")
 Parsed = tuple[Fields, ModelledObject | OtherObject, WrittenObject]
@@ -148,6 +149,9 @@ class _Loader:
         has_present = is_dump([each.node for each in contents.resources])
         for resource in contents.resources:
             self.add(resource, has_present=has_present)
+        old = (e.file for e in contents.resources if not has_present and e.text("status", "replicas") not in ("", "0"))
+        if files := listed(dict.fromkeys(old)):
+            self.warnings.append(one_line(f"ignored the status in {files}, as it may be old; -f FILE uses it."))
 
     def add(self, resource: Resource, *, has_present: bool = True) -> None:
         """Read an object. has_present: whether its status describes the cluster as it is now."""

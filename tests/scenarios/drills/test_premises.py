@@ -347,9 +347,29 @@ def test_a_host_path_behind_a_claim_stays_behind(source: dict[str, object], *, i
     assert found.kinds("questions" if is_left else "changes") == ["leave-lost-nodes-early"]
 
 
-@pytest.mark.parametrize(("name", "outcome"), [("bus-zookeeper", "never"), ("zookeeper-ui", "some")])
+@pytest.mark.parametrize(
+    ("name", "outcome"), [("bus-zookeeper", "never"), ("zookeeper-ui", "some"), ("to-etcd", "some")]
+)
 def test_a_voting_program_in_the_image_of_a_product(name: str, outcome: str) -> None:
-    """Only the end of the name tells it, because the rest may be the name of a release."""
-    members = app(name, {"image": "bus:1"}, kind="StatefulSet", replicas=3, pod=apart(name))
+    """The command has to agree with the end of the name, because the rest may be the name of a release."""
+    members = app(
+        name, {"image": "bus:1", "args": ["start", "zookeeper"]}, kind="StatefulSet", replicas=3, pod=apart(name)
+    )
 
     assert drill_cells("zone-lost", members, budget(name, maxUnavailable=1)).cell(name)["outcome"] == outcome
+
+
+def test_a_pod_that_avoids_a_label_of_every_node_is_no_invention() -> None:
+    """All workers run Linux."""
+    web = app("web", pod=on_nodes({"kubernetes.io/os": ["linux"]}, "NotIn"))
+
+    assert "web may never answer" in drill_cells("container-crash", web).said
+
+
+def test_an_invented_claim_takes_no_volume_of_a_real_one() -> None:
+    """The manifests have one volume, for their only claim."""
+    modes = ["ReadWriteMany"]
+    volume = thing("PersistentVolume", "v", spec={"accessModes": modes, "capacity": {"storage": "1Gi"}, "nfs": {}})
+    apps = app("a", pod=mounts("elsewhere")), app("b", pod=mounts("data")), app("c", pod=mounts("elsewhere"))
+
+    assert "never answer" not in drill_cells("container-crash", *apps, claim("data", accessModes=modes), volume).said

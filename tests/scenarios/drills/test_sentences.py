@@ -196,3 +196,32 @@ def test_a_policy_that_may_allow_the_proxy_is_not_said_to_block_it() -> None:
     said = drill_cells("container-crash", app("web"), ingress(), policy, other, options="-v").said
 
     assert "Does NetworkPolicy/in let the proxy or load balancer of shop.example.com in?" in said
+
+
+@pytest.mark.parametrize("condition", ["nc -z db 80; [ $? -ne 0 ]", "curl db:80 2>&1 | grep -q refused"])
+def test_a_loop_that_tests_the_result_still_waits(condition: str) -> None:
+    """The client alone does not decide when it ends."""
+    web = app("web", pod=init(f"while {condition}; do sleep 1; done"))
+
+    assert "web needs it to start" in drill_cells("worker-lost", web, app("db"), options="-v").said
+
+
+def test_a_lacking_fix_is_about_the_first_of_a_group() -> None:
+    """The others may have one."""
+    apps = (app(name, kind="StatefulSet") for name in "ab")
+
+    assert "No second pod was tried for a (" in drill("container-crash", *apps).said
+
+
+def test_the_port_of_another_host_answers_no_question() -> None:
+    """The container only waits for it."""
+    web = app("web", NO_PROBE | {"args": ["wait-for-it", "-h", "auth", "-p", "80"]})
+
+    assert "does it listen on port 80?" in drill("rollout", web, options="-v").said
+
+
+def test_the_full_report_has_every_unknown_kind() -> None:
+    """The first screen has only a few."""
+    others = (thing(f"Kind{letter}", "x", "example.org/v1", spec={}) for letter in "ABCDE")
+
+    assert "KindD, KindE." in drill_cells("container-crash", app("web"), *others, options="-v").said

@@ -159,3 +159,11 @@ def test_routes_alone_do_not_outrank_a_stage_with_workloads():
     route = custom("networking.k8s.io/v1", "Ingress", "web")
 
     assert replicas(read({"k8s/dev/web.yaml": workload("web"), "k8s/prod/in.yaml": route})) == {"web": 1}
+
+
+def test_config_maps_do_not_move_a_workload_to_their_namespace():
+    """Dashboards go to the namespace of the program that shows them."""
+    maps = (f"---\n{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {n}, namespace: charts}}}}\n" for n in "abc")
+    files = {"k8s/shop/all.yaml": workload("web") + "".join(maps), "k8s/blog/all.yaml": workload("blog")}
+
+    assert replicas(read(files)) == {"web": 1, "blog": 1}

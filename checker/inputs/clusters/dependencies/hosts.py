@@ -43,8 +43,8 @@ _OWN_NAMESPACE = re.compile(r"\$\(cat /[\w./]{0,80}/namespace\)")
 _SEPARATOR = re.compile(r"[|`]|&&|\$\(")
 _IGNORES_FAILURE = re.compile(rf"\|\|\s*(?:true|:|exit 0|echo|{_CLIENTS.pattern})(?!\w)")
 """Matches a command whose failure is ignored, or that falls back to another host."""
-_WAITS_FOR_FAILURE = re.compile(rf"\b(?:while|until\s+!)\s+(?:{_CLIENTS.pattern})\s")
-"""Matches a loop that goes on while the host answers."""
+_WAITS_FOR_FAILURE = re.compile(rf"\b(?:while|until\s+!)\s+(?:{_CLIENTS.pattern})\s[^|&]*\Z")
+"""Matches a loop that goes on while the host answers, if `do` follows."""
 _STOPS_ON_FAILURE = re.compile(r"(?:set|sh) -[a-z]{0,8}e|errexit|exit [1-9$]|\bbreak\b")
 """Without one of these, a shell goes on after a command has failed."""
 _LOOP = re.compile(r"\b(?:until|while)\b|wait.?for|wait4x")
@@ -104,7 +104,8 @@ class Hosts:
         statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
         for number, statement in enumerate(statements, 1):
             sets_exit_code = stops_on_failure or number == len(statements) or waits(statement)
-            may_fail = _IGNORES_FAILURE.search(statement) or _WAITS_FOR_FAILURE.search(statement)
+            ends_condition = "".join(statements[number : number + 1]).split()[:1] == ["do"]
+            may_fail = _IGNORES_FAILURE.search(statement) or (ends_condition and _WAITS_FOR_FAILURE.search(statement))
             is_certain = bool(sets_exit_code) and not may_fail
             for command in _SEPARATOR.split(statement):
                 words = (word.strip("\"'(") for word in command.split())

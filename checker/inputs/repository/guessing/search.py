@@ -328,7 +328,9 @@ def _usual_namespace(unit: Rendered, made_up: str) -> str:
     """The only namespace that a unit names, if most of its objects do, and the rest have none or the made-up one."""
     counts = Counter(each.namespace or made_up for each in unit.resources if each.kind not in CLUSTER_SCOPED)
     without = counts.pop(made_up, 0)
-    return next(iter(counts)) if len(counts) == 1 and 0 < without < counts.total() else ""
+    # Dashboards and the like often go to another namespace than the application.
+    is_own = any(e.kind in (*WORKLOADS, "Service") and e.namespace in counts for e in unit.resources)
+    return next(iter(counts)) if is_own and len(counts) == 1 and 0 < without < counts.total() else ""
 
 
 # ---------------------------------------------------------------- the weights of units

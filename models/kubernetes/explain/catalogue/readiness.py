@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.setup.workloads import template_of
 
 _SHORT_PERIOD = 3
+_OTHER_HOST = re.compile(r"\s(?:-h|--host)[ =](?!0\.0\.0\.0)")
 _OWN_PORT = re.compile(r"(?:\s-p[ =]|\s--?(?:listen-|http-)?port[ =]|[ =](?:0\.0\.0\.0)?:)([0-9]{1,5})(?!\S)")
 """A port in a command line that is not said to be on another host, such as `-p 80` or `--listen=:80`."""
 
@@ -28,7 +29,8 @@ def add_readiness_probe(target: Target) -> Fix | None:
     as_written = template_of(target.written).spec.containers
     declared = {port.container_port for container in as_written for port in container.ports}
     declared |= {number for each in as_written if (number := listening_port(each, ()))}
-    declared |= {int(number) for each in as_written for number in _OWN_PORT.findall(f" {each.command_line}")}
+    commands = (f" {each.command_line}" for each in as_written if not _OTHER_HOST.search(each.command_line))
+    declared |= {int(number) for each in commands for number in _OWN_PORT.findall(each)}
     question = next((f"does it listen on port {port}?" for port in ports.values() if port not in declared), "")
     found = pod_fix(target.workload, {"containers": containers})
     return found.saying("add a readiness probe on the application's port", question)
