@@ -153,8 +153,9 @@ class _Search:
         topology = attrs.evolve(whole.topology, nodes=tuple(world.sim.scope.nodes.values()))
         around = attrs.evolve(whole, topology=topology, background=tuple(world.sim.fixed_pods(lambda p: p not in own)))
         small = _SmallCluster(around, self._seed, has_neighbours=True)
-        is_rare = any(each.likelihood for each in missed and _missed(part.rows, small.rows(part.application, events)))
-        return _SmallCluster(around, self._seed, has_neighbours=True, drawn=MAX_DRAWN) if is_rare else small
+        if missed and any(each.likelihood for each in _missed(part.rows, small.rows(part.application, events))):
+            return _SmallCluster(around, self._seed, has_neighbours=True, drawn=MAX_DRAWN)  # a rare outage needs more
+        return small
 
 
 def _missed(rows: Rows, baseline: Rows) -> list[Outcome]:

@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.dependencies.dependency import service
 from clusterproof.checker.inputs.clusters.selecting import services_by_workload, services_without_workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, selects_a_leader
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, matches_labels, selects_a_leader
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import (
@@ -62,7 +62,7 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
         if workload is None or service_name(service) not in idle or selects_a_leader(service.selector or ()):
             continue
         labels, wanted = template_of(workload).labels, service.selector or {}
-        if wanted.items() <= labels.items():  # a StatefulSet without replicas has no pod to select
+        if matches_labels(wanted, labels):  # a StatefulSet without replicas has no pod to select
             continue
         if REVISION_LABELS.get(kind_of(workload)) in wanted or ready_pods(service, manifests.status.pods):
             continue

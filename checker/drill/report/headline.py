@@ -52,7 +52,7 @@ def _outage(rows: Sequence[ServiceResult], ranking: Ranking) -> str:
             down = [max(down, key=lambda row: row.pods != 1)] if is_one else down
             anyway = f", although it has {pods_text(down[0])}" * (is_one and down[0].pods != 1)
             text = _down(down, event, ranking.names, is_alone=len(lines) == 1)
-            return f"{stuck}When {text}{anyway}." + _maybe_longer(down, event, ranking) * (not is_one)
+            return f"{stuck}When {text}{anyway}.{'' if is_one else _maybe_longer(down, event, ranking)}"
     return ""
 
 

@@ -6,7 +6,7 @@ from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import harmful
-from clusterproof.checker.drill.report.words import cell, duration, how_often, some_names
+from clusterproof.checker.drill.report.words import duration, how_often, some_names
 from clusterproof.wording import series
 
 
@@ -17,6 +17,7 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
     unknown = [*dict.fromkeys(reason_text(each.unknown).rstrip(".") for each in cells if each.unknown)]
     partly = {each.shown.stays_degraded for each in cells if each.shown.grade is Grade.SOME}
     often = [fact.likelihood for each in cells for fact in each.shown.facts if fact.likelihood]
+    marked = (fact.likelihood for each in cells if not each.feared for fact in each.facts if fact.likelihood)
     seen = next((each for each in often if each.count and not each.now), None)
     rare = next((each for each in often if not each.count and not each.now), None)
     random = f"none of {rare.drawn} random ones has it" if rare and rare.drawn else "--placements 20 shows how often"
@@ -36,7 +37,7 @@ def legend(rows: Sequence[ServiceResult], cells: Sequence[Outcome], *, verbose: 
         ),
         "now: with the pods where they are now, but not in every placement.": any(each.now for each in often),
         f"{seen.count}/{seen.drawn}: {how_often(seen)} of the pods, drawn at random." if seen else "": seen,
-        f"~: {how_often(rare)} of the pods; {random}." if rare else "": any("~" in cell(e) for e in cells),
+        f"~: {how_often(rare)} of the pods; {random}." if rare else "": any(not (e.count or e.now) for e in marked),
     }
     return [text for text, occurs in entries.items() if occurs]
 

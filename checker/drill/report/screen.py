@@ -130,9 +130,8 @@ class Screen:
         return self._paragraph(f"One pod, or no readiness probe (-v): {names}." * bool(obvious))
 
     def _paragraph(self, text: str, first: str = "", indent: int = 0, last: str = "") -> list[str]:
-        limit = max(self._limits["lines"], self._limits["summary"] if first else 0) * (
-            1 if self._width >= PLAIN_WIDTH else 3
-        )
+        lines = max(self._limits["lines"], self._limits["summary"] if first else 0)
+        limit = lines * (1 if self._width >= PLAIN_WIDTH else 3)
         return paragraph(text, self._width, first.ljust(indent), indent, last, limit)
 
     def _list(self, key: str, *, flows: bool = False) -> Iterator[str]:

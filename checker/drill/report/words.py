@@ -116,9 +116,12 @@ def outage_text(who: str, event: Event, outcome: Outcome) -> str:
 
 def cell(outcome: Outcome) -> str:
     """The cell for a Service and an event. A mark follows an outage that does not occur in every placement."""
-    if outcome.feared is not None:
-        return f"{cell(outcome.feared).replace('~', '')}?"
-    marks = _mark(outcome.likelihood) + "*" * bool(outcome.may_fail_with and not outcome.is_outage)
+    return _cell(outcome, rare="~") if outcome.feared is None else f"{_cell(outcome.feared, rare='')}?"
+
+
+def _cell(outcome: Outcome, rare: str) -> str:
+    """rare: the mark of an outage that no random placement has."""
+    marks = _mark(outcome.likelihood, rare) + "*" * bool(outcome.may_fail_with and not outcome.is_outage)
     words = {
         Grade.NOT_POSSIBLE: "-",
         Grade.OK: "ok",
@@ -128,12 +131,12 @@ def cell(outcome: Outcome) -> str:
         Grade.UNFINISHED: "STUCK",
         Grade.NO_ANSWER: "?",
     }
-    stuck = f", STUCK{_mark(outcome.stuck.likelihood)}" if outcome.stuck and outcome.seconds else ""
+    stuck = f", STUCK{_mark(outcome.stuck.likelihood, rare)}" if outcome.stuck and outcome.seconds else ""
     return words[outcome.grade] + marks + stuck
 
 
-def _mark(often: Likelihood | None) -> str:
-    return "" if often is None else " now" if often.now else f" {often.count}/{often.drawn}" if often.count else "~"
+def _mark(often: Likelihood | None, rare: str) -> str:
+    return "" if often is None else " now" if often.now else f" {often.count}/{often.drawn}" if often.count else rare
 
 
 def short_names(names: Iterable[str]) -> dict[str, str]:

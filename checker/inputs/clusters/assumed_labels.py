@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed, term_matches
@@ -32,7 +33,7 @@ def with_wanted_labels(topology: api.Topology, manifests: api.Manifests) -> api.
     wanted: dict[str, dict[str, None]] = {}
     for key, values in wanted_labels(manifests):
         wanted.setdefault(key, {}).update(dict.fromkeys(values))
-    workers = [node for node in topology.nodes if node.role == "worker"] or topology.nodes
+    workers = _workers(topology)
     for key, domains in _topology_keys(manifests):
         if LABEL_KEY(key) and key not in wanted and not any(key in node.labels for node in workers):
             name = key.rpartition("/")[2]
@@ -69,12 +70,17 @@ def contested_labels(manifests: api.Manifests) -> frozenset[str]:
 
 def shunned_labels(topology: api.Topology, manifests: api.Manifests) -> Iterator[str]:
     """The keys of assumed labels that keep a pod off every worker. The real cluster may have workers without them."""
-    workers = [node for node in topology.nodes if node.role == "worker"] or topology.nodes
+    workers = _workers(topology)
     for spec, _ in pod_counts(manifests):
         terms, own = spec.required_node_affinity or (), {HOSTNAME, ZONE, *dict(_pod_requirements(spec))}
         if not any(term_matches(term, node) for term in terms for node in workers):
             found = (each for term in terms for each in term.match_expressions if is_well_formed(each))
             yield from (e.key for e in found if e.operator in ("NotIn", "DoesNotExist") and e.key not in own)
+
+
+def _workers(topology: api.Topology) -> list[api.NodeSpec]:
+    names = set(workers_of(topology.nodes))
+    return [node for node in topology.nodes if node.name in names]
 
 
 def asked_keys(spec: api.PodSpec) -> set[str]:
