@@ -15,7 +15,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.storage import MULTI_NODE_MODES, PersistentVolume
+from clusterproof.models.kubernetes.api.storage import PersistentVolume, allows_several_nodes
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions import preemption, scheduler
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
@@ -155,7 +155,7 @@ class Placer:
 
     def _rivals(self, new: PlacedPod, nodes: Sequence[str]) -> Iterator[str]:
         """The Pending pods that already wait for a disk of a new pod, or for all its nodes."""
-        disks = [each for each in self._volumes_of(new) if set(each.access_modes).isdisjoint(MULTI_NODE_MODES)]
+        disks = [each for each in self._volumes_of(new) if not allows_several_nodes(each.access_modes)]
         nominated = {each.status.nominated_node: each for each in self._pending}
         if all(each in nominated for each in nodes):
             yield f"{nominated[nodes[0]].ref} may take the room first"

@@ -6,6 +6,7 @@ https://kubernetes.io/docs/concepts/storage/storage-classes/
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Literal
 
 from clusterproof.data_classes import frozen
@@ -22,6 +23,11 @@ DEFAULT_CLASS_NAME = "default"
 """The name by which users refer to the default StorageClass."""
 
 MULTI_NODE_MODES = ("ReadWriteMany", "ReadOnlyMany")
+
+
+def allows_several_nodes(access_modes: Iterable[str]) -> bool:
+    """Whether several nodes may mount a volume with these access modes at once."""
+    return any(mode in MULTI_NODE_MODES for mode in access_modes)
 
 
 @frozen(kw_only=True)

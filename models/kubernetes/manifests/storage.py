@@ -11,10 +11,10 @@ from collections.abc import Mapping
 from clusterproof.models.kubernetes.api import NodeSelectorTerm, ObjectMeta, Requirement
 from clusterproof.models.kubernetes.api.quantity import rounded_amount
 from clusterproof.models.kubernetes.api.storage import (
-    MULTI_NODE_MODES,
     PersistentVolume,
     PersistentVolumeClaim,
     StorageClass,
+    allows_several_nodes,
 )
 from clusterproof.models.kubernetes.api.written import at, plain
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
@@ -121,7 +121,7 @@ def read_volume(top: Fields) -> PersistentVolume:
     driver = str(at(plain(spec.node), "csi", "driver") or "")
     kind = kind_made_by(driver, {})
     # Many nodes may mount one file system at the same path.
-    is_own_path = spec.has("hostPath") and not any(each in MULTI_NODE_MODES for each in modes)
+    is_own_path = spec.has("hostPath") and not allows_several_nodes(modes)
     volume = PersistentVolume(
         metadata=metadata,
         access_modes=modes,

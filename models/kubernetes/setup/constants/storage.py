@@ -13,11 +13,11 @@ from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.storage import (
     DEFAULT_CLASS_NAME,
-    MULTI_NODE_MODES,
     PersistentVolume,
     PersistentVolumeClaim,
     StorageClass,
     VolumeKind,
+    allows_several_nodes,
 )
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
@@ -97,7 +97,7 @@ class _Builder:
             volumes=tuple(volumes),
             waits=storage_class is None or storage_class.waits or is_unplaced,
             pods=pods,
-            one_node=not any(mode in MULTI_NODE_MODES for mode in given.access_modes),
+            one_node=not allows_several_nodes(given.access_modes),
             one_pod="ReadWriteOncePod" in given.access_modes,
         )
 
@@ -193,7 +193,7 @@ class _Builder:
             kinds = ["local" if each == "local disk" else None for each in self.topology.default_storage]
         elif kind != "local":
             name = f"StorageClass/{claim.storage_class or DEFAULT_CLASS_NAME}"
-        if any(mode in MULTI_NODE_MODES for mode in claim.access_modes):
+        if allows_several_nodes(claim.access_modes):
             kinds = [] if kinds == ["local"] else ["shared"]
         return [self._made_by(name, each, storage_class.allowed_nodes if storage_class else None) for each in kinds]
 
