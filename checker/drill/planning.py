@@ -26,8 +26,8 @@ from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_name
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.assumed_storage import with_assumed_storage
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
-from clusterproof.checker.inputs.clusters.dependencies.blocks import Block, Doubt, blocks_in
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block, Doubt, blocks_in
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size

@@ -13,7 +13,7 @@ from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.data_classes import frozen

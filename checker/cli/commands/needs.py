@@ -6,7 +6,7 @@ import argparse
 
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.drill.planning import drilled_inputs
-from clusterproof.checker.inputs.clusters.dependencies.proposal import proposal
+from clusterproof.checker.inputs.clusters.facts.dependencies.proposal import proposal
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable

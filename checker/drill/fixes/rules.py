@@ -13,7 +13,7 @@ from clusterproof.checker.drill.plan.quotas import wanted_pods
 from clusterproof.checker.drill.plan.related_objects import disk_users
 from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.drill.plan.undeclared_ports import is_side_port
-from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.programs import application_containers
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.data_classes import frozen

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.plan.grouping import Address, Application, addresses_by_service
 from clusterproof.checker.drill.plan.running_pods import ready_pods
 from clusterproof.checker.drill.simulate.subjects import subjects_of
-from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.selecting import services_by_workload, services_without_workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref

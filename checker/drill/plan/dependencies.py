@@ -5,9 +5,9 @@ from collections.abc import Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose, service_name
-from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies, find_dependencies
-from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import needs_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Need

@@ -5,7 +5,7 @@ from itertools import product
 
 from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
 from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits, ratio_violations

@@ -14,8 +14,8 @@ from clusterproof.checker.drill.plan.real_workloads import container_uses, ident
 from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
 from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
-from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.documents import Documents
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.programs import is_load_generator, without_probes_of_sidecars
 from clusterproof.checker.inputs.clusters.quorums import Quorum, group_of, quorum_of, shared_quorum
 from clusterproof.checker.inputs.clusters.selecting import (

@@ -12,9 +12,9 @@ from clusterproof.checker.drill.plan.comparison import Change, Path, with_object
 from clusterproof.checker.drill.plan.deployers import ref_to
 from clusterproof.checker.drill.plan.related_objects import CLAIM
 from clusterproof.checker.drill.plan.simplifying import keys_in
-from clusterproof.checker.inputs.clusters.dependencies.configuration import Configurations
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin, Purpose
-from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service, Source

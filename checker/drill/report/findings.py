@@ -9,7 +9,7 @@ from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceRe
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.report.running import is_add_on, urgency
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.reports.answers import Answer, findings, is_expected
 from clusterproof.checker.reports.diagnostic import Level
 from clusterproof.data_classes import frozen

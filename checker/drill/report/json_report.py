@@ -15,7 +15,7 @@ from clusterproof.checker.drill.report.findings import findings_of
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.clusters.values_to_set import values_to_set
 from clusterproof.checker.reports.answers import all_findings
 from clusterproof.groups import grouped

@@ -17,7 +17,7 @@ from clusterproof.checker.inputs.clusters.assumed_storage import (
     claims_a_host_path,
     missing_classes,
 )
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Origin
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api

@@ -9,7 +9,7 @@ from clusterproof.checker.drill.plan.invented import LABEL
 from clusterproof.checker.drill.plan.related_objects import CLAIM
 from clusterproof.checker.drill.rules.rule import Facts, question
 from clusterproof.checker.inputs.clusters.assumed_storage import assumed_disks
-from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.selecting import services_without_workload
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME

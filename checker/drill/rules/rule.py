@@ -17,8 +17,8 @@ from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.lost_names import LostName
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.inputs.clusters.dependencies.blocks import Block
-from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.data_classes import frozen

@@ -9,7 +9,7 @@ from typing import Any
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, question, unchecked
-from clusterproof.checker.inputs.clusters.dependencies.blocks import DNS, Block, Doubt, is_of_plugin
+from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import DNS, Block, Doubt, is_of_plugin
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.traffic import KUBE_PROXY, Backend
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY

@@ -8,7 +8,7 @@ from enum import IntEnum
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.simulate.timeline import Timeline
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 

@@ -30,8 +30,8 @@ from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.versions import versions_of, with_missing
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Purpose, service_name
-from clusterproof.checker.inputs.clusters.dependencies.modelled import with_needs
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.node_pools import Pools
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex

@@ -5,7 +5,7 @@ from collections.abc import Set as AbstractSet
 
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.simulate.timeline import DOWN, Span, Timeline
-from clusterproof.checker.inputs.clusters.dependencies.infrastructure import needs_of_webhooks
+from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import needs_of_webhooks
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Effect
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 
-from clusterproof.checker.inputs.clusters.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels

@@ -10,8 +10,8 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, scope_line, start_text
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, refuse_unknown_settings
-from clusterproof.checker.inputs.clusters.dependencies.checks import with_dependencies
-from clusterproof.checker.inputs.clusters.dependencies.unmet import unmet_needs
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.unmet import unmet_needs
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
     file_warnings,

@@ -7,7 +7,7 @@ from typing import Any
 from support.kubernetes.clusters import manifests, topology
 
 from clusterproof import System
-from clusterproof.checker.inputs.clusters.dependencies.checks import with_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.search.shared.memo import remember

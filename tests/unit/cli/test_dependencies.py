@@ -14,8 +14,8 @@ from hypothesis import strategies as st
 from support.kubernetes.builder import app, env, init, probe
 from support.kubernetes.clusters import manifests, webhook
 
-from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
-from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.targets.request import Request
 
 OTHERS = (app("db"), app("mysql"), app("cache", namespace="shared"), app("peers", service={"clusterIP": "None"}))

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from clusterproof.checker.inputs.clusters.dependencies.declarations import NOTHING, QUORUM
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin
-from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies, find_dependencies
-from clusterproof.checker.inputs.clusters.dependencies.service_graph import read_service_graph, traced_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.declarations import NOTHING, QUORUM
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.service_graph import (
+    read_service_graph,
+    traced_dependencies,
+)
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref

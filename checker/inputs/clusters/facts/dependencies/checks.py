@@ -8,9 +8,9 @@ from typing import Any
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
-from clusterproof.checker.inputs.clusters.dependencies.discovery import find_dependencies
-from clusterproof.checker.inputs.clusters.dependencies.modelled import needs_of, with_needs
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import needs_of, with_needs
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.quorums import quorum_of
 from clusterproof.checker.inputs.targets.request import Request

@@ -9,8 +9,8 @@ from itertools import islice, product
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
-from clusterproof.checker.inputs.clusters.dependencies.infrastructure import dns_service, uses_cluster_dns
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import dns_service, uses_cluster_dns
 from clusterproof.checker.inputs.clusters.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.data_classes import frozen

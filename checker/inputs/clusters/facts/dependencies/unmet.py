@@ -9,10 +9,10 @@ from functools import cached_property
 import attrs
 from attrs import field
 
-from clusterproof.checker.inputs.clusters.dependencies.blocks import Doubt, blocks_in
-from clusterproof.checker.inputs.clusters.dependencies.checks import merged_manifests
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies, find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Doubt, blocks_in
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import merged_manifests
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.search.shared.memo import remember

@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api

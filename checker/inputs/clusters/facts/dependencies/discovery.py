@@ -6,17 +6,17 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from attrs import Factory
 
-from clusterproof.checker.inputs.clusters.dependencies.containers import named_by_containers
-from clusterproof.checker.inputs.clusters.dependencies.declarations import QUORUM, Declaration, declarations
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
-from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts
-from clusterproof.checker.inputs.clusters.dependencies.infrastructure import (
+from clusterproof.checker.inputs.clusters.facts.dependencies.containers import named_by_containers
+from clusterproof.checker.inputs.clusters.facts.dependencies.declarations import QUORUM, Declaration, declarations
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
+from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import (
     dns_service,
     needs_of_dns,
     needs_of_registries,
     needs_of_webhooks,
 )
-from clusterproof.checker.inputs.clusters.dependencies.namesakes import namesakes
+from clusterproof.checker.inputs.clusters.facts.dependencies.namesakes import namesakes
 from clusterproof.checker.inputs.clusters.selecting import services_by_workload
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.request import Request

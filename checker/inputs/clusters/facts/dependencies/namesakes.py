@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping
 
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.manifests.data_stores import BACKEND_NAMES
 from clusterproof.models.kubernetes.setup.workloads import Workload

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called, the_object
 from clusterproof.checker.inputs.targets.request import DeclaredNeed, Request

@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.clusters.dependencies.configuration import Configuration, Configurations, Setting
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose, service_name
-from clusterproof.checker.inputs.clusters.dependencies.hosts import Hosts, waits
+from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configuration, Configurations, Setting
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts, waits
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.data_stores import BACKEND_NAMES

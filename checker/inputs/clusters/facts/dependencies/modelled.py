@@ -6,8 +6,8 @@ import re
 from collections import defaultdict
 from collections.abc import Mapping
 
-from clusterproof.checker.inputs.clusters.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.inputs.clusters.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Effect, Need
 from clusterproof.models.kubernetes.setup.workloads import (

@@ -1,0 +1,1 @@
+"""What the manifests say about an application beyond the rules of Kubernetes. All commands read it here."""
