@@ -54,6 +54,8 @@ class Event:
     """The event in a sentence, after "when"."""
     scripts: Callable[[Site], list[Script]]
     """Returns one script for each way in which the event can happen, and none if it cannot happen."""
+    starts: tuple[str, ...] = ()
+    """For `check` and `explore`: the faults or commands that start it, each a question of its own."""
     strikes: Literal["all", "worker", "zone", "pod"] = "all"
     """The target. A script runs once for each worker or pod; for zones there is one script each."""
     release: Release = "none"
@@ -108,6 +110,7 @@ EVENTS: tuple[Event, ...] = (
         heading=("", "rollout"),
         says="a rollout is restarted",
         scripts=lambda site: [workloads.release(site)],
+        starts=("rollout",),
         release="good",
     ),
     Event(
@@ -116,6 +119,7 @@ EVENTS: tuple[Event, ...] = (
         heading=("container", "crash"),
         says="a container crashes",
         scripts=lambda _: [(workloads.CRASH,)],
+        starts=("crash-container",),
         strikes="pod",
     ),
     Event(
@@ -124,6 +128,7 @@ EVENTS: tuple[Event, ...] = (
         heading=("node", "drain"),
         says="the nodes are drained and rebooted one after the other",
         scripts=lambda site: [upgrade(site)],
+        starts=("drain",),
     ),
     Event(
         name="worker-reboot",
@@ -140,6 +145,7 @@ EVENTS: tuple[Event, ...] = (
         heading=("node", "unreachable"),
         says="a node is lost",
         scripts=lambda _: [(_LOSE,)],
+        starts=("crash-node", "reboot-node"),
         strikes="worker",
         also_after=("rollout",),
     ),
@@ -167,6 +173,7 @@ EVENTS: tuple[Event, ...] = (
         heading=("control", "plane"),
         says="the control plane is away for 10 minutes",
         scripts=lambda _: [(_STOP, attrs.evolve(_START, after_seconds=CONTROL_PLANE_SECONDS))],
+        starts=("stop-control-plane",),
     ),
     Event(
         name="node-replacement",
