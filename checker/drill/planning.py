@@ -9,14 +9,11 @@ from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too_large, with_dead_ends
 from clusterproof.checker.drill.plan.annotations import check_annotations
-from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
-from clusterproof.checker.drill.plan.grouping import Application, applications, with_addresses
-from clusterproof.checker.drill.plan.leaders import with_leaders
 from clusterproof.checker.drill.plan.present import present_of
+from clusterproof.checker.drill.plan.real_workloads import container_uses
 from clusterproof.checker.drill.plan.running_pods import with_injections, with_stand_ins
-from clusterproof.checker.drill.plan.second_pods import ALL
 from clusterproof.checker.drill.rules import certificates
 from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.run import DrillPlan
@@ -26,8 +23,12 @@ from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_name
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.assumed_storage import with_assumed_storage
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.facts.applications import Application, applications, with_addresses
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block, Doubt, blocks_in
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
+from clusterproof.checker.inputs.clusters.facts.leaders import with_leaders
+from clusterproof.checker.inputs.clusters.facts.second_pods import ALL
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
@@ -232,6 +233,7 @@ def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequ
         nodes=inputs.topology.nodes if described else (),
         twice=twice,
         kinds=inputs.operator_kinds,
+        memory_uses=container_uses([*workloads_of(inputs.applied[0])], inputs.applied[0]),
     )
 
 

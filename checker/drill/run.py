@@ -26,7 +26,6 @@ from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.outcomes.real_pods import failing_replacements
 from clusterproof.checker.drill.outcomes.remedies import with_remedies
 from clusterproof.checker.drill.outcomes.replays import with_questions
-from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.report.running import by_urgency
@@ -37,6 +36,7 @@ from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
+from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.reports.acceptance import with_accepted

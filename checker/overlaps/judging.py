@@ -13,8 +13,8 @@ import time
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.drill.outcomes.player import Player
-from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.overlaps.clusters import cluster_of
 from clusterproof.checker.overlaps.events import DRAIN, NODE_FAILURE, Event, Pair, pairs_of
 from clusterproof.checker.overlaps.fixes import candidates, tried

@@ -11,11 +11,11 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
 from clusterproof.checker.drill.plan.comparison import Change, differing, overlaps
 from clusterproof.checker.drill.planning import as_drilled, plan_of
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.parameters import with_parameters
 from clusterproof.checker.inputs.targets.errors import UsageError

@@ -10,9 +10,9 @@ import attrs
 
 from clusterproof.checker.drill.change.ledger import Footprint, Trees, footprint_of
 from clusterproof.checker.drill.plan.comparison import Change, compare
-from clusterproof.checker.drill.plan.second_pods import ALL
 from clusterproof.checker.drill.plan.version import REVISION, Version
 from clusterproof.checker.drill.planning import drilled_inputs, plan_of
+from clusterproof.checker.inputs.clusters.facts.second_pods import ALL
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.repository.environments import named
 from clusterproof.checker.inputs.repository.units import COMMAND, HelmCall, ReleaseName, Unit

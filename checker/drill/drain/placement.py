@@ -10,7 +10,7 @@ from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.new_pods import certain_tolerations
 from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
 from clusterproof.checker.drill.plan.present import condition_taints
-from clusterproof.checker.drill.plan.related_objects import CLAIM
+from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import NodeSpec

@@ -9,8 +9,8 @@ from clusterproof.checker.drill.model.causes import Harm
 from clusterproof.checker.drill.model.codes import CODES
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
-from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.inputs.clusters.documents import key_of
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.parameters import hiding_parameter
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.request import Request

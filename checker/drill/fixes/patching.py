@@ -9,9 +9,9 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.grouping import Address, Application, with_min_replicas
-from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.inputs.clusters.documents import key_of
+from clusterproof.checker.inputs.clusters.facts.applications import Address, Application, with_min_replicas
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.traffic import Backend

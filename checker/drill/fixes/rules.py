@@ -6,14 +6,14 @@ from enum import Enum, auto
 import attrs
 
 from clusterproof.checker.drill.model.events import Kind
-from clusterproof.checker.drill.model.scripts.workloads import recreated_by
-from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.invented import Invented, missing_claims
-from clusterproof.checker.drill.plan.quotas import wanted_pods
-from clusterproof.checker.drill.plan.related_objects import disk_users
-from clusterproof.checker.drill.plan.second_pods import may_run_twice
-from clusterproof.checker.drill.plan.undeclared_ports import is_side_port
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
+from clusterproof.checker.inputs.clusters.facts.ports import is_side_port
+from clusterproof.checker.inputs.clusters.facts.quotas import wanted_pods
+from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice
+from clusterproof.checker.inputs.clusters.facts.storage import disk_users
 from clusterproof.checker.inputs.clusters.programs import application_containers
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.data_classes import frozen

@@ -12,7 +12,7 @@ from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.model.events import EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
-from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.setup.workloads import full_name

@@ -9,12 +9,13 @@ from collections.abc import Mapping
 from clusterproof.checker.drill.model.causes import Cause
 from clusterproof.checker.drill.model.events import NODE_FAULTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
-from clusterproof.checker.drill.model.scripts.workloads import pulls_always, recreated_by
+from clusterproof.checker.drill.model.scripts.workloads import pulls_always
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.related_objects import disk_users
-from clusterproof.checker.drill.plan.second_pods import may_run_twice
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.facts.applications import Application
+from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
+from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice
+from clusterproof.checker.inputs.clusters.facts.storage import disk_users
 from clusterproof.checker.inputs.clusters.programs import application_containers
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of

@@ -12,9 +12,9 @@ import attrs
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.drill.model.story import Clause, Line, Reason
 from clusterproof.checker.drill.outcomes.merging import PlacementResult
-from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests

@@ -7,11 +7,10 @@ import attrs
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult, permanent_outage
 from clusterproof.checker.drill.model.story import ACT, Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
-from clusterproof.checker.drill.plan.grouping import Address, Application, addresses_by_service
-from clusterproof.checker.drill.plan.running_pods import ready_pods
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.facts.applications import Address, Application, addresses_by_service
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.selecting import services_by_workload, services_without_workload
+from clusterproof.checker.inputs.clusters.selecting import ready_pods, services_by_workload, services_without_workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, matches_labels, selects_a_leader

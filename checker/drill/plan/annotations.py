@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterproof.checker.drill.plan import second_pods
+from clusterproof.checker.inputs.clusters.facts import second_pods
 from clusterproof.checker.inputs.clusters.facts.dependencies import declarations
 from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds

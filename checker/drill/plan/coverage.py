@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.plan.grouping import Application, runs_permanently
-from clusterproof.checker.drill.plan.open_counts import open_counts
 from clusterproof.checker.drill.plan.provenance import units_of_workloads
+from clusterproof.checker.inputs.clusters.facts.applications import Application, runs_permanently
+from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.data_classes import frozen

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import needs_of

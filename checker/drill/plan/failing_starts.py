@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from itertools import product
 
 from clusterproof.checker.drill.model.story import Cut, Reason, Why
-from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill

@@ -6,8 +6,8 @@ the likely value, and what gets worse becomes a question.
 
 from collections.abc import Collection
 
-from clusterproof.checker.drill.plan.related_objects import claims_of
 from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
+from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -10,11 +10,11 @@ import attrs
 from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.plan.comparison import Change, Path, with_objects
 from clusterproof.checker.drill.plan.deployers import ref_to
-from clusterproof.checker.drill.plan.related_objects import CLAIM
-from clusterproof.checker.drill.plan.simplifying import keys_in
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.facts.simplifying import keys_in
+from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service, Source

@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, 
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
-    kind_of,
+    identity_of,
     replicas_of,
     selector_of,
     template_of,
@@ -51,11 +51,6 @@ def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) ->
         if name is not None:
             found.setdefault(name, []).append(pod)
     return found
-
-
-def identity_of(workload: Workload) -> Identity:
-    """The key under which a status has a workload."""
-    return kind_of(workload), workload.metadata.namespace, workload.metadata.name
 
 
 def container_uses(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, Counter[str]]:

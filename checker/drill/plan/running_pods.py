@@ -5,15 +5,15 @@ from typing import Any, TypeVar
 
 import attrs
 
-from clusterproof.checker.drill.plan.real_workloads import identity_of, pods_by_workload
+from clusterproof.checker.drill.plan.real_workloads import pods_by_workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import Maker
-from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.status import Identity, PodStatus
 from clusterproof.models.kubernetes.setup.constants.sets import identity_labels
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
+    identity_of,
     template_of,
     with_each_workload,
     with_template,
@@ -30,12 +30,6 @@ def shared(groups: Iterable[Iterable[Item]]) -> list[Item]:
     """The items that all groups have; none without a group."""
     lists = [[*each] for each in groups]
     return [item for first in lists[:1] for item in first if all(item in each for each in lists)]
-
-
-def ready_pods(service: api.Service, pods: Iterable[PodStatus]) -> list[PodStatus]:
-    """The ready endpoints of a Service."""
-    near = (each for each in pods if each.namespace == service.metadata.namespace and each.is_active and each.is_ready)
-    return [each for each in near if service.selector and matches_labels(service.selector, each.labels)]
 
 
 def with_injections(manifests: api.Manifests) -> api.Manifests:

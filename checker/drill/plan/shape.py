@@ -5,8 +5,8 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.model.scripts.workloads import recreated_by
-from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.facts.applications import Application
+from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import ContainerPort, ServicePort
 from clusterproof.models.kubernetes.decisions.scheduler import NODE_FIELDS

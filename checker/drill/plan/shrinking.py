@@ -10,7 +10,7 @@ from math import ceil
 
 import attrs
 
-from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped

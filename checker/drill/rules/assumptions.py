@@ -9,7 +9,6 @@ from clusterproof.checker.drill.model.story import Premise
 from clusterproof.checker.drill.plan.invented import missing_claims
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
 from clusterproof.checker.drill.simulate.timeline import SWITCHOVER_SECONDS
-from clusterproof.checker.inputs.clusters import quorums
 from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
 from clusterproof.checker.inputs.clusters.assumed_storage import (
     assumed_classes,
@@ -17,6 +16,7 @@ from clusterproof.checker.inputs.clusters.assumed_storage import (
     claims_a_host_path,
     missing_classes,
 )
+from clusterproof.checker.inputs.clusters.facts import quorums
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin
 from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of

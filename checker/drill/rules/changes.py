@@ -10,9 +10,9 @@ from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.deployers import ref_to
 from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
-from clusterproof.checker.drill.plan.related_objects import claims_of
 from clusterproof.checker.drill.rules.rule import Facts, error, question, warning
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
+from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.checker.inputs.clusters.selecting import selects, services_by_workload
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, StatefulSet

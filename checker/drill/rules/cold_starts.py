@@ -9,7 +9,7 @@ from clusterproof.checker.drill.rules.rule import Facts, question, warning
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
-from clusterproof.checker.inputs.clusters.quorums import quorum_of
+from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule

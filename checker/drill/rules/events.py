@@ -6,7 +6,7 @@ from clusterproof.checker.drill.model.events import Kind
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
-from clusterproof.checker.inputs.clusters.quorums import is_protected
+from clusterproof.checker.inputs.clusters.facts.quorums import is_protected
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 

@@ -8,7 +8,7 @@ https://kubernetes.io/docs/concepts/scheduling-eviction/topology-spread-constrai
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
-from clusterproof.checker.drill.plan.grouping import Application
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api

@@ -3,14 +3,14 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.plan.undeclared_ports import (
+from clusterproof.checker.drill.rules.rule import Facts, question, unchecked, warning
+from clusterproof.checker.inputs.clusters.facts.ports import (
     PortGuess,
     UndeclaredPort,
     idle_side_ports,
     is_side_port,
     undeclared_ports,
 )
-from clusterproof.checker.drill.rules.rule import Facts, question, unchecked, warning
 from clusterproof.checker.inputs.clusters.programs import probed_sidecars
 from clusterproof.checker.inputs.clusters.selecting import selected, services_by_workload
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex

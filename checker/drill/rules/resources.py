@@ -8,10 +8,10 @@ from math import ceil
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.present import memory_use_of
-from clusterproof.checker.drill.plan.scalers import scalers
 from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, unchecked, warning
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import DNS_SERVICES
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes

@@ -14,9 +14,9 @@ from clusterproof.checker.drill.model.present import Eviction, Present
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.coverage import Coverage
-from clusterproof.checker.drill.plan.grouping import Application
 from clusterproof.checker.drill.plan.lost_names import LostName
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.plan.scalers import idle_autoscalers
 from clusterproof.checker.drill.rules.rule import Facts, mistake, question, warning
+from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers
 from clusterproof.checker.inputs.clusters.selecting import budgets_without_workload
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -3,9 +3,9 @@
 from collections.abc import Callable, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
-from clusterproof.checker.drill.plan.grouping import Address, Application
 from clusterproof.checker.drill.simulate.timeline import Candidates, Leader
-from clusterproof.checker.inputs.clusters.quorums import Quorum
+from clusterproof.checker.inputs.clusters.facts.applications import Address, Application
+from clusterproof.checker.inputs.clusters.facts.quorums import Quorum
 from clusterproof.checker.inputs.clusters.selecting import pods_selected, selects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api

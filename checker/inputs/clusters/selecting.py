@@ -1,11 +1,13 @@
 """Finds the workloads that a Service or a PodDisruptionBudget selects, and the Services that select none."""
 
 from collections import defaultdict
+from collections.abc import Iterable
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
+from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, workloads_of
 
 Selecting = api.Service | api.PodDisruptionBudget
@@ -87,3 +89,9 @@ def services_of_peers(manifests: api.Manifests) -> list[str]:
         for name in map(service_name, headless):
             needed[name] = needed.get(name, False) or len(headless) == len(services)
     return [name for name, is_needed in needed.items() if not is_needed]
+
+
+def ready_pods(service: api.Service, pods: Iterable[PodStatus]) -> list[PodStatus]:
+    """The ready endpoints of a Service."""
+    near = (each for each in pods if each.namespace == service.metadata.namespace and each.is_active and each.is_ready)
+    return [each for each in near if service.selector and matches_labels(service.selector, each.labels)]

@@ -9,6 +9,7 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
@@ -32,6 +33,11 @@ def kind_of(workload: Workload) -> str:
 def full_name(workload: Workload) -> str:
     """Such as `Deployment/web`, with the namespace where that is not `default`."""
     return str(Ref.to(workload))
+
+
+def identity_of(workload: Workload) -> Identity:
+    """The key under which a status has a workload."""
+    return kind_of(workload), workload.metadata.namespace, workload.metadata.name
 
 
 def bare_name(name: str) -> str:

@@ -22,9 +22,9 @@ from support.kubernetes.builder import (
 )
 from support.kubernetes.texts import load_document_texts
 
-from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS, without_namesakes
-from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.plan.shape import shape_of
+from clusterproof.checker.inputs.clusters.facts.applications import Application, applications
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.inputs.clusters.selecting import services_without_workload
 from clusterproof.models.kubernetes.setup.workloads import bare_name, full_name, template_of
 

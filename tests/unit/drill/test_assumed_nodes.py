@@ -22,10 +22,10 @@ from support.kubernetes.builder import (
     workload,
 )
 
-from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_capacity
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.facts.applications import applications
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.topology import default_topology
 

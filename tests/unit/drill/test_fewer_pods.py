@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from support.kubernetes.builder import ZONE, apart, budget, read, spread, workload
 
-from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.shrinking import with_fewer_pods
+from clusterproof.checker.inputs.clusters.facts.applications import applications
 
 TWIN = workload("twin", selector={"app": "web"}, replicas=20)
 

@@ -10,11 +10,11 @@ from support.kubernetes import builder
 from support.kubernetes.builder import apart, app, disk, read, requests, service, spread, thing, workload
 from support.kubernetes.drills import drill_cells
 
-from clusterproof.checker.drill.plan.grouping import Application, applications
 from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.capacity import shortage
+from clusterproof.checker.inputs.clusters.facts.applications import Application, applications
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 

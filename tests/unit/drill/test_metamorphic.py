@@ -25,9 +25,9 @@ from support.kubernetes.drills import Drill, drill, drill_cells
 from support.kubernetes.shortcuts import strike_everything
 
 from clusterproof.checker.drill.plan import shrinking
-from clusterproof.checker.drill.plan.simplifying import Simplifier
 from clusterproof.checker.drill.simulate import building
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.facts.simplifying import Simplifier
 
 pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", [5, 10])]
 

@@ -7,8 +7,8 @@ import json
 import pytest
 import yaml
 
-from clusterproof.checker.drill.plan.grouping import applications
-from clusterproof.checker.drill.plan.leaders import with_leaders
+from clusterproof.checker.inputs.clusters.facts.applications import applications
+from clusterproof.checker.inputs.clusters.facts.leaders import with_leaders
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.manifests.errors import ManifestError

@@ -14,8 +14,8 @@ from support.kubernetes.fix_cases import HELPED, NOT_HELPED, web
 
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, RULES_BY_NAME
-from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.plan.shape import shape_of
+from clusterproof.checker.inputs.clusters.facts.applications import applications
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 

@@ -8,8 +8,8 @@ import pytest
 from support.kubernetes.builder import apart, autoscaler, read, requests, workload
 from support.kubernetes.upstream_callers import get_pods_to_delete
 
-from clusterproof.checker.drill.plan.grouping import applications
 from clusterproof.checker.drill.rules.pods_left import left_together, max_left
+from clusterproof.checker.inputs.clusters.facts.applications import applications
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.replicaset import PodView

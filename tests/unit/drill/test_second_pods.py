@@ -21,8 +21,8 @@ from support.kubernetes.fix_cases import HOST_PATH
 from support.kubernetes.notes import noted
 
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
-from clusterproof.checker.drill.plan.grouping import Application, applications
-from clusterproof.checker.drill.plan.second_pods import Twice, may_run_twice
+from clusterproof.checker.inputs.clusters.facts.applications import Application, applications
+from clusterproof.checker.inputs.clusters.facts.second_pods import Twice, may_run_twice
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 SERVICE, BUDGET = service(), budget(minAvailable=1)

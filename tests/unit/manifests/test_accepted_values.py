@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from support.kubernetes.texts import load_document_texts
 
-from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
 from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.decisions.cron_schedule import parse_schedule
 from clusterproof.models.kubernetes.manifests.fields import INT32_MAX

@@ -31,7 +31,7 @@ from unit.repository.repositories import (
 )
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.model.scripts.workloads import recreated_by
+from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.repository.helm_values import assignments, set_value
 
 PRINTS_VALUES = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: seen}\ndata: {a: {{ toJson .Values | quote }} }\n"

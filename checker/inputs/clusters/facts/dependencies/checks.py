@@ -11,8 +11,8 @@ from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import needs_of, with_needs
+from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.clusters.quorums import quorum_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.workloads import full_name

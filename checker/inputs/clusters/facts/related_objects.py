@@ -5,9 +5,10 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.model.scripts.workloads import leaves_its_pods
-from clusterproof.checker.drill.plan.quotas import remaining_quotas, tight_quotas
-from clusterproof.checker.drill.plan.simplifying import Simplifier
+from clusterproof.checker.inputs.clusters.facts.hooks import leaves_its_pods
+from clusterproof.checker.inputs.clusters.facts.quotas import remaining_quotas, tight_quotas
+from clusterproof.checker.inputs.clusters.facts.simplifying import Simplifier
+from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
@@ -16,8 +17,6 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.storage import PersistentVolume
 from clusterproof.models.kubernetes.setup.workloads import Workload, selector_of, template_of, workloads_of
-
-CLAIM = "PersistentVolumeClaim"
 
 
 class RelatedObjects:
@@ -84,20 +83,6 @@ class RelatedObjects:
         found = [each for name in dict.fromkeys((None, *names)) for each in self._volumes.get(name, ())]
         classes = {each.storage_class for each in found}
         return (*found, *(volume for name, volume in self._of_class.items() if name not in classes))
-
-
-def claims_of(workload: Workload) -> list[Ref]:
-    """The PersistentVolumeClaims that its pods share."""
-    return [Ref(CLAIM, name, workload.metadata.namespace) for name in template_of(workload).spec.claims]
-
-
-def disk_users(workloads: Iterable[Workload], manifests: api.Manifests) -> list[list[Workload]]:
-    """For each claim that only one node at a time can have, the workloads that use it."""
-    users = grouped((claim, each) for each in workloads for claim in dict.fromkeys(claims_of(each)))
-    for claim in manifests.persistent_volume_claims:
-        if not {"ReadWriteMany", "ReadOnlyMany"}.isdisjoint(claim.access_modes):
-            users.pop(Ref.to(claim), None)
-    return [*users.values()]
 
 
 def _without_ordinal(namespace: str, claim: str) -> tuple[str, str]:

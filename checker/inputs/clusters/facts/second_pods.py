@@ -3,8 +3,8 @@
 import re
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.plan.grouping import Application
-from clusterproof.checker.drill.plan.related_objects import claims_of, disk_users
+from clusterproof.checker.inputs.clusters.facts.applications import Application
+from clusterproof.checker.inputs.clusters.facts.storage import claims_of, disk_users
 from clusterproof.checker.inputs.clusters.programs import named, program_of
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref

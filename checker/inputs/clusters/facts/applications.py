@@ -7,17 +7,17 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.plan.argo_rollouts import ROLLOUTS
-from clusterproof.checker.drill.plan.leaders import failover_seconds
-from clusterproof.checker.drill.plan.open_counts import open_counts
-from clusterproof.checker.drill.plan.real_workloads import container_uses, identity_of
-from clusterproof.checker.drill.plan.related_objects import RelatedObjects, claims_of
-from clusterproof.checker.drill.plan.scalers import scalers
-from clusterproof.checker.drill.plan.undeclared_ports import with_undeclared_ports, without_idle_side_ports
 from clusterproof.checker.inputs.clusters.documents import Documents
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.leaders import failover_seconds
+from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
+from clusterproof.checker.inputs.clusters.facts.ports import with_undeclared_ports, without_idle_side_ports
+from clusterproof.checker.inputs.clusters.facts.quorums import Quorum, group_of, quorum_of, shared_quorum
+from clusterproof.checker.inputs.clusters.facts.related_objects import RelatedObjects
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers
+from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.checker.inputs.clusters.programs import is_load_generator, without_probes_of_sidecars
-from clusterproof.checker.inputs.clusters.quorums import Quorum, group_of, quorum_of, shared_quorum
 from clusterproof.checker.inputs.clusters.selecting import (
     Selecting,
     selected,
@@ -41,6 +41,7 @@ from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_o
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
+    identity_of,
     replicas_of,
     with_each_workload,
     workloads_of,
@@ -154,13 +155,14 @@ def applications(
     nodes: Sequence[api.NodeSpec] = (),
     twice: Collection[str] = (),
     kinds: Table | None = None,
+    memory_uses: Mapping[str, Mapping[str, int]] | None = None,
 ) -> list[Application]:
     """Group the workloads of manifests into applications, in their order.
 
     Workloads that run to completion, have no pods, or only generate load belong to no application.
 
     only_once: the full names of the workloads that must not get a second pod.
-    nodes: see `Application.nodes`.
+    nodes, memory_uses: see `Application`.
     twice: the full names of the workloads that may get a second pod.
     kinds: the operator kinds with which the manifests were read; default: the built-in ones.
     """
@@ -189,7 +191,7 @@ def applications(
         makers={f"{kind}/{qualified(namespace, name)}": by for (kind, namespace, name), by in manifests.made.items()},
         shared_namespaces=frozenset(name for name, count in users.items() if count > 1),
         budget_names=frozenset(map(name_of, written.pod_disruption_budgets)),
-        memory_uses=container_uses(index.workloads, manifests),
+        memory_uses=memory_uses or {},
         documents=Documents.of(manifests, kinds or table_of(), ROLLOUTS),
     )
     related = RelatedObjects(written, nodes)

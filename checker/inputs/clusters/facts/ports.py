@@ -10,9 +10,8 @@ from enum import Enum, auto
 
 import attrs
 
-from clusterproof.checker.drill.plan.running_pods import ready_pods
 from clusterproof.checker.inputs.clusters.programs import program_of
-from clusterproof.checker.inputs.clusters.selecting import selects
+from clusterproof.checker.inputs.clusters.selecting import ready_pods, selects
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import PodStatus
