@@ -26,7 +26,7 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
-from clusterproof.checker.testing import WIDTH, PropertyFailed
+from clusterproof.checker.testing.failures import WIDTH, PropertyFailed
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance, Step, Steps

@@ -14,6 +14,9 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from clusterproof.checker.pytest_plugin.folders import out_folder
+from clusterproof.checker.running.current_test import CurrentTest, running
+
 if TYPE_CHECKING:
     from clusterproof.checker.logs.collecting import EventLog
     from clusterproof.checker.pytest_plugin.check_files import CheckFile
@@ -47,6 +50,14 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CheckFile 
 def _declares_sources(file: Path) -> bool:
     """Whether a file is a clusterproof.yaml with sources. Other files of that name were never tests."""
     return f".{file.name}" in SUFFIXES and bool(re.search(rb"(?m)^(sources|environments):", file.read_bytes()))
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Iterator[None]:
+    """Tell the functions of `clusterproof.testing` which test calls them."""
+    seed = item.config.getoption("--hypothesis-seed", None)
+    with running(CurrentTest(item.nodeid, lambda: out_folder(item.config), seed)):
+        yield
 
 
 @pytest.fixture

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from pathlib import Path
@@ -20,12 +19,13 @@ from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.pytest_plugin.folders import out_folder
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.reports.answers import is_expected
-from clusterproof.checker.reports.evidence_files import write_evidence
+from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.expected import accepted_of
 from clusterproof.checker.reports.gaps import omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
@@ -39,7 +39,7 @@ from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.search.processes.tasks import cores
-from clusterproof.checker.testing import WIDTH, PropertyFailed, warn_of_mistakes
+from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, folder_of_test, saved_text, warn_of_mistakes
 from clusterproof.runtime.compiled import Compiled
 
 Key = tuple[str, str]
@@ -116,17 +116,13 @@ class CheckFile(pytest.File):
         return {one.key: one for one in self.result.properties}
 
     @cached_property
-    def trace_files(self) -> dict[int, Path]:
-        """The traces by identity, each with its file for `clusterproof replay`. Its pictures lie beside it."""
-        directory = self._directory()
-        return {} if directory is None else dict(write_evidence(self.result.traces, directory).traces)
+    def evidence(self) -> Evidence:
+        """The traces and pictures of the result, saved."""
+        return write_evidence(self.result.traces, self._directory() or folder_of_test())
 
     def _directory(self) -> Path | None:
-        given = self.config.getoption("--clusterproof-out")
-        if given is not None:
-            return Path(given) / file_stem(self.nodeid)
-        cache = getattr(self.config, "cache", None)  # missing with -p no:cacheprovider
-        return None if cache is None else Path(cache.mkdir("clusterproof")) / file_stem(self.nodeid)
+        out = out_folder(self.config)
+        return out and out / file_stem(self.nodeid)
 
 
 class PropertyItem(FileItem):
@@ -166,18 +162,11 @@ class PropertyItem(FileItem):
         return f"{one}\n  check   {self._command()}"
 
     def _story(self, trace: Trace) -> str:
-        path = self.parent.trace_files.get(id(trace))
-        if path is None:
-            return trace_text(trace, self._command("--out", "traces"), WIDTH)
-        shown = shlex.quote(from_here(path))
-        text = trace_text(trace, f"clusterproof replay {shown}", WIDTH)
-        if path.with_suffix(".svg").is_file():
-            text += f"  picture   {from_here(path.with_suffix('.svg'))}\n"
-        return text + f"  pin     clusterproof pin {shown} DIR"
+        return trace_text(trace, "", WIDTH) + saved_text(trace, self.parent.evidence, has_commands=True)
 
-    def _command(self, *more: str) -> str:
+    def _command(self) -> str:
         """The command that checks this property again."""
-        return command_of(Request(target=from_here(self.path), properties=self.key[:1]), "check", *more)
+        return command_of(Request(target=from_here(self.path), properties=self.key[:1]), "check")
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """The counterexample, without a traceback."""

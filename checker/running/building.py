@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import chdir, contextmanager
+import traceback
+from collections.abc import Mapping, Sequence
+from contextlib import AbstractContextManager, chdir
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.request import Request, with_paths
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, with_startup
 from clusterproof.checker.inputs.targets.startup import WHEN_READY
@@ -21,7 +22,6 @@ from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.preparing import preparation_for, prepared
 from clusterproof.checker.search.symmetry.exchanged import with_every_place_of
-from clusterproof.claims import Property
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds, Representatives, System
 
@@ -50,7 +50,8 @@ class Source:
 
     def subject(self, preparation: Preparation) -> Subject:
         """Build it. Raises UsageError with one line."""
-        with _in_one_line(), chdir(self.directory):
+        __tracebackhide__ = True
+        with InOneLine(), chdir(self.directory):
             subject = prepared(self.asked, self.request, preparation)
         if preparation.interrupted:
             raise KeyboardInterrupt
@@ -123,20 +124,29 @@ def source_of(system: System[Any]) -> Source | None:
     return None if is_changed else system.source
 
 
-def build_system(
-    words: Mapping[str, Any], own_properties: Sequence[Property[Any]], seconds: float, beside: str
-) -> System[Any]:
-    """The system for a request. Raises UsageError with one line if it cannot be built.
+def request_from(keys: Mapping[str, Any], beside: str) -> Request:
+    """The request for the keys of a check file, as a test has passed them to our caller. Raises UsageError.
 
-    words: the keys of the request, as JSON; the others have their defaults.
-    seconds: the time limit for finding the initial states.
     beside: the file that paths are relative to; empty for the current directory.
     """
     __tracebackhide__ = True
-    directory = Path(beside).resolve().parent if beside else Path()
-    with _in_one_line():
-        asked = _with_paths(Request.from_json({**Request().to_json(), **words}), directory)
-        request = attrs.evolve(expanded(asked), own_properties=tuple(own_properties))
+    from clusterproof.checker.inputs.targets.python_arguments import read_arguments
+
+    test = traceback.extract_stack(limit=3)[0]
+    call = Place.of(from_here(Path(test.filename)), test.lineno or 1)
+    directory = Path(from_here(Path(beside).resolve().parent)) if beside else Path()
+    with InOneLine():
+        return _with_paths(read_arguments(keys, call, directory), directory)
+
+
+def build_system(asked: Request, seconds: float) -> System[Any]:
+    """The system for a request. Raises UsageError with one line if it cannot be built.
+
+    seconds: the time limit for finding the initial states.
+    """
+    __tracebackhide__ = True
+    with InOneLine():
+        request = expanded(asked)
     source = Source(asked=asked, request=request, seconds=seconds)
     if not is_cluster(request):
         return source.whole()
@@ -167,12 +177,13 @@ def as_searched(system: System[Any], group: Sequence[str], *, sampled: bool) -> 
     return (source.with_settings(start="sampled") if sampled else source).whole()
 
 
-@contextmanager
-def _in_one_line() -> Iterator[None]:
-    try:
-        yield
-    except Exception as error:  # noqa: BLE001  (a test reports any error in one line)
-        raise UsageError(message_and_code(error)[0]) from None
+class InOneLine(AbstractContextManager[None, None]):
+    """Turns any error into a UsageError. Unlike `contextmanager`, a class leaves no frame in pytest's report."""
+
+    def __exit__(self, kind: object, error: BaseException | None, frames: object) -> None:
+        __tracebackhide__ = True
+        if isinstance(error, Exception):
+            raise UsageError(message_and_code(error)[0]) from None
 
 
 def _with_paths(request: Request, directory: Path) -> Request:

@@ -14,10 +14,11 @@ from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.running.building import Source
 from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.exploring import MIN_PREPARATION_SECONDS, explore_subject
+from clusterproof.checker.running.joined_searches import found_nothing
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.system import Bounds
@@ -37,18 +38,25 @@ def check_source(
     return check_subject(subject, ProgressLine(io.StringIO()), OneCheck(orders=orders))
 
 
-def explore_source(source: Source, properties: Iterable[str] | None, search: OneSearch) -> CheckResult:
-    """The result of a random search."""
+def explore_source(source: Source, properties: Iterable[str] | None, search: OneSearch) -> tuple[CheckResult, Subject]:
+    """The result of a random search, and its subject."""
     progress = ProgressLine(io.StringIO())
     bounds = Bounds(seconds=max(search.seconds, MIN_PREPARATION_SECONDS))
     preparation = attrs.evolve(source.preparation(), bounds=bounds, for_walks=True)
-    return explore_subject(_subject(source, preparation, properties), search, progress)
+    subject = _subject(source, preparation, properties)
+    return explore_subject(subject, search, progress), subject
+
+
+def named_but_untested(result: CheckResult, subject: Subject) -> list[PropertyResult]:
+    """The results of the named properties that a random search could test for no object."""
+    tested = {one.name for one in result.properties if found_nothing(one) or one.kind == "reachable"}
+    return [one for one in result.properties if one.name in subject.named and one.name not in tested]
 
 
 def _subject(source: Source, preparation: Preparation, properties: Iterable[str] | None) -> Subject:
     """The subject with the properties that the test names. Raises SpecError for an unknown one."""
     if properties is None:
-        return attrs.evolve(source.subject(preparation), named=())
+        return source.subject(preparation)
     wanted = list(properties)
     subject = attrs.evolve(source, request=_without_other_own(source.request, wanted)).subject(preparation)
     names = tuple(dict.fromkeys(each.name for each in selected(subject.system, wanted)))

@@ -26,6 +26,7 @@ MAY_IMPORT = {
 MAY_IMPORT_LAZILY = {
     "spec/__main__.py": {"checker"},  # for python -m clusterproof
     "spec/conformance.py": {"checker"},  # a short name for checker/conformance
+    "spec/testing.py": {"checker", "models", "properties"},  # one name for all that tests need
     "spec/operators.py": {"models"},  # a short name for models/operators
     "models/kubernetes/manifests/__init__.py": {"checker"},  # programs may give it a folder to search
     "checker/cli": {"models", "properties"},
@@ -39,6 +40,7 @@ ABOUT_CLUSTERS = (
     "checker/inputs/repository/",
     "checker/inputs/targets/check_file.py",
     "checker/inputs/targets/check_file_sources.py",
+    "checker/inputs/targets/python_arguments.py",
     "checker/cli/clusters/",
     "checker/cli/commands/listing.py",
     "checker/reports/cluster_run.py",

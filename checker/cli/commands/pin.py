@@ -75,7 +75,7 @@ def pinned_test(done: Reexecuted, directory: Path) -> str:
             "",
             "from __future__ import annotations",
             "",
-            "from clusterproof.checker.testing import assert_fixed, system_from",
+            "from clusterproof.testing import assert_fixed, system_from",
             "",
             *(["STEPS = [", *(f"    {_source(step)}," for step in steps), "]"] if steps else ["STEPS: list[str] = []"]),
             "",

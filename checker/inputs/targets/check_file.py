@@ -83,6 +83,11 @@ def read_check_file(path: Path, environment: str = "") -> Request | None:
     return _with_environment(_Reader(top, path.parent, border if is_confined else None), environment)
 
 
+def read_keys(top: Fields) -> Request:
+    """The request in the arguments of a test, which call the scope `settings`. Raises ManifestError."""
+    return _Reader(top, Path(), None, "settings").request((*KEYS, "settings"), "a test")
+
+
 def _with_environment(reader: _Reader, wanted: str) -> Request:
     """The request of a whole file, merged with that of one environment. Mistakes in the others are errors, too."""
     top, request = reader.top, reader.request(KEYS, "a check file")
@@ -118,6 +123,7 @@ class _Reader:
     directory: Path
     border: Border | None
     """The files that it may name; None for all."""
+    scope_key: str = "scope"
     places: dict[str, str] = field(init=False, factory=dict)
 
     def request(self, known: Collection[str], whose: str) -> Request:
@@ -239,8 +245,8 @@ class _Reader:
         return texts
 
     def _settings(self) -> dict[str, str]:
-        texts = self._scalars("scope")
-        fields = self.top.fields_or_empty("scope")
+        texts = self._scalars(self.scope_key)
+        fields = self.top.fields_or_empty(self.scope_key)
         for key in texts:
             if key in ("true", "false"):
                 fields.fail(key, 'was written as y, n, yes, no, on or off, a boolean; quote it, for example "n"')

@@ -8,6 +8,7 @@ from typing import Any
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.quantity import cpu_millicores
+from clusterproof.models.kubernetes.api.yaml_nodes import ListNode
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -44,6 +45,11 @@ class Parameter:
 
 
 def _sizes(fields: Fields) -> tuple[int, ...]:
+    if isinstance(fields.node.entries["replicas"].node, ListNode):
+        sizes = fields.integers("replicas")
+        if not sizes or not all(0 <= each <= MAX_REPLICAS for each in sizes):
+            fields.fail("replicas", f"is {list(sizes)}; write one or more numbers from 0 to {MAX_REPLICAS}")
+        return tuple(dict.fromkeys(sizes))
     text = str(fields.integer_or_text("replicas"))
     match = _RANGE.fullmatch(text)
     if match is None:
@@ -95,7 +101,11 @@ _QUANTITY = {"type": ["number", "string"], "minimum": 0, "pattern": r"^([0-9]+\.
 REPLICAS = Parameter(
     name="replicas",
     schema={
-        "anyOf": [{"type": "integer", "minimum": 0}, {"type": "string", "pattern": r"^[0-9]{1,4}(\.\.[0-9]{1,4})?$"}]
+        "anyOf": [
+            {"type": "integer", "minimum": 0},
+            {"type": "string", "pattern": r"^[0-9]{1,4}(\.\.[0-9]{1,4})?$"},
+            {"type": "array", "items": {"type": "integer", "minimum": 0}, "minItems": 1},
+        ]
     },
     field="sizes",
     read=_sizes,

@@ -1,0 +1,153 @@
+"""Decides whether a test passes, and writes the text and the files of a failure, also for check files."""
+
+from __future__ import annotations
+
+import itertools
+import shlex
+import tempfile
+import warnings
+import zlib
+from collections.abc import Iterator, Sequence
+from functools import cache
+from pathlib import Path
+
+from clusterproof.checker.check.summary import SpeedWarning
+from clusterproof.checker.inputs.targets.argument_types import FilePath
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.render.escape import file_stem, printable
+from clusterproof.checker.render.text import HEADING_WIDTH, Printed, trace_text
+from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
+from clusterproof.checker.reports.findings import findings
+from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.words import from_here
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.trace import ERROR_KIND, Trace
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.current_test import current_test
+from clusterproof.checker.search.replay.replay import (
+    START_SEED,
+    step_text,
+)
+
+WIDTH = 100
+
+_FAILURES = itertools.count(1)
+
+
+class PropertyFailed(AssertionError):
+    """A property is REFUTED, or not PROVED although a proof is required. The text explains it."""
+
+    __module__ = "clusterproof.testing"  # tracebacks show the name to import
+
+
+class SpecWarning(UserWarning):
+    """A test passes, but its specification is likely to have a mistake, or its proof has a limit."""
+
+
+def passed(
+    result: CheckResult, subject: Subject | None, out: FilePath, *, allow_undetermined: bool, notes: Sequence[str] = ()
+) -> CheckResult:
+    """Return the result, or raise PropertyFailed if it contains a failure.
+
+    subject: that of a cluster from `system_from`.
+    notes: the last lines of a failure.
+    """
+    __tracebackhide__ = True
+    allowed = {Verdict.PROVED, None} | ({Verdict.UNDETERMINED} if allow_undetermined else set())
+    if failed := [one for one in result.properties if one.verdict not in allowed]:
+        raise PropertyFailed("\n".join(["", *filter(None, _failure_lines(failed, subject, out)), *notes]))
+    if missing := set(subject.named if subject else ()) - {one.name for one in result.properties}:
+        raise PropertyFailed(f"nothing was checked for {min(missing)}: the manifests have no object that it is about")
+    if not any(one.counts_as for one in result.properties):
+        reasons = "; ".join(map(str, result.not_checked)) or "the system has no properties"
+        raise PropertyFailed(f"nothing was checked: {reasons}")
+    warn_of_mistakes(result)
+    return result
+
+
+def warn_of_mistakes(result: CheckResult) -> None:
+    """Issue a SpecWarning for each likely mistake of the specification, and for each limit of its proofs."""
+    for limit, names in result.caveats.items():
+        warnings.warn(f"{', '.join(names)}: PROVED, but {limit}", SpecWarning, stacklevel=4)
+    for line in result.warnings:
+        if not isinstance(line, SpeedWarning):
+            warnings.warn(line, SpecWarning, stacklevel=4)
+
+
+def _failure_lines(failed: Sequence[PropertyResult], subject: Subject | None, out: FilePath) -> Iterator[str]:
+    refuted = [one for one in failed if one.verdict is Verdict.REFUTED and one.traces]
+    others = [one for one in failed if one not in refuted]
+    traces = [trace for one in refuted for trace in one.traces]
+    traces += (trace for one in others for trace in one.traces if trace.kind == ERROR_KIND)
+    if traces:
+        is_data = subject is not None and not subject.request.own_properties
+        yield counterexamples_text(traces, folder_of_test(out), has_commands=is_data)
+    yield from (f"{one}\n" for one in others)
+    for each in findings(failed):
+        if each.outnumbered_pods:
+            yield from each.short_lines(Terminal(WIDTH))
+    if subject is not None:
+        yield from (f"checked together: {line}" for line in subject.together)
+
+
+def counterexamples_text(traces: Sequence[Trace], folder: Path, *, has_commands: bool = False) -> str:
+    """Save traces, and return their steps and the names of their files. has_commands: as for `saved_text`."""
+    evidence, printed = write_evidence(traces, folder), Printed()
+    return "\n".join(
+        ("" if trace.outnumbered_pods else trace_text(trace, replay_line(trace), WIDTH, printed))
+        + saved_text(trace, evidence, has_commands=has_commands)
+        for trace in traces
+    )
+
+
+def saved_text(trace: Trace, evidence: Evidence, *, has_commands: bool) -> str:
+    """The lines that name the files of a trace.
+
+    has_commands: whether the command line can build its system again, which it cannot with a test's own functions.
+    """
+    rows = {}
+    if path := evidence.traces.get(id(trace)):
+        shown = shlex.quote(from_here(path))
+        rows = {"replay": f"clusterproof replay {shown}"} if has_commands else {"trace": from_here(path)}
+        if path.with_suffix(".svg") in evidence.files:
+            rows["picture"] = from_here(path.with_suffix(".svg"))
+        if has_commands and trace.kind != ERROR_KIND and not trace.run.get("request", {}).get("texts"):
+            rows["pin"] = f"clusterproof pin {shown} DIR"
+    if evidence.message and "picture" not in rows:
+        rows["files"] = evidence.message
+    return "".join(f"{row(heading, text)}\n" for heading, text in rows.items())
+
+
+def row(heading: str, text: str) -> str:
+    """A line in the layout of those below a trace."""
+    return f"  {heading:<{HEADING_WIDTH}}{printable(text)}"
+
+
+def folder_of_test(out: FilePath = "") -> Path:
+    """The folder for the files of a failure: the given one, that of the test in pytest, or a temporary one."""
+    if out:
+        return Path(out).absolute()
+    test = current_test()
+    if not test.name:
+        return _temporary_folder() / str(next(_FAILURES))
+    # Different ids may have the same stem.
+    name = f"{file_stem(test.name.partition('::')[2])}-{zlib.crc32(ascii(test.name).encode()):08x}"
+    return (test.out() or _temporary_folder()) / name
+
+
+@cache
+def _temporary_folder() -> Path:
+    return Path(tempfile.mkdtemp(prefix="clusterproof-"))
+
+
+def replay_line(trace: Trace) -> str:
+    """A line of Python that repeats the steps of a trace, if `system` is the system."""
+    steps = [step_text(name, label) for name, label in trace.run["steps"]]
+    start = f", start={trace.run['initial']}" if trace.run["initial"] else ""
+    start += f", start_seed={trace.run[START_SEED]}" if START_SEED in trace.run else ""
+    request = trace.run.get("request", {})
+    if request.get("group"):
+        start += f", group={list(request['group'])!r}"
+    if request.get("settings", {}).get("start") == "sampled":
+        start += ", sampled=True"
+    return f"from clusterproof.testing import replay; replay(system, {steps!r}{start})"

@@ -1,0 +1,150 @@
+"""Tests that search: `check` requires a proof, and `explore` requires that nothing is found."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterable
+from contextlib import chdir
+from typing import Any
+
+from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
+from clusterproof.checker.inputs.targets.argument_types import FilePath
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.running.building import source_of
+from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed
+from clusterproof.system import Bounds, System
+
+
+def check(
+    system: System[Any],
+    *,
+    properties: Iterable[str] | None = None,
+    bounds: Bounds | None = None,
+    engine: str = "auto",
+    sliced: bool | None = None,
+    symmetry: bool | None = None,
+    allow_undetermined: bool = False,
+    orders: str = AUTO_ORDERS,
+    reductions: bool = True,
+    out: FilePath = "",
+) -> CheckResult:
+    """Check a system exhaustively, and fail unless every property that makes a claim is PROVED.
+
+    Args:
+        system: the system to check.
+        properties: the names of the properties to check; default: all. A named one that makes no claim fails.
+        bounds: when to stop; default: the bounds of the system.
+        engine: "auto", "reference" or "learned".
+        allow_undetermined: whether to accept properties that could not be decided.
+        reductions: False searches every state in every order.
+        sliced, symmetry, orders: control single reductions; see `check_system`.
+        out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
+
+    Raises:
+        PropertyFailed: with all counterexamples, and also if nothing was checked.
+        SpecError: if the specification is wrong.
+    """
+    __tracebackhide__ = True
+    properties = _names(properties)
+    if source := source_of(system):
+        from clusterproof.checker.running.in_tests import check_source  # Hypothesis is slow to load
+
+        result, subject = check_source(
+            source, properties, bounds, orders, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
+        )
+        return passed(result, subject, out, allow_undetermined=allow_undetermined)
+    result = check_system(
+        system,
+        properties=properties,
+        bounds=bounds,
+        engine=engine,
+        sliced=sliced,
+        symmetry=symmetry,
+        orders=orders,
+        reductions=reductions,
+    )
+    return passed(result, None, out, allow_undetermined=allow_undetermined)
+
+
+def explore(
+    system: System[Any],
+    *,
+    properties: Iterable[str] | None = None,
+    bounds: Bounds | None = None,
+    profile: str = "",
+    seed: int | None = None,
+    out: FilePath = "",
+) -> CheckResult:
+    """Search a system at random, and fail if a counterexample is found. Passing proves nothing.
+
+    Counterexamples are saved in Hypothesis' example database, and tried first next time.
+
+    Args:
+        system: the system to search.
+        properties: the names of the properties to check; default: all.
+        bounds: seconds, states and depth; default: those of the profile.
+        profile: "dev", "ci" or "nightly"; default: "ci" if the environment variable CI is set, else "dev".
+        seed: the seed of all random choices.
+        out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
+
+    Raises:
+        PropertyFailed: with all counterexamples, and also if nothing could be checked.
+        SpecError: if the specification is wrong.
+    """
+    __tracebackhide__ = True
+    from hypothesis import settings
+
+    from clusterproof.checker.explore import explore_system  # Hypothesis is slow to load
+
+    properties = _names(properties)
+    profile = profile or ("ci" if os.environ.get("CI") else "dev")
+    database = settings().database
+    if source := source_of(system):
+        from clusterproof.checker.running import exploring, in_tests, one_search
+
+        search = one_search.OneSearch(profile=profile, bounds=bounds or Bounds(), seed=seed, database=database)
+        result, subject = in_tests.explore_source(source, properties, search)
+        is_complete = bool(result.traces) or not exploring.has_gaps(result)
+        if is_complete and not result.traces and (untested := in_tests.named_but_untested(result, subject)):
+            raise PropertyFailed("\n".join(map(str, untested)))
+        return passed(result, subject, out, allow_undetermined=is_complete)
+    result = explore_system(system, properties=properties, bounds=bounds, profile=profile, seed=seed, database=database)
+    return passed(result, None, out, allow_undetermined=True)
+
+
+def explore_overlaps(system: System[Any], *, seconds: float | None = None, seed: int = 0, out: FilePath = "") -> None:
+    """Fail for an outage that needs two events, as `explore --overlaps` does. Passing proves nothing.
+
+    Args:
+        system: a cluster from `system_from`, whose files are read again. Properties that it names are explored, too.
+        seconds: the time limit for the overlaps, and again for the properties; default: 45.
+        seed: the seed of all random choices.
+        out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
+
+    Raises:
+        PropertyFailed: with the report, for a finding and for a pair of events that was not tried.
+        UsageError: for another system.
+    """
+    __tracebackhide__ = True
+    from clusterproof.checker.overlaps import in_tests, run  # loads the drill
+
+    source = source_of(system)
+    if source is None:
+        raise UsageError("only a cluster has overlaps; pass the unchanged result of system_from(manifests=[...])")
+    directory = folder_of_test(out)
+    with chdir(source.directory):
+        report = in_tests.report_for_tests(run.planned_overlaps(source.request), directory, seconds, seed)
+    if report.exit_code:
+        raise PropertyFailed(f"\n{report.text}")
+    if source.request.properties:
+        explore(system, bounds=Bounds(seconds=seconds), seed=seed, out=out)
+
+
+def _names(properties: Iterable[str] | None) -> list[str] | None:
+    if properties is None:
+        return None
+    names: list[Any] = [properties] if isinstance(properties, str) else list(properties)
+    if not all(isinstance(each, str) for each in names):
+        raise UsageError("properties: write names here; pass your own properties to system_from or to System")
+    return names

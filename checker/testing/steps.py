@@ -1,0 +1,89 @@
+"""Tests that take given steps."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from clusterproof.checker.running.building import as_pinned, as_searched
+from clusterproof.checker.search.replay.pinned import broken_along, properties_named
+from clusterproof.checker.search.replay.replay import (
+    START_SEED,
+    ReplayError,
+    replay_steps,
+    start_of,
+    steps_written,
+)
+from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
+from clusterproof.checker.testing.failures import PropertyFailed, counterexamples_text, folder_of_test
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.system import System
+
+
+def assert_fixed(
+    system: System[Any],
+    steps: Sequence[str],
+    *,
+    property_name: str,
+    object_name: str = "",
+    says: str = "",
+    loop_from: int | None = None,
+    sliced: bool = False,
+) -> None:
+    """Fail if steps that once broke a property still do. `clusterproof pin` writes this call.
+
+    The steps are tried from every initial state. The bug is fixed if they are no longer possible or break nothing.
+
+    Args:
+        system: the system.
+        steps: the steps, as traces write them.
+        property_name: the property that they broke.
+        object_name: the object for which they broke it.
+        says: the text of the claim.
+        loop_from: for a liveness property, the number of steps before the loop that the last step closes.
+        sliced: whether the steps are those of a slice, as earlier releases pinned them. The missing steps are added.
+
+    Raises:
+        PropertyFailed: with the steps. Also if the system no longer has one of the actions, the object or the property,
+        because the steps then say nothing.
+    """
+    __tracebackhide__ = True
+    steps = list(steps)  # an iterator would be empty after its first use
+    whole = Compiled(as_pinned(system, steps))
+    try:
+        property_instances = properties_named(whole, property_name, object_name)
+        for instance in property_instances:
+            found = broken_along(whole, instance, steps, says=says, loop_from=loop_from, sliced=sliced)
+            if found is not None:
+                raise PropertyFailed("\n" + counterexamples_text([found], folder_of_test()))
+    except ReplayError as error:
+        raise PropertyFailed(f"{error}; if that is meant, delete this test") from None
+
+
+def replay(
+    system: System[Any],
+    steps: Sequence[str],
+    *,
+    start: int = 0,
+    start_seed: int | None = None,
+    group: Sequence[str] = (),
+    sampled: bool = False,
+) -> list[Any]:
+    """Take the steps, and return the states that they lead through, beginning with the initial one.
+
+    Args:
+        system: the system.
+        steps: the steps as traces write them, e.g. `scheduler.bind(web-0) -> node=n1`.
+        start: the index of the initial state.
+        start_seed: instead of `start`, the seed with which the audit drew the initial state.
+        group: for a cluster from `system_from`, the only objects that take part.
+        sampled: whether `start` counts the sampled placements of such a cluster.
+
+    Raises:
+        ReplayError: if a step is not possible.
+    """
+    system = as_searched(system, group, sampled=sampled)
+    compiled = Compiled(with_exchanged_states(system) if start_seed is None else system)
+    first = start_of(compiled, {"initial": start, START_SEED: start_seed})
+    taken = replay_steps(compiled, first, steps_written(compiled, steps))
+    return [compiled.schema.state(row) for row in taken]

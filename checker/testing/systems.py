@@ -1,0 +1,81 @@
+"""The system that a test describes with the keys of a check file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.inputs.targets.argument_types import Fault, FilePath, ManifestsArgument, UserAction
+from clusterproof.checker.inputs.targets.request import Budget
+from clusterproof.checker.running.building import build_system, request_from
+from clusterproof.claims import Property
+from clusterproof.system import System
+
+
+def system_from(
+    target: str = "",
+    *,
+    manifests: ManifestsArgument | None = None,
+    group: Iterable[str] = (),
+    namespace: str = "",
+    nodes: FilePath = "",
+    cluster: FilePath = "",
+    faults: Mapping[str, Budget | Fault] | None = None,
+    actions: Iterable[UserAction | dict[str, str]] = (),
+    settings: Mapping[str, object] | None = None,
+    needs: Mapping[str, Mapping[str, str | Sequence[str]]] | None = None,
+    properties: Iterable[str | Property[Any]] = (),
+    seconds: float = 60.0,
+    beside: FilePath = "",
+    reductions: bool = True,
+) -> System[Any]:
+    """Return the system that the command line would build from the same options.
+
+        system_from(manifests=["k8s/"], faults={"crash-node": 1}, beside=__file__)
+
+    Args:
+        target: a built-in system, a check file, `FILE.py:system` or `module:system`.
+        manifests: one or several of: a file, a folder, a text of YAML, an object as a dict, a `Chart`.
+        group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
+        namespace: the only namespace to use.
+        nodes: a file with the output of `kubectl get nodes -o yaml`.
+        cluster: a kind configuration that describes the nodes.
+        faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
+        actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.
+        settings: further settings, such as `workers`, `zones` and `timing`: the `scope` of a check file.
+        needs: the Services that each workload needs, and for what: `{"web": {"db": "requests"}}`.
+        properties: the properties to check: built-in ones by name, also those that are checked only on request, and
+            your own. One with `@about` is checked on the group of its workload, any other on the whole cluster.
+        seconds: the time limit for finding the initial states.
+        beside: the file that paths are relative to, usually `__file__`; default: the current directory.
+        reductions: False keeps every initial state. Pass it to `check`, too.
+
+    Raises:
+        UsageError: for wrong options or input, with one line.
+        SpecError, UserCodeError: for a wrong specification.
+    """
+    __tracebackhide__ = True
+    from clusterproof.checker.inputs.targets.python_arguments import one_or_several  # loads the model
+
+    chosen = one_or_several(properties)
+    keys = {
+        "target": target,
+        "manifests": manifests,
+        "namespace": namespace,
+        "nodes": nodes,
+        "cluster": cluster,
+        "faults": faults,
+        "actions": actions,
+        "settings": settings,
+        "needs": needs,
+        "properties": [each.name if isinstance(each, Property) else each for each in chosen],
+        "reductions": reductions,
+    }
+    asked = attrs.evolve(
+        request_from(keys, str(beside)),
+        group=tuple(one_or_several(group or ())),
+        own_properties=tuple(each for each in chosen if isinstance(each, Property)),
+    )
+    return build_system(asked, seconds)

@@ -1,0 +1,89 @@
+"""All that a test runs and inspects: `from clusterproof.testing import check, system_from`."""
+
+from importlib import import_module
+from typing import TYPE_CHECKING
+
+__all__ = [
+    "Chart",
+    "CheckResult",
+    "Cluster",
+    "Fault",
+    "Machine",
+    "NodeId",
+    "Pod",
+    "PodId",
+    "PropertyFailed",
+    "PropertyResult",
+    "ReplayError",
+    "SpecWarning",
+    "Trace",
+    "UsageError",
+    "UserAction",
+    "Verdict",
+    "WorkloadState",
+    "about",
+    "assert_fixed",
+    "check",
+    "check_system",
+    "explore",
+    "explore_overlaps",
+    "explore_system",
+    "replay",
+    "system_from",
+    "to_state_machine",
+    "trace_markdown",
+]
+
+if TYPE_CHECKING:
+    from clusterproof.checker.check import check_system
+    from clusterproof.checker.explore import explore_system
+    from clusterproof.checker.inputs.targets.argument_types import Chart, Fault, UserAction
+    from clusterproof.checker.inputs.targets.errors import UsageError
+    from clusterproof.checker.render.mermaid import trace_markdown
+    from clusterproof.checker.results.result import CheckResult, PropertyResult
+    from clusterproof.checker.results.trace import Trace
+    from clusterproof.checker.results.verdict import Verdict
+    from clusterproof.checker.search.replay.replay import ReplayError
+    from clusterproof.checker.state_machine import to_state_machine
+    from clusterproof.checker.testing import (
+        PropertyFailed,
+        SpecWarning,
+        assert_fixed,
+        check,
+        explore,
+        explore_overlaps,
+        replay,
+        system_from,
+    )
+    from clusterproof.models.kubernetes.state import Cluster
+    from clusterproof.models.kubernetes.state.names import NodeId, PodId
+    from clusterproof.properties.own import Pod, WorkloadState, about
+    from clusterproof.stepping import Machine
+else:
+    _MODULES = {
+        "checker.check": "check_system",
+        "checker.explore": "explore_system",
+        "checker.inputs.targets.argument_types": "Chart Fault UserAction",
+        "checker.inputs.targets.errors": "UsageError",
+        "checker.render.mermaid": "trace_markdown",
+        "checker.results.result": "CheckResult PropertyResult",
+        "checker.results.trace": "Trace",
+        "checker.results.verdict": "Verdict",
+        "checker.search.replay.replay": "ReplayError",
+        "checker.state_machine": "to_state_machine",
+        "checker.testing": "PropertyFailed SpecWarning assert_fixed check explore explore_overlaps replay system_from",
+        "models.kubernetes.state": "Cluster",
+        "models.kubernetes.state.names": "NodeId PodId",
+        "properties.own": "Pod WorkloadState about",
+        "stepping": "Machine",
+    }
+
+    def __getattr__(name: str) -> object:
+        """Load Hypothesis and the model only when one of their names is used."""
+        for module, names in _MODULES.items():
+            if name in names.split():
+                return getattr(import_module(f"clusterproof.{module}"), name)
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+
+    def __dir__() -> list[str]:
+        return __all__
