@@ -26,6 +26,7 @@ class LimitKind(Enum):
     NETWORK_ENTRIES = Effect.WEAKENS, "{about} reads {detail}, and not messages. Write network.waiting(s)"
     UNKNOWN_LABEL = Effect.VOIDS, "{about} names no label of the process. Write one of {detail}"
     UNMODELLED_INPUT = Effect.VOIDS, "{about}: the model leaves out {detail}"
+    DECLARED_FACT = Effect.VOIDS, "{about} is assumed to {detail}. clusterproof drill takes that into account"
     UNMODELLED_PROGRAM = Effect.IS_NAMED, "{about} is assumed to {detail}"
 
     def __init__(self, effect: Effect, sentence: str) -> None:

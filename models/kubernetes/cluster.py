@@ -46,7 +46,7 @@ from clusterproof.models.kubernetes.components import (
 )
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
 from clusterproof.models.kubernetes.explain.assumptions import assumptions
-from clusterproof.models.kubernetes.explain.limits import ClusterLimits, UnmetNeed
+from clusterproof.models.kubernetes.explain.limits import ClusterLimits, ObjectLimit
 from clusterproof.models.kubernetes.explain.narration import NARRATION
 from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts, build_scope
@@ -146,7 +146,7 @@ def cluster_system(
     custom: CustomParts | None = None,
     components: Sequence[Component] = (),
     budgets: Mapping[Action[...], Budget] | None = None,
-    unmet: Callable[[], Iterable[UnmetNeed]] = tuple,
+    limits: Callable[[], Iterable[ObjectLimit]] = tuple,
 ) -> tuple[System[Cluster], StableStates | None]:
     """The system to check, and how its initial states were found (None if it starts from apply).
 
@@ -155,7 +155,7 @@ def cluster_system(
 
     first_only: one placement is enough, and nothing is proved from there.
     custom, components, budgets: the parts that custom controllers add to the cluster.
-    unmet: finds the needs that limit proofs.
+    limits: finds further limits of proofs.
     """
     further = budgets or {}
     constants = _adjusted_for_check(constants_of(applied, topology, scope, custom), applied, scope, properties)
@@ -166,7 +166,7 @@ def cluster_system(
         "alike": {} if components else {NodeId: equal_nodes(constants)},
         "timing": scope.timing,
         "last_in_proofs": LATE_TERMINATION,
-        "limits": ClusterLimits(constants, applied, scope, unmet),
+        "limits": ClusterLimits(constants, applied, scope, limits),
         "narration": NARRATION,
         "name": name,
     }

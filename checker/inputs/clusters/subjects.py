@@ -11,7 +11,7 @@ import attrs
 from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, scope_line, start_text
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
-from clusterproof.checker.inputs.clusters.facts.dependencies.unmet import unmet_needs
+from clusterproof.checker.inputs.clusters.facts.proofs import limits_of_check, with_ignored_facts
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
     file_warnings,
@@ -88,6 +88,8 @@ def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparat
     if not request.older:
         inputs = with_assumed_nodes(inputs, request)
     scope = cluster_scope(request, inputs)
+    if preparation.for_walks:
+        inputs = with_ignored_facts(inputs, request, scope, properties)
     cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=properties)
     _refuse_unknown_workloads(properties, inputs)
     if request.group:
@@ -211,7 +213,7 @@ class _Cluster:
             keep_going=preparation.keep_going,
             remember=begin,
             name=self.title,
-            unmet=partial(unmet_needs, self.whole, self.request, self.scope, names_in(self.inputs.applied)),
+            limits=partial(limits_of_check, self.whole, self.request, self.scope, names_in(self.inputs.applied)),
         )
         system = attrs.evolve(system, assumptions=(*system.assumptions, *self.inputs.assumed))
         if found is None:

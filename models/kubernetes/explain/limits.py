@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import product
 from typing import Any, NamedTuple
 
@@ -11,7 +11,7 @@ from clusterproof import Property
 from clusterproof.data_classes import frozen
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
+from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref, qualified
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop
 from clusterproof.models.kubernetes.components.prober import probes_of
@@ -40,23 +40,32 @@ _WORKLOAD_KINDS: dict[Any, str] = {
 }
 
 
-class UnmetNeed(NamedTuple):
-    """Something that a workload or an address has in the model, and lacks in a real cluster."""
+def _any_property(_: Property[Any]) -> bool:
+    return True
 
-    client: Ref
-    detail: str
-    """What the model leaves out."""
+
+class ObjectLimit(NamedTuple):
+    """A limit of the proofs that depend on a workload, a Service or an address."""
+
+    about: Ref
+    limit: Limit
     pods_stay_ready: bool = False
     """Whether only the requests to a workload fail."""
+    concerns: Callable[[Property[Any]], bool] = _any_property
 
 
-def refused_by_ratios(applied: Sequence[api.Manifests]) -> Iterator[UnmetNeed]:
+def unmet_need(client: Ref, detail: str, *, pods_stay_ready: bool = False) -> ObjectLimit:
+    """The limit for something that an object has in the model, and lacks in a real cluster."""
+    return ObjectLimit(client, Limit(LimitKind.UNMODELLED_INPUT, str(client), detail), pods_stay_ready)
+
+
+def refused_by_ratios(applied: Sequence[api.Manifests]) -> Iterator[ObjectLimit]:
     """The workloads and Jobs whose pods exceed the maxLimitRequestRatio of a LimitRange."""
     ranges = [each for manifests in applied for each in manifests.limit_ranges]
     for manifests in applied:
         for by, (owner, spec) in product(ranges, _specs(with_limit_ranges(manifests, ranges_of(applied)))):
             if by.metadata.namespace == owner.namespace and (why := next(ratio_violations(spec, by), "")):
-                yield UnmetNeed(owner, f"{Ref.to(by)} ({by.source}), which refuses its pods: {why}")
+                yield unmet_need(owner, f"{Ref.to(by)} ({by.source}), which refuses its pods: {why}")
 
 
 def _specs(manifests: api.Manifests) -> Iterator[tuple[Ref, api.PodSpec]]:
@@ -72,6 +81,7 @@ class _Reach(NamedTuple):
     pods: Collection[PodId] = ()
     service: str = ""
     address: str = ""
+    concerns: Callable[[Property[Any]], bool] = _any_property
 
 
 @frozen(eq=False)
@@ -81,19 +91,19 @@ class ClusterLimits:
     constants: ClusterScope
     applied: Sequence[api.Manifests]
     scope: Scope
-    unmet: Callable[[], Iterable[UnmetNeed]]
-    """Finds the unmet needs. It may deploy other groups, so it is called only when the limits are asked for."""
+    further: Callable[[], Iterable[ObjectLimit]]
+    """Finds the limits that the caller knows. It may deploy other groups, so it is called only when needed."""
 
     def __call__(self, prop: Property[Any], arguments: tuple[Any, ...]) -> Iterator[Limit]:
         """The limits of the proof for one property and object."""
-        for reach in self._reaches:
+        for reach in (each for each in self._reaches if each.concerns(prop)):
             if not is_built_in(prop.function) or (prop.name not in LAWS and self._depends(prop, arguments, reach)):
                 yield reach.limit
 
     def _depends(self, prop: Property[Any], arguments: tuple[Any, ...], reach: _Reach) -> bool:
         if reach.address:
             return reach.address in arguments and names.AddressId in prop.parameters.values()
-        if not arguments or self._pods_need_others:
+        if not arguments or (reach.service in self._needed_services if reach.service else self._pods_need_others):
             return True
         about = arguments[-1]
         id_type: Any = [*prop.parameters.values()][-1]
@@ -123,8 +133,15 @@ class ClusterLimits:
         return has_affinity or bool(self.constants.needed or self.constants.webhooks)
 
     @cached_property
+    def _needed_services(self) -> set[str]:
+        """The Services on which other pods depend."""
+        called = (w.service for one in self.applied for each in one.webhook_configurations for w in each.webhooks)
+        needs = (need for _, _, each in possible_pods_of(self.constants) for need in each.spec.needs)
+        return {qualified(*each) for each in called if each} | {each.target.removeprefix("Service/") for each in needs}
+
+    @cached_property
     def _reaches(self) -> list[_Reach]:
-        return [*self._changes(), *self._quotas(), *self._slow_starts(), *self._unmet_needs(), *self._programs()]
+        return [*self._changes(), *self._quotas(), *self._slow_starts(), *self._of_objects(), *self._programs()]
 
     def _changes(self) -> Iterator[_Reach]:
         """Changes during the check. Most of them may take capacity from any pod."""
@@ -158,17 +175,19 @@ class ClusterLimits:
                 limit = Limit(LimitKind.UNMODELLED_INPUT, str(Ref.to(workload)), detail)
                 yield _Reach(limit, pods_of(self.constants, workload))
 
-    def _unmet_needs(self) -> Iterator[_Reach]:
-        for need in (*refused_by_ratios(self.applied), *self.unmet()):
-            limit = Limit(LimitKind.UNMODELLED_INPUT, str(need.client), need.detail)
-            if need.client.kind == ADDRESS:
-                yield _Reach(limit, address=need.client.name)
-            elif need.pods_stay_ready:
-                pods = set(self._pods_of(need.client))
+    def _of_objects(self) -> Iterator[_Reach]:
+        for each in (*refused_by_ratios(self.applied), *self.further()):
+            reach = partial(_Reach, each.limit, concerns=each.concerns)
+            if each.about.kind == ADDRESS:
+                yield reach(address=each.about.name)
+            elif each.about.kind == "Service":
+                yield reach(service=each.about.qualified_name)
+            elif each.pods_stay_ready:
+                pods = set(self._pods_of(each.about))
                 services = (s for s, selected in self.constants.pods_of_service.items() if pods.intersection(selected))
-                yield from (_Reach(limit, service=s) for s in services)
+                yield from (reach(service=s) for s in services)
             else:
-                yield _Reach(limit, self._pods_of(need.client))
+                yield reach(self._pods_of(each.about))
 
     def _programs(self) -> Iterator[_Reach]:
         for owner, spec in (each for manifests in self.applied for each in _specs(manifests)):

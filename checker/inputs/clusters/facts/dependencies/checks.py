@@ -8,7 +8,6 @@ from typing import Any
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import needs_of, with_needs
 from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
@@ -16,7 +15,6 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.workloads import full_name
-from clusterproof.wording import dashed
 
 SETTING = "dependencies"
 _MERGED_FIELDS = (
@@ -27,6 +25,7 @@ _MERGED_FIELDS = (
     "pods",
     "services",
     "pod_disruption_budgets",
+    "autoscalers",
     "namespaces",
     "omitted",
 )
@@ -43,10 +42,6 @@ def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
     quorums = _quorums(everything)
     of_services = {service: pods for name, pods in quorums.items() for service in found.services_of[name]}
     needs = needs_of(everything, found, quorums | of_services)
-    if not request.properties or "service-available" in map(dashed, request.properties):
-        text = "{} answers while one pod does; explore --overlaps and drill ask for its quorum of {}"
-        ignored = (SpecificAssumption(text.format(name, pods)) for name, pods in quorums.items())
-        inputs = attrs.evolve(inputs, assumed=(*ignored, *inputs.assumed))
     if not is_on:
         unmet = (f"{name} has what its probes and its start need, unless you --set {SETTING}=on" for name in needs)
         return attrs.evolve(inputs, assumed=(*inputs.assumed, *map(SpecificAssumption, unmet)))
@@ -56,13 +51,6 @@ def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
     ]
     if request.settings.get("start") != "apply":
         assumed.append("pods had what they need while the cluster was deployed; --start apply checks that, too")
-    assumed += [
-        SpecificAssumption(
-            f"{each.workload} answers without {each.service}, because only the drill follows needs for requests"
-        )
-        for each in found.edges
-        if each.purpose is Purpose.REQUESTS
-    ]
     applied = tuple(with_needs(each, needs) for each in inputs.applied)
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *assumed))
 

@@ -12,9 +12,8 @@ from attrs import field
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Doubt, blocks_in
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import merged_manifests
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
-from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api
@@ -24,7 +23,7 @@ from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components.endpoints import is_answered
 from clusterproof.models.kubernetes.components.wanted_pods import is_wanted
-from clusterproof.models.kubernetes.explain.limits import UnmetNeed, refused_by_ratios
+from clusterproof.models.kubernetes.explain.limits import ObjectLimit, refused_by_ratios, unmet_need
 from clusterproof.models.kubernetes.manifests.certificates import is_among_hosts, served_secrets
 from clusterproof.models.kubernetes.setup.initial.groups import Group, independent_groups, names_in, restricted
 from clusterproof.models.kubernetes.state import Cluster
@@ -35,9 +34,10 @@ MAX_STEPS = 20_000
 """A needed Service whose deployment takes more steps is not known to answer."""
 
 
-def unmet_needs(whole: Inputs, request: Request, scope: Scope, objects: Collection[str]) -> Iterator[UnmetNeed]:
+def unmet_needs(
+    whole: Inputs, dependencies: Dependencies, scope: Scope, objects: Collection[str]
+) -> Iterator[ObjectLimit]:
     """The unmet needs of some objects of a cluster, and of its addresses, after each `kubectl apply`."""
-    dependencies = find_dependencies(merged_manifests(whole.applied), request, with_guesses=False)
     if dependencies.edges or scope.traffic:
         for count in range(1, len(whole.applied) + 1):
             yield from _Release(whole.applied[:count], whole.topology, scope, dependencies).unmet(objects)
@@ -53,14 +53,14 @@ class _Release:
     dependencies: Dependencies
     _deployed: dict[frozenset[str], Sequence[Cluster]] = field(init=False, factory=dict)
 
-    def unmet(self, objects: Collection[str]) -> Iterator[UnmetNeed]:
+    def unmet(self, objects: Collection[str]) -> Iterator[ObjectLimit]:
         """The unmet needs of some objects and of all addresses."""
-        yield from (each for each in self._blocked if each.client.kind == ADDRESS or str(each.client) in objects)
+        yield from (each for each in self._blocked if each.about.kind == ADDRESS or str(each.about) in objects)
         yield from self._expired()
         for need in self._needs:
             if need.workload in objects and self._is_down(need.service, set()):
                 detail = f"its dependency on {need.service} ({need.why}), which may never answer"
-                yield UnmetNeed(Ref.named(need.workload), detail, need.purpose is Purpose.REQUESTS)
+                yield unmet_need(Ref.named(need.workload), detail, pods_stay_ready=need.purpose is Purpose.REQUESTS)
 
     @cached_property
     def _manifests(self) -> api.Manifests:
@@ -80,15 +80,15 @@ class _Release:
         return [each for each in backends if f"Service/{each.service}" in names]
 
     @cached_property
-    def _blocked(self) -> list[UnmetNeed]:
+    def _blocked(self) -> list[ObjectLimit]:
         found = []
         for block in blocks_in(self._manifests, self._backends, self._needs):
             if block.doubt is Doubt.NONE:
                 detail = f"{Ref.to(block.policy)}, which blocks the connection to {block.server}"
-                found.append(UnmetNeed(block.client, detail, block.purpose is Purpose.REQUESTS))
+                found.append(unmet_need(block.client, detail, pods_stay_ready=block.purpose is Purpose.REQUESTS))
         return found
 
-    def _expired(self) -> Iterator[UnmetNeed]:
+    def _expired(self) -> Iterator[ObjectLimit]:
         """The addresses whose hosts have only expired certificates."""
         ends = {key: each.end_time for one in self.applied for key, each in one.status.certificates.items()}
         expired = {Ref("Secret", name, namespace) for (namespace, name), end in ends.items() if end < time.time()}
@@ -96,12 +96,12 @@ class _Release:
         for backend in self._backends:
             secrets = [secret for host, secret in served if is_among_hosts(backend.address, [host])]
             if secrets and expired.issuperset(secrets):
-                yield UnmetNeed(Ref(ADDRESS, backend.address), f"the expired certificate in {secrets[0]}")
+                yield unmet_need(Ref(ADDRESS, backend.address), f"the expired certificate in {secrets[0]}")
 
     @cached_property
     def _failing(self) -> set[str]:
         """The workloads that fail although they work in the model."""
-        return {str(each.client) for each in (*self._blocked, *refused_by_ratios(self.applied))}
+        return {str(each.about) for each in (*self._blocked, *refused_by_ratios(self.applied))}
 
     def _is_down(self, service: str, seen: set[str]) -> bool:
         """Whether a Service, or one that its workloads need, fails without any fault."""

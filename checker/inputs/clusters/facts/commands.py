@@ -1,0 +1,55 @@
+"""The kinds of facts that each command honours. Any other fact limits the command's answer about its object."""
+
+import math
+from collections.abc import Collection, Iterable, Iterator
+
+from clusterproof.checker.inputs.clusters.facts.record import Fact, FactKind
+from clusterproof.data_classes import frozen
+from clusterproof.limits import Limit, LimitKind
+
+
+@frozen(kw_only=True)
+class Command:
+    """What a command does with facts."""
+
+    honours: Collection[FactKind]
+    """The kinds that it simulates, or reports in its own words."""
+    excepts: Collection[FactKind] = frozenset()
+    """The kinds that it leaves out unless the user asks, as its manual says. They void nothing."""
+
+    def limits(self, facts: Iterable[Fact], stopped_pods: float = math.inf) -> Iterator[tuple[Fact, Limit]]:
+        """The facts that it ignores. A declared one voids a yes that depends on it, and the others are named.
+
+        stopped_pods: the most pods of a workload that the events of the question can stop.
+        """
+        for fact in facts:
+            if fact.kind not in self.honours:
+                voids = fact.is_declared and fact.kind not in self.excepts and stopped_pods > fact.spare_pods
+                kind = LimitKind.DECLARED_FACT if voids else LimitKind.UNMODELLED_PROGRAM
+                yield fact, Limit(kind, str(fact.about), fact.assumed)
+
+
+CHECK = Command(
+    honours={FactKind.PROGRAM}, excepts={FactKind.AUTOSCALER, FactKind.NEED_OF_REQUESTS, FactKind.NEED_OF_PODS}
+)
+"""`check`, `explore` and pytest. The model names programs itself, because custom controllers need that, too."""
+
+OVERLAPS = Command(
+    honours={FactKind.QUORUM, FactKind.LEADER, FactKind.AUTOSCALER, FactKind.SCALED_OBJECT, FactKind.SIDECAR_PROBE}
+)
+
+DRILL = Command(
+    honours={
+        FactKind.QUORUM,
+        FactKind.LEADER,
+        FactKind.AUTOSCALER,
+        FactKind.SCALED_OBJECT,
+        FactKind.OPEN_COUNT,
+        FactKind.UNDECLARED_PORT,
+        FactKind.SIDECAR_PROBE,
+        FactKind.HOOK,
+        FactKind.NEED_OF_REQUESTS,
+        FactKind.NEED_OF_PODS,
+        FactKind.PROGRAM,
+    }
+)

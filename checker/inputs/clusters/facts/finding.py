@@ -1,0 +1,123 @@
+"""Finds the facts of every kind in some manifests."""
+
+from collections.abc import Iterator
+
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
+from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
+from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
+from clusterproof.checker.inputs.clusters.facts.ports import undeclared_ports
+from clusterproof.checker.inputs.clusters.facts.quorums import group_of, quorum_of, shared_quorum
+from clusterproof.checker.inputs.clusters.facts.record import Fact, FactKind, Stake
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers
+from clusterproof.checker.inputs.clusters.programs import probed_sidecars
+from clusterproof.checker.inputs.clusters.selecting import selected, selects
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.operators import LEADER, QUORUM
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
+from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
+from clusterproof.wording import counted
+
+
+def facts_in(manifests: api.Manifests, dependencies: Dependencies) -> list[Fact]:
+    """All facts. Guessed dependencies are none, because they change the answer of no command."""
+    return [
+        *_quorums(manifests, dependencies),
+        *_leaders(manifests),
+        *_sizes(manifests),
+        *_ports(manifests),
+        *_needs(manifests, dependencies),
+        *_of_templates(manifests),
+    ]
+
+
+def _quorums(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:
+    latest = [*{full_name(each): each for each in manifests.stateful_sets}.values()]
+    for each in latest:
+        needed, members = quorum_of(each, manifests.pod_disruption_budgets), each.replicas
+        if shared := group_of(each) and shared_quorum(each, latest):
+            needed, members = shared.needed, sum(replicas_of(voter) or 0 for voter in shared.voters)
+        if needed < 2:
+            continue
+        is_declared = bool(shared) or QUORUM in each.metadata.annotations
+        needs = "needs" if is_declared else "probably needs"
+        assumed = f"answer while one pod does, although it {needs} a quorum of {needed}"
+        yield Fact(FactKind.QUORUM, Ref.to(each), assumed, each.source, Stake.SERVICES, is_declared, members - needed)
+        if readiness_needs_quorum(each, dependencies):
+            yield Fact(FactKind.NEED_OF_PODS, Ref.to(each), "be ready without its quorum", each.source)
+
+
+def _leaders(manifests: api.Manifests) -> Iterator[Fact]:
+    for each in manifests.services:
+        if each.metadata.annotations.get(LEADER, "false").lower() != "false":
+            assumed = f"lead to all its pods, although only the leader answers ({LEADER})"
+            yield Fact(
+                FactKind.LEADER, Ref.to(each), assumed, each.source, Stake.SERVICES, is_declared=True, spare_pods=0
+            )
+
+
+def _sizes(manifests: api.Manifests) -> Iterator[Fact]:
+    scaled = scalers(manifests)
+    for each in workloads_of(manifests):
+        if (scaler := scaled.get(full_name(each))) is None:
+            continue
+        kind = FactKind.SCALED_OBJECT if scaler.kind == "ScaledObject" else FactKind.AUTOSCALER
+        least, written = max(scaler.min_replicas, 1), replicas_of(each) or 0
+        assumed = f"keep {counted(written, 'pod')}, although {scaler.kind}/{scaler.name} may scale it to {least}"
+        if least < written:
+            stake = Stake.SERVICES | Stake.COUNTS
+            if any(selects(budget, each) and _keeps_all(budget, least) for budget in manifests.pod_disruption_budgets):
+                stake |= Stake.DRAINS
+            yield Fact(kind, Ref.to(each), assumed, each.source, stake, is_declared=True, spare_pods=least - 1)
+        elif least > written and kind is FactKind.SCALED_OBJECT:  # the model's own autoscaler adds missing pods
+            yield Fact(kind, Ref.to(each), assumed, each.source)
+    for name, field in open_counts(manifests).items():
+        assumed = f"keep its number of pods, although {field.path} of {field.owner} may change it"
+        yield Fact(FactKind.OPEN_COUNT, Ref.named(name), assumed, field.source, ~Stake.OTHERS)
+
+
+def _keeps_all(budget: api.PodDisruptionBudget, pods: int) -> bool:
+    return (
+        budget.min_available is not None
+        and get_scaled_value_from_int_or_percent(budget.min_available, pods, round_up=True) >= pods
+    )
+
+
+def _ports(manifests: api.Manifests) -> Iterator[Fact]:
+    index = WorkloadIndex(workloads_of(manifests))
+    for service in manifests.services:
+        behind = selected(service, index)
+        for workload in behind:
+            for each in undeclared_ports([service], workload, behind):
+                assumed = f"be answered on port {each.port}, which {full_name(workload)} does not declare"
+                yield Fact(FactKind.UNDECLARED_PORT, Ref.to(service), assumed, service.source, Stake.SERVICES)
+
+
+def _needs(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:
+    """Webhooks and the API server are parts of the model, so every command follows them."""
+    services = set(map(service_name, manifests.services))
+    for each in dependencies.edges:
+        if each.is_certain and each.origin is not Origin.WEBHOOK and each.service in services:
+            kind, stake = FactKind.NEED_OF_PODS, Stake.ALL
+            if each.purpose is Purpose.REQUESTS:
+                kind, stake = FactKind.NEED_OF_REQUESTS, Stake.SERVICES
+            assumed = f"do without {each.service}, which it needs for its {each.purpose.value}"
+            yield Fact(kind, Ref.named(each.workload), assumed, each.source, stake, is_declared=True)
+
+
+def _of_templates(manifests: api.Manifests) -> Iterator[Fact]:
+    for each in workloads_of(manifests):
+        about, spec = Ref.to(each), template_of(each).spec
+        if sidecars := probed_sidecars(spec):
+            assumed = f"answer once it is ready, although only {sidecars[0].name}, probably a sidecar, has a probe"
+            yield Fact(FactKind.SIDECAR_PROBE, about, assumed, each.source, Stake.SERVICES)
+        if annotation := recreated_by(each):
+            assumed = f"follow its strategy, although each release deletes it ({annotation})"
+            yield Fact(FactKind.HOOK, about, assumed, each.source, Stake.SERVICES)
+        for role, name in other_programs(spec):
+            if role != "leader-election":  # the commands that stop the API server name it themselves
+                yield Fact(FactKind.PROGRAM, about, ASSUMED_TO[role].format(name=name), each.source)

@@ -1,0 +1,55 @@
+"""A fact: something that the manifests say or suggest about one object, and that can turn a yes into a no."""
+
+from enum import Enum, Flag, auto
+
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.refs import Ref
+
+
+class FactKind(Enum):
+    """The kinds of facts. A new one limits the answers of every command until `commands.py` lists it."""
+
+    QUORUM = auto()
+    LEADER = auto()
+    AUTOSCALER = auto()
+    SCALED_OBJECT = auto()
+    OPEN_COUNT = auto()
+    """A field that nothing reads may set the number of pods."""
+    UNDECLARED_PORT = auto()
+    SIDECAR_PROBE = auto()
+    HOOK = auto()
+    """Each release deletes the workload."""
+    NEED_OF_REQUESTS = auto()
+    NEED_OF_PODS = auto()
+    """A probe or the start needs a Service or a quorum."""
+    PROGRAM = auto()
+    """Another scheduler, or the controller of a readiness gate."""
+
+
+class Stake(Flag):
+    """The answers that a fact can change."""
+
+    SERVICES = auto()
+    """Whether Services answer at all times."""
+    COUNTS = auto()
+    """How many pods there are, as a user's property may ask."""
+    DRAINS = auto()
+    OTHERS = auto()
+    ALL = SERVICES | COUNTS | DRAINS | OTHERS
+
+
+@frozen
+class Fact:
+    """One fact about a workload or a Service."""
+
+    kind: FactKind
+    about: Ref
+    assumed: str
+    """What a command assumes if it ignores the fact: the words after "is assumed to"."""
+    source: Source
+    stake: Stake = Stake.ALL
+    is_declared: bool = False
+    """Whether the user has stated it. Otherwise the fact or its effect is a guess."""
+    spare_pods: int = -1
+    """The number of pods that can stop before it matters; negative if it matters without any fault."""
