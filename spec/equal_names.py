@@ -14,6 +14,12 @@ F = TypeVar("F", bound=Callable[..., Any])
 _MARK = "ignores_names"
 
 
+class EqualIds(tuple[Any, ...]):
+    """A group in `System(alike=...)` that no built-in function tells apart, so that a search tests only the others."""
+
+    __slots__ = ()
+
+
 def ignores_names(function: F) -> F:
     """Declare that a function gives the renamed result for a state with renamed ids.
 

@@ -29,6 +29,7 @@ class Reduction(Enum):
     LATE_TERMINATION = "late termination", Basis.ARGUMENT
     POSTPONED_STEPS = "postponed steps", Basis.ARGUMENT
     SYMMETRY = "symmetry reduction", Basis.TEST
+    MODEL_SYMMETRY = "model symmetry", Basis.ARGUMENT
     DECLARED_SYMMETRY = "declared symmetry", Basis.PROMISE
     DEPLOYMENT_ORDER = "deployment order", Basis.ARGUMENT
     PLACEMENT_SYMMETRY = "placement symmetry", Basis.ARGUMENT

@@ -67,7 +67,8 @@ from clusterproof.models.kubernetes.setup.initial.deployed import (
     sampled_states,
 )
 from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
-from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_nodes, reducible_node_classes
+from clusterproof.models.kubernetes.setup.initial.equal_ids import alike_ids
+from clusterproof.models.kubernetes.setup.initial.equal_nodes import reducible_node_classes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import equal_pods
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -160,10 +161,11 @@ def cluster_system(
     further = budgets or {}
     constants = _adjusted_for_check(constants_of(applied, topology, scope, custom), applied, scope, properties)
     start = empty_cluster(constants)
+    kills_processes = scope.fault_budgets()["kill-process"].budget != 0
     common: dict[str, Any] = {
         "components": (*COMPONENTS, *components),
         "domains": domains_of(start),
-        "alike": {} if components else {NodeId: equal_nodes(constants)},
+        "alike": {} if components else alike_ids(constants, kills_processes=kills_processes),
         "timing": scope.timing,
         "last_in_proofs": LATE_TERMINATION,
         "limits": ClusterLimits(constants, applied, scope, limits),

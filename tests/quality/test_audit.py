@@ -37,6 +37,7 @@ from clusterproof.checker.search.engines.learned.orbits.symmetry_check import Sy
 from clusterproof.checker.search.engines.partial_order.proofs import Proofs
 from clusterproof.checker.search.replay.replay import step_text
 from clusterproof.checker.testing import replay
+from clusterproof.equal_names import EqualIds
 from clusterproof.models.kubernetes.setup.initial import deployed, groups
 from clusterproof.models.kubernetes.setup.initial.races import Races
 from clusterproof.models.kubernetes.state.names import NodeId
@@ -166,6 +167,12 @@ def symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
     return _unwatched(patch, alike={Runner: [(FIRST, SECOND)]})
 
 
+def model_symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
+    """A built-in action tells ids apart that its model calls equal."""
+    patch.setattr("clusterproof.equal_names.is_built_in", lambda _: True)
+    return System(Race(), components=[race], properties=[nobody_wins], alike={Runner: [EqualIds((FIRST, SECOND))]})
+
+
 def declared_symmetry(patch: pytest.MonkeyPatch) -> System[Any]:
     """A false promise goes unnoticed."""
     patch.setattr("clusterproof.checker.check.run.check_symmetry", lambda *_, **__: None)
@@ -246,6 +253,7 @@ PLANTED: dict[Reduction, tuple[Plant, dict[str, Any]]] = {
     Reduction.LATE_TERMINATION: (late_termination, {}),
     Reduction.POSTPONED_STEPS: (postponed_steps, {}),
     Reduction.SYMMETRY: (symmetry, LEARNED),
+    Reduction.MODEL_SYMMETRY: (model_symmetry, LEARNED),
     Reduction.DECLARED_SYMMETRY: (declared_symmetry, LEARNED),
     Reduction.SET_SPLITTING: (set_splitting, LEARNED),
     Reduction.DEPLOYMENT_ORDER: (deployment_order, {}),

@@ -42,6 +42,7 @@ def looks(name: str) -> dict[str, bool]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(symmetry_check, "is_declared_to_ignore_names", lambda _: False)
+        patch.setattr(symmetry_check, "is_equal_in_model", lambda *_: False)
         for compare in ("_failing", "_failing_relevant"):
             patch.setattr(symmetry_check.SymmetryCheck, compare, noting(getattr(symmetry_check.SymmetryCheck, compare)))
         compiled = Compiled(SYSTEMS[name]())

@@ -36,7 +36,7 @@ MANY_CALLS = 2_000
 PROOF_STATES, PROOF_STATES_IF_NEAR = 150_000, 15_000_000
 """The bound on states for a proof with partial-order reduction, and the higher one while it is expected to end."""
 
-SHARE_OF_PROOFS = 0.5
+SHARE_OF_PROOFS = 0.9
 """The share of the time that these proofs may take. The rest is for the properties that they leave open."""
 
 LARGE_IF_LAST = 10_000

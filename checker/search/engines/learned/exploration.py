@@ -14,7 +14,7 @@ from clusterproof.checker.search.engines.learned.explored_graph import ExploredG
 from clusterproof.checker.search.engines.learned.family_findings import FamilyResults, share_findings
 from clusterproof.checker.search.engines.learned.full_states import TooManyStatesError
 from clusterproof.checker.search.engines.learned.graphs.quotient_liveness import UnreachedLoopError
-from clusterproof.checker.search.engines.learned.orbits.classes import Classes
+from clusterproof.checker.search.engines.learned.orbits.classes import Classes, is_equal_in_model
 from clusterproof.checker.search.engines.learned.search.breadth_first import LearnedSearch
 from clusterproof.checker.search.engines.learned.search.constraint import constraint_findings
 from clusterproof.checker.search.engines.learned.search.fingerprints import chance_missed
@@ -24,8 +24,10 @@ from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun, 
 from clusterproof.checker.search.shared.monitor import LIVENESS, Finding
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Cut
+from clusterproof.checker.search.symmetry.exchanged import may_depend_on_names
 from clusterproof.claims import Property
 from clusterproof.data_classes import frozen
+from clusterproof.equal_names import is_all_built_in
 from clusterproof.errors import SpecError
 from clusterproof.runtime.action_parts import IndivisibleError
 from clusterproof.runtime.compiled import Compiled
@@ -96,11 +98,14 @@ def _is_futile(search: LearnedSearch) -> bool:
     return search.options.find_ends and search.cut is not None
 
 
-def _reductions(search: LearnedSearch, classes: Classes | None) -> list[Reduction]:
-    """The reductions of a search that merges states by these ids."""
+def _reductions(search: LearnedSearch, classes: Classes | None, answer: EngineAnswer) -> list[Reduction]:
+    """The reductions behind an answer of a search that merges states by these ids."""
     merged = () if classes is None else classes.of
     declared = [Reduction.DECLARED_SYMMETRY for each in merged if each.declared]
     found = [Reduction.SYMMETRY for each in merged if not each.declared]
+    if found and all(is_equal_in_model(search.compiled, each) for each in merged):
+        is_tested = may_depend_on_names(search.compiled.system) or not is_all_built_in(answer.instance.prop)
+        found = [Reduction.MODEL_SYMMETRY, *(found if is_tested else ())]
     cached = [Reduction.STATEMENT_CACHE] if any(search.cuts.statements.calls().values()) else []
     return [Reduction.HASH_COMPACTION, *declared, *found, *cached]
 
@@ -113,7 +118,7 @@ def _run_of(
     ends = graph.ends(rows) if search.options.find_ends else None
     is_over = search.options.is_late or _is_futile(search)
     return attrs.evolve(
-        run_of("learned", search, (answer.using(*_reductions(search, classes)) for answer in found)),
+        run_of("learned", search, (answer.using(*_reductions(search, classes, answer)) for answer in found)),
         diagnostics=tuple(graph.diagnostics() if search.wants_graph and not is_over else ()),
         rows=rows,
         chance_missed=chance_missed(search.states, search.options.fingerprint_bits),

@@ -23,16 +23,18 @@ MIN_SMALL_POOL_SIZE = 4
 
 
 def equal_pods(scope: ClusterScope, *, also_small: bool = False) -> list[tuple[PodId, ...]]:
-    """The classes of equal pods: the pool of each Deployment or ReplicaSet, unless a user action names one of its pods.
+    """The classes of equal pods that are reduced; none if a property may know their names, see `cluster_system`."""
+    least = MIN_SMALL_POOL_SIZE if also_small else MIN_POOL_SIZE
+    return [pool for pool in unnamed_pools(scope) if len(pool) >= least and scope.once_for_equal_pods]
 
-    A reconcile function may refer to the names of pods, and so may properties, see `cluster_system`.
-    """
-    if scope.custom_objects or not scope.once_for_equal_pods:
+
+def unnamed_pools(scope: ClusterScope) -> list[tuple[PodId, ...]]:
+    """The pool of each Deployment or ReplicaSet, unless a user action names a pod, or a reconcile function may."""
+    if scope.custom_objects:
         return []
     pools = [*scope.pods_of_deployment.values(), *(r.pods for r in scope.replica_sets.values() if r.deployment is None)]
     named = {name for names in scope.user.targets.values() for name in names}
-    least = MIN_SMALL_POOL_SIZE if also_small else MIN_POOL_SIZE
-    return [pool for pool in pools if len(pool) >= least and named.isdisjoint(pool)]
+    return [pool for pool in pools if named.isdisjoint(pool)]
 
 
 @define(eq=False)

@@ -22,8 +22,9 @@ from clusterproof.checker.search.engines.learned.orbits.constants import texts_i
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.symmetry.declared import sampled_rows
 from clusterproof.checker.search.symmetry.id_types import id_types_in
-from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming, id_types_of_values
+from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming, id_types_of_values, is_one_of
 from clusterproof.data_classes import frozen
+from clusterproof.equal_names import EqualIds, is_all_built_in
 from clusterproof.errors import SpecError
 from clusterproof.runtime.compiled import Compiled
 
@@ -139,6 +140,15 @@ def find_classes(
     return Classes(of=tuple(kept), pools=pools)
 
 
+def is_equal_in_model(compiled: Compiled, candidate: IdClass) -> bool:
+    """Whether a built-in model says that its functions ignore these names, and no domain has only some of them."""
+    system, ids = compiled.system, set(candidate.ids)
+    if not any(isinstance(group, EqualIds) and ids.issubset(group) for group in system.alike.get(candidate.hint, ())):
+        return False
+    domains = (domain for hint, domain in system.domains.items() if is_one_of(hint, candidate.hint))
+    return all(ids.issubset(domain) or ids.isdisjoint(domain) for domain in domains)
+
+
 def used_new_pools(compiled: Compiled, classes: Classes) -> bool:
     """Whether actions have used pools that were unknown when the classes were found."""
     return not classes.pools.issuperset(compiled.evaluator.recorder.pools)
@@ -243,7 +253,7 @@ def _is_usable(compiled: Compiled, candidate: IdClass) -> bool:
     """Whether the state allows a class, whatever its functions do."""
     schema = compiled.schema
     try:
-        for exchange in candidate.exchanges():
+        for exchange in () if is_equal_in_model(compiled, candidate) else candidate.exchanges():
             if sorted(Renamer(compiled, exchange).moved) != list(range(len(schema.slots))):
                 return False  # exchanging two of them would lose a slot
     except SpecError:
@@ -264,11 +274,16 @@ def _is_usable(compiled: Compiled, candidate: IdClass) -> bool:
 
 def _seems_symmetric(memoized: Compiled, candidate: IdClass, rows: Sequence[str]) -> bool:
     """Whether no action distinguishes the ids in a sample of states."""
+    instances = list(memoized.instances)
+    if is_equal_in_model(memoized, candidate):
+        instances = [each for each in instances if each.action is not None and not is_all_built_in(each.action)]
+    if not instances:
+        return True
     rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
     shuffled = {tuple(rng.sample(candidate.ids, len(candidate.ids))) for _ in range(SHUFFLED)} - {candidate.ids}
     renamers = [Renamer(memoized, candidate.to(ids)) for ids in sorted(shuffled, key=str) or [candidate.ids[::-1]]]
     for row, renamer in zip(rows, cycle(renamers), strict=False):
-        for instance in memoized.instances:
+        for instance in instances:
             if compare_action(renamer, row, instance, memoized.evaluate_with(row, instance)) is None:
                 return False
     return True

@@ -34,20 +34,24 @@ class SampleRenamings:
     classes: Classes
     max_permutations: int
     """A class with more permutations is renamed only with a sample of them."""
-    of_class: list[tuple[IdClass, Renamer]] = field(init=False)
-    """Renamings of one class at a time."""
-    always: list[Renamer] = field(init=False)
-    """Rotations of all classes at once, for every evaluation."""
     _rotations: list[Renaming] = field(init=False)
 
     def __attrs_post_init__(self) -> None:
-        self.of_class = [
+        self._rotations = _joint_rotations(self.classes)
+
+    @cached_property
+    def of_class(self) -> list[tuple[IdClass, Renamer]]:
+        """Renamings of one class at a time."""
+        return [
             (each, Renamer(self.compiled, renaming))
             for each in self.classes.of
             for renaming in _renamings(each, self.max_permutations)
         ]
-        self._rotations = _joint_rotations(self.classes)
-        self.always = [Renamer(self.compiled, renaming) for renaming in self._rotations[:: self._every]]
+
+    @cached_property
+    def always(self) -> list[Renamer]:
+        """Rotations of all classes at once, for every evaluation."""
+        return [Renamer(self.compiled, renaming) for renaming in self._rotations[:: self._every]]
 
     @property
     def _every(self) -> int:

@@ -4,6 +4,7 @@ A function must commute with a renaming: with renamed arguments on the renamed r
 This is a test and no proof: it covers only the evaluated states, which are some of each orbit.
 
 If a function is declared to ignore names, only some of its evaluations are compared. Its tests compare all.
+A built-in function is not compared at all if its model says that all merged ids are equal.
 """
 
 from __future__ import annotations
@@ -15,7 +16,13 @@ from typing import Any, TypeVar
 
 from attrs import evolve, field
 
-from clusterproof.checker.search.engines.learned.orbits.classes import Classes, IdClass, SymmetryLost, name_of
+from clusterproof.checker.search.engines.learned.orbits.classes import (
+    Classes,
+    IdClass,
+    SymmetryLost,
+    is_equal_in_model,
+    name_of,
+)
 from clusterproof.checker.search.engines.learned.orbits.commuting import compare_action, compare_property
 from clusterproof.checker.search.engines.learned.orbits.constants import texts_in
 from clusterproof.checker.search.engines.learned.orbits.folded import Comparison
@@ -75,8 +82,10 @@ class SymmetryCheck:
     _pools: PoolUse = field(init=False)
     _cache: SharedCache = field(init=False, factory=SharedCache)
     _cached_until: int = field(init=False, default=0)
+    _are_equal_in_model: bool = field(init=False)
 
     def __attrs_post_init__(self) -> None:
+        self._are_equal_in_model = all(is_equal_in_model(self.compiled, each) for each in self.classes.of)
         self._samples = SampleRenamings(self.compiled, self.classes, self.max_renamings)
         self._relevant = RelevantRenamings(self.compiled, self.classes.of)
         self._pools = PoolUse(self.compiled, self.classes)
@@ -192,6 +201,8 @@ class SymmetryCheck:
 
     def _is_due(self, function: Function) -> bool:
         """Whether to compare this evaluation of a function."""
+        if self._are_equal_in_model and is_all_built_in(function):
+            return False
         before = self._evaluations[function]
         self._evaluations[function] += 1
         return before % _SAMPLE_EVERY == 0 or not is_declared_to_ignore_names(function)
