@@ -8,7 +8,7 @@ from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.drill.draining import drain_of
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drain
-from clusterproof.checker.drill.report.drain_data import EXIT_CODES, drain_answers, drain_json
+from clusterproof.checker.drill.report.drain_data import drain_answers, drain_exit_code, drain_json
 from clusterproof.checker.drill.report.drain_text import drain_text
 from clusterproof.checker.drill.report.json_report import FORMAT
 from clusterproof.checker.drill.report.notes import says
@@ -32,6 +32,8 @@ def refuse_conflicts(options: argparse.Namespace) -> None:
         raise UsageError("--save-dump saves what --live reads; add that, or leave it out")
     if options.save_dump == "-":
         raise UsageError("--save-dump -: write the name of a file")
+    if options.fail_on == "waits" and not options.drain:
+        raise UsageError("--fail-on waits is about a drain; add --drain NODE, or leave it out")
     for name in NOT_WITH_DRAIN if options.drain else ():
         if getattr(options, name):
             option = "--from" if name == "earlier" else f"--{dashed(name)}"
@@ -50,12 +52,13 @@ def drain_report(options: argparse.Namespace, request: Request) -> Report:
     stage("playing the drain")
     drain = drain_of(facts.choice.node, facts, Player(facts.cluster))
     remarks = (*request.warnings, *map(says, other_version.notes(facts)))
+    exit_code = drain_exit_code(drain, fails_on_waits=options.fail_on == "waits")
     terminal = Terminal.of(sys.stdout)
     return Report(
         command="drill",
         result=drain,
-        answers=[*drain_answers(drain)],
-        exit_code=EXIT_CODES[drain.verdict],
+        answers=[*drain_answers(drain, exit_code)],
+        exit_code=exit_code,
         text=drain_text(drain, terminal, verbose=options.verbose, context=options.context, remarks=remarks),
         data=lambda: {"format": FORMAT, "drain": drain_json(drain, options.context)},
         inputs=inputs_of(request),

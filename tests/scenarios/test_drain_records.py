@@ -328,7 +328,36 @@ def test_every_pod_has_a_record(tmp_path: Path, capsys: pytest.CaptureFixture[st
         ("etcd-n1", "skips", None),
     ]
     assert (drain["seconds"], drain["max_seconds"]) == (10, 70)
-    assert capsys.readouterr().out.endswith("\nkubectl drain n1 n2 --ignore-daemonsets --delete-emptydir-data\n")
+    assert capsys.readouterr().out.endswith(
+        "\nkubectl drain n1 n2 --ignore-daemonsets --delete-emptydir-data --timeout=12m\n"
+    )
+
+
+API = [workload("api")[0], pod("api-a", "n1"), pod("api-b", "n2"), budget("api", minAvailable=1)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("objects", "nodes", "awaited", "words"),
+    [
+        (web(), ["n1"], [], "n1: nothing goes down."),
+        ([*web("n1"), *API], ["n1"], ["web"], "n1 if a new pod of web becomes ready:"),
+        ([*web("n1"), *API], ["n1", "n2"], ["api", "web"], "if new pods of api and web become ready:"),
+    ],
+)
+def test_a_yes_says_what_it_waits_for(
+    tmp_path: Path, objects: list[Object], nodes: list[str], awaited: list[str], words: str
+) -> None:
+    """A pod counts even if it starts while kubectl waits for another, and only `--fail-on waits` fails for it."""
+    drained = [f"--drain={each}" for each in nodes]
+
+    usual, failing = (drill(tmp_path, [*NODES, *objects], *drained, e).data for e in ("--strict", "--fail-on=waits"))
+
+    assert (usual["exit_code"], failing["exit_code"]) == (0, 3 if awaited else 0)
+    assert usual["drain"] == failing["drain"]
+    assert usual["drain"]["verdict"] == "yes"
+    assert usual["drain"]["waits_for"] == [f"Deployment/{each}" for each in awaited]
+    assert words in usual["drain"]["text"]
 
 
 @pytest.mark.slow
@@ -362,6 +391,7 @@ def test_a_workload_that_cannot_be_read_is_an_error(tmp_path: Path, capsys: pyte
     [
         (["--drain=n1"], "needs the pods of a running cluster"),
         (["--drain=n1", "--healthy"], "--healthy does not go with --drain"),
+        (["--fail-on=waits"], "add --drain NODE"),
         (["--save-dump=cluster.json"], "saves what --live reads"),
     ],
 )

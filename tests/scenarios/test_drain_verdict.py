@@ -76,7 +76,10 @@ def test_an_accepted_outage_does_not_forbid_the_drain(ask: Ask) -> None:
 
     assert (
         code,
-        report.startswith("You can drain n1: only what you accept goes down. down Service/web is down for 10s"),
+        report.startswith(
+            "You can drain n1 if a new pod of web becomes ready: then only what you accept goes down. "
+            "down Service/web is down for 10s"
+        ),
     ) == (
         0,
         True,

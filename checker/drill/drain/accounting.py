@@ -14,6 +14,7 @@ from clusterproof.checker.drill.drain.snapshot import LivePod
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.plan.real_workloads import why_unready
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.wording import series
 
@@ -56,6 +57,14 @@ def record_of(run: Evictions, pod: LivePod) -> PodRecord:
         conditions=conditions_among((*factors, *job)),
         assumptions=tuple(each for each in doubts if each not in factors),
     )
+
+
+def awaited_workloads(run: Evictions) -> tuple[Ref, ...]:
+    """The workloads without whose new pods the drain never ends, or a Service is left without a pod."""
+    gone = {*run.turns, *run.attempts}
+    last_pods = {pod for pods in run.endpoints.values() if gone.issuperset(pods) for pod in pods}
+    replaced = (pod for pod, attempt in run.attempts.items() if not attempt.result.obstacle)
+    return tuple(sorted(run.awaited.union(pod.workload for pod in replaced if pod in last_pods)))
 
 
 def _makes_kubectl_wait(run: Evictions, budget: LiveBudget) -> bool:

@@ -1,6 +1,6 @@
 """PodDisruptionBudgets during a drain: their real status, changed by the pods that leave and arrive."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
@@ -70,10 +70,11 @@ class LiveBudget:
         near = self._cluster.pods.get(self.ref.namespace, ())
         return [each for each in near if matches(self._budget.selector, each.placed.labels)]
 
-    def view(self) -> BudgetView:
+    def view(self, without: Collection[LivePod] = ()) -> BudgetView:
         """What the API server reads of it now. A controller that cannot count the pods leaves the status as it is."""
         status = self._status
-        healthy = status.healthy if status.failure else sum(each.is_healthy for each in self.pods()) + self._unseen
+        counted = sum(each.is_healthy for each in self.pods() if each not in without)
+        healthy = status.healthy if status.failure else counted + self._unseen
         is_closed = bool(status.failure) or (status.allowed <= 0 and status.healthy > status.needed)
         return BudgetView(
             disruptions_allowed=0 if is_closed else disruptions_allowed(status.expected, healthy, status.needed),

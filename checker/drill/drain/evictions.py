@@ -61,6 +61,9 @@ class Evictions:
         """The unhealthy pods that were taken to become healthy while kubectl waited."""
         self.emptied: set[Ref] = set()
         """The Services that had no ready pod at some time."""
+        self.awaited: set[Ref] = set()
+        """The workloads without whose new pods a budget would have refused an eviction."""
+        self._replacements: set[LivePod] = set()
         self._unreplaced: list[LivePod] = []
         in_order = self.leaving[::-1] if is_reversed else [*self.leaving]
         in_order.sort(key=lambda each: (not each.is_healthy, each.ref not in first))
@@ -109,10 +112,18 @@ class Evictions:
                     self.refusals[pod] = refusal
                 else:
                     self.turns[pod] = turn
+                    self.awaited.update(each.workload for each in self._needed_replacements(pod))
                     self._remove(pod)
             waiting = [each for each in waiting if each not in self.turns]
             if not waiting or not (self._replace() or self._recover()):
                 return
+
+    def _needed_replacements(self, pod: LivePod) -> Iterator[LivePod]:
+        """The new pods on which an eviction rests. They may have started while kubectl waited for another budget."""
+        for budget in self.budgets[pod]:
+            view = budget.view(without=self._replacements)
+            if evict(pod.status.phase, pod.is_healthy, pod.status.is_terminating, [view]).outcome is Handling.REFUSE:
+                yield from (each for each in budget.pods() if each in self._replacements and each.is_healthy)
 
     def _remove(self, pod: LivePod) -> None:
         cluster = self.cluster
@@ -157,7 +168,9 @@ class Evictions:
         factors += new_pods.readiness(cluster, pod, new)
         obstacle = next(iter(obstacles_among(factors)), None)
         placed = attrs.evolve(new, node=place.node)
-        cluster.pods[new.namespace].append(attrs.evolve(pod, placed=placed, is_healthy=obstacle is None))
+        replacement = attrs.evolve(pod, placed=placed, is_healthy=obstacle is None)
+        cluster.pods[new.namespace].append(replacement)
+        self._replacements.add(replacement)
         result = Replacement(node=place.node, obstacle=obstacle, preempts=tuple(each.ref for each in place.victims))
         return Attempt(new, result, conditions_among(factors), place.victims)
 

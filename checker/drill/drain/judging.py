@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 import attrs
 
 from clusterproof.checker.drill.drain import unknowns
-from clusterproof.checker.drill.drain.accounting import outages_of, record_of
+from clusterproof.checker.drill.drain.accounting import awaited_workloads, outages_of, record_of
 from clusterproof.checker.drill.drain.admission import CORDON, admission
 from clusterproof.checker.drill.drain.evictions import Evictions
 from clusterproof.checker.drill.drain.factors import Condition, Factor, conditions_among, obstacles_among
@@ -38,6 +38,7 @@ def judge_drain(nodes: Sequence[str], snapshot: Callable[[], Snapshot], player: 
         errors={
             row.name: each.partly_seconds for row, each in simulated.rows if each.partly_seconds and not each.seconds
         },
+        waits_for=awaited_workloads(run),
         cordon=obstacles_among(factors),
         unknowns=conditions_among(factors),
         assumed_absent=unknowns.assumed_absent(cluster),

@@ -101,6 +101,8 @@ class Drain:
     outages: tuple[Outage, ...] = ()
     errors: Mapping[str, float] = Factory(dict)
     """The seconds for which some requests fail, for the Services that keep answering."""
+    waits_for: tuple[Ref, ...] = ()
+    """The workloads whose new pods must become ready. No dump proves that they will, but the verdict assumes it."""
     cordon: tuple[Factor, ...] = ()
     """Why the nodes cannot be cordoned."""
     unknowns: tuple[Factor, ...] = ()

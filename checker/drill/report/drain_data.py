@@ -23,6 +23,13 @@ EXIT_CODES = {
 }
 
 
+def drain_exit_code(drain: Drain, *, fails_on_waits: bool) -> int:
+    """That of the verdict. fails_on_waits: whether a yes that waits for a new pod counts as no answer."""
+    if drain.verdict is DrainVerdict.YES and drain.waits_for and fails_on_waits:
+        return NO_ANSWER
+    return EXIT_CODES[drain.verdict]
+
+
 def acceptable_answers(drain: Drain) -> dict[Factor | Outage, Answer]:
     """A finding for each outage, failed Job and condition, under the name that `--accept` takes."""
     found: dict[Factor | Outage, Answer] = {}
@@ -60,7 +67,7 @@ def _finding(rule: Rule, factor: Factor, text: str) -> Answer:
     )
 
 
-def drain_answers(drain: Drain) -> Iterator[Answer]:
+def drain_answers(drain: Drain, exit_code: int) -> Iterator[Answer]:
     """The answers for report files."""
     for hang in dict.fromkeys(drain.hangs):
         answer = _finding(drains.drain_blocked, hang.obstacle, hang_text(hang))
@@ -73,7 +80,7 @@ def drain_answers(drain: Drain) -> Iterator[Answer]:
         else:
             yield answer
     if drain.verdict is DrainVerdict.YES:
-        yield Answer(name="upgrade", state="holds", text=headline(drain))
+        yield Answer(name="upgrade", state="no answer" if exit_code else "holds", text=headline(drain))
 
 
 def drain_json(drain: Drain, context: str) -> dict[str, Any]:
@@ -87,6 +94,7 @@ def drain_json(drain: Drain, context: str) -> dict[str, Any]:
         "max_seconds": drain.max_seconds,
         "cordon_refused": [*map(_factor, drain.cordon)],
         "conditions": [_factor(each) | {"accepted": each in drain.accepted} for each in drain.conditions],
+        "waits_for": [*map(str, drain.waits_for)],
         "outages": [_outage(each) | {"accepted": each in drain.accepted} for each in drain.outages],
         "assumptions": assumptions_of(drain),
         "pods": [*map(_record, drain.pods)],

@@ -3,6 +3,7 @@
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from math import ceil
 
 from clusterproof.checker.drill.drain.factors import Factor, Obstacle
 from clusterproof.checker.drill.drain.records import Drain, DrainVerdict, Hang, Outage, PodRecord, Treatment
@@ -19,6 +20,8 @@ MAX_ITEMS = 6
 LABELS = {"hangs": "REFUTED", "down": "REFUTED", "fails": "REFUTED", "if": "UNDETERMINED", "note": "", "ok": "PROVED"}
 """In the order of the report, each with its colour."""
 COLUMN = 9
+SPARE_MINUTES = 5
+"""What the timeout allows each turn of evictions for delays that are not simulated, such as image pulls."""
 
 
 def drain_text(drain: Drain, terminal: Terminal, *, verbose: bool, context: str, remarks: Iterable[str] = ()) -> str:
@@ -46,7 +49,15 @@ def drain_text(drain: Drain, terminal: Terminal, *, verbose: bool, context: str,
 def drain_command(drain: Drain, context: str) -> str:
     """The command that the verdict is about."""
     kubectl = ["kubectl", "--context", context] if context else ["kubectl"]
-    return shlex.join([*kubectl, "drain", *drain.nodes, "--ignore-daemonsets", "--delete-emptydir-data"])
+    flags = "--ignore-daemonsets", "--delete-emptydir-data", f"--timeout={_timeout_minutes(drain)}m"
+    return shlex.join([*kubectl, "drain", *drain.nodes, *flags])
+
+
+def _timeout_minutes(drain: Drain) -> int:
+    """Without a timeout, kubectl waits for ever for a pod that does not start."""
+    seconds = drain.max_seconds or sum(each.stop_seconds for each in drain.pods)
+    turns = max([1, *(each.turn for each in drain.pods)])
+    return ceil(seconds / 60) + turns * SPARE_MINUTES
 
 
 def headline(drain: Drain) -> str:
@@ -61,7 +72,14 @@ def headline(drain: Drain) -> str:
             f"You can drain {nodes} if {_first_of([each for each in drain.conditions if each not in drain.accepted])}."
         )
     harm = "only what you accept goes down" if drain.outages or drain.failed_jobs else "nothing goes down"
+    if drain.waits_for:
+        return f"You can drain {nodes} if {_awaited_pods(drain)}: then {harm}."
     return f"You can drain {nodes}: {harm}."
+
+
+def _awaited_pods(drain: Drain) -> str:
+    names = some_names(each.qualified_name for each in drain.waits_for)
+    return f"a new pod of {names} becomes ready" if len(drain.waits_for) == 1 else f"new pods of {names} become ready"
 
 
 def _first_of(conditions: Sequence[Factor]) -> str:
@@ -96,6 +114,8 @@ def _items(drain: Drain, *, verbose: bool) -> Iterator[tuple[str, str]]:
     for (label, text), names in grouped(said).items():
         yield label, f"{series(names) if verbose else some_names(names)}: {text}."
     yield from (("if", f"{each}{_acceptance(drain, each)}.") for each in drain.unknowns)
+    if drain.waits_for and drain.verdict is DrainVerdict.YES_IF:  # the headline has room for one condition only
+        yield "note", f"The answer also assumes that {_awaited_pods(drain)}."
     if drain.errors and not drain.hangs:
         longest = max(drain.errors.values())
         length = "as long as the nodes are away" if longest == FOREVER else f"up to {duration(longest)}"
