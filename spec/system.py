@@ -88,6 +88,8 @@ class Diagnosis:
     """Sentences that say what went wrong."""
     change: tuple[str, ...] = ()
     """Sentences that say what the user can change. Each may be a `SuggestedChange`."""
+    about: tuple[object, ...] = field(default=(), eq=False)
+    """The ids of the objects that are held up, if it is about single ones. A picture writes it in their lanes."""
 
 
 def _no_diagnosis(*_: object) -> Diagnosis:

@@ -59,6 +59,11 @@ _WORKLOADS: tuple[Callable[[Cluster], Iterable[Diagnosis]], ...] = (
 )
 
 
+def workloads_held_up(c: Cluster) -> list[Diagnosis]:
+    """A diagnosis for everything that keeps a workload from having its pods."""
+    return [each for cause in _WORKLOADS for each in cause(c)]
+
+
 def diagnose(c: Cluster, broken: BrokenClaim) -> Diagnosis:
     """The causes of a false claim in this state, and the changes to the manifests; empty if no known cause fits."""
     found: list[Diagnosis] = []
@@ -75,7 +80,7 @@ def diagnose(c: Cluster, broken: BrokenClaim) -> Diagnosis:
     elif broken.property_name == "apply-keeps-min-replicas":
         found += replicas_beside_autoscaler(c, cast("AutoscalerId", broken.about[0]))
     elif not broken.property_name.startswith("no-"):
-        found += [each for cause in _WORKLOADS for each in cause(c)]
+        found += workloads_held_up(c)
         if not found and broken.property_name == "rollouts-meet-their-deadline":
             found += short_deadline(c, cast("DeploymentId", broken.about[0]))
     return joined(found)

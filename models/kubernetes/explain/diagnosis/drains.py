@@ -58,6 +58,7 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
         yield Diagnosis(
             happened=(f"kubectl drain {n} fails: {names} select {pods_text(c, pods)}, and a pod may have only one",),
             change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", fixes[b]) for b in others),
+            about=tuple(pods),
         )
 
 
@@ -78,4 +79,4 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
         target = owner.target(c, pods) if owner else None
         fix = one_at_a_time(target) if target else None
         text = advice(fix, of=name) or "let it allow an eviction"
-    return Diagnosis(happened=(happened,), change=(change(manifest.source, name, text),))
+    return Diagnosis(happened=(happened,), change=(change(manifest.source, name, text),), about=tuple(pods))

@@ -35,6 +35,7 @@ def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
             yield Diagnosis(
                 happened=(f"{series(pods)} {stay} Terminating while {n} is down, and is not replaced",),
                 change=(delete_node_advice(n),),
+                about=tuple(pods),
             )
 
 
@@ -48,6 +49,7 @@ def pods_that_never_leave(c: Cluster) -> Iterator[Diagnosis]:
             yield Diagnosis(
                 happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes permanently",),
                 change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(c, workload),),
+                about=(p,),
             )
 
 

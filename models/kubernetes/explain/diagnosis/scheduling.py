@@ -56,7 +56,7 @@ def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
             groups.setdefault((refusals_text(incoming.spec, reasons), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
-        yield Diagnosis(happened=(f"{pods_text(c, pods)} {fit} no node: {error}",), change=changes)
+        yield Diagnosis(happened=(f"{pods_text(c, pods)} {fit} no node: {error}",), change=changes, about=tuple(pods))
 
 
 def refusals_text(spec: PodSpec, reasons: Mapping[str, Refusal]) -> str:

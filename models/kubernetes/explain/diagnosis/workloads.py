@@ -150,7 +150,7 @@ def about_pod(c: Cluster, p: PodId, happened: str, *changes: str) -> Diagnosis:
     """What happens to a pod, with alternative changes to its workload if it has one. happened: without its subject."""
     workload, name = workload_of(c.scope, p, c.pods[p].owner), pods_text(c, [p])
     edits = tuple(map(workload.change, filter(None, changes))) if workload else ()
-    return Diagnosis(happened=(f"{'Pod/' * (name == p)}{name} {happened}",), change=edits)
+    return Diagnosis(happened=(f"{'Pod/' * (name == p)}{name} {happened}",), change=edits, about=(p,))
 
 
 def workload_of_job(name: str, job: JobScope) -> PodOwner:
