@@ -8,6 +8,7 @@ __all__ = [
     "CheckResult",
     "Cluster",
     "Fault",
+    "Finding",
     "Machine",
     "NodeId",
     "Pod",
@@ -25,6 +26,7 @@ __all__ = [
     "assert_fixed",
     "check",
     "check_system",
+    "drill",
     "explore",
     "explore_overlaps",
     "explore_system",
@@ -55,6 +57,7 @@ if TYPE_CHECKING:
         replay,
         system_from,
     )
+    from clusterproof.checker.testing.drills import Finding, drill
     from clusterproof.models.kubernetes.state import Cluster
     from clusterproof.models.kubernetes.state.names import NodeId, PodId
     from clusterproof.properties.own import Pod, WorkloadState, about
@@ -72,6 +75,7 @@ else:
         "checker.search.replay.replay": "ReplayError",
         "checker.state_machine": "to_state_machine",
         "checker.testing": "PropertyFailed SpecWarning assert_fixed check explore explore_overlaps replay system_from",
+        "checker.testing.drills": "Finding drill",
         "models.kubernetes.state": "Cluster",
         "models.kubernetes.state.names": "NodeId PodId",
         "properties.own": "Pod WorkloadState about",

@@ -6,11 +6,12 @@ Reading them is slow, and a seed would give other walks in a process that has lo
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from itertools import cycle, islice
 from typing import TypeVar
 
-from hypothesis import HealthCheck, Phase, Verbosity, given, settings
+from hypothesis import HealthCheck, Phase, Verbosity, currently_in_test_context, given, settings
 from hypothesis import seed as seeded
 from hypothesis import strategies as st
 
@@ -68,6 +69,10 @@ def drawn_configs(actions_of_scopes: Sequence[Sequence[str]], count: int, seed: 
 
 def drawn_examples(strategy: st.SearchStrategy[T], count: int, seed: int) -> list[T]:
     """Draw `count` examples of a strategy."""
+    return outside_given(lambda: _drawn_examples(strategy, count, seed))
+
+
+def _drawn_examples(strategy: st.SearchStrategy[T], count: int, seed: int) -> list[T]:
     drawn: list[T] = []
 
     @seeded(seed)
@@ -85,3 +90,11 @@ def drawn_examples(strategy: st.SearchStrategy[T], count: int, seed: int) -> lis
 
     example()
     return list(islice(cycle(drawn[1:]), count))  # the first example is the same for every seed
+
+
+def outside_given(run: Callable[[], T]) -> T:
+    """Call a function that defines and runs a `@given`. Hypothesis refuses that in the thread of another one."""
+    if not currently_in_test_context():
+        return run()
+    with ThreadPoolExecutor(1) as thread:
+        return thread.submit(run).result()

@@ -8,8 +8,11 @@ from __future__ import annotations
 
 import logging
 import re
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterator, Sequence
+from importlib.machinery import ModuleSpec, PathFinder
 from pathlib import Path
+from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -36,6 +39,25 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     group.addoption("--clusterproof-environment", metavar="NAME", default="", help="the environment of check files")
     group.addoption("--clusterproof-fetch", action="store_true", help="download remote charts and bases")
     group.addoption("--clusterproof-run-commands", action="store_true", help="run the commands in check files")
+
+
+class _PlainImports:
+    """Finds our modules before pytest does, which rewrites the assertions of a plugin's whole package.
+
+    That ignores the installed bytecode, and takes seconds. So does a module with PYTEST_DONT_REWRITE.
+    """
+
+    def find_spec(
+        self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
+    ) -> ModuleSpec | None:
+        return PathFinder.find_spec(fullname, path, target) if fullname.startswith("clusterproof.") else None
+
+
+def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+    """Import our modules as Python does, before any file of the user asks for them."""
+    finder = _PlainImports()
+    sys.meta_path.insert(0, finder)
+    early_config.add_cleanup(lambda: sys.meta_path.remove(finder) if finder in sys.meta_path else None)
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> CheckFile | None:

@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
-import os
+import traceback
 from collections.abc import Iterable
 from contextlib import chdir
-from typing import Any
+from types import EllipsisType
+from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
 from clusterproof.checker.inputs.targets.argument_types import FilePath
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.building import source_of
-from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed
+from clusterproof.checker.running.current_test import current_test
+from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
 from clusterproof.system import Bounds, System
+
+if TYPE_CHECKING:
+    from hypothesis.database import ExampleDatabase
 
 
 def check(
@@ -74,18 +79,18 @@ def explore(
     bounds: Bounds | None = None,
     profile: str = "",
     seed: int | None = None,
+    database: ExampleDatabase | EllipsisType | None = ...,
     out: FilePath = "",
 ) -> CheckResult:
     """Search a system at random, and fail if a counterexample is found. Passing proves nothing.
-
-    Counterexamples are saved in Hypothesis' example database, and tried first next time.
 
     Args:
         system: the system to search.
         properties: the names of the properties to check; default: all.
         bounds: seconds, states and depth; default: those of the profile.
-        profile: "dev", "ci" or "nightly"; default: "ci" if the environment variable CI is set, else "dev".
-        seed: the seed of all random choices.
+        profile: "dev", "ci" or "nightly"; default: "ci" if Hypothesis' settings derandomize, as in CI, else "dev".
+        seed: the seed of all random choices; default: that of --hypothesis-seed, else 0 for "ci", else a new one.
+        database: keeps counterexamples, to try them first next time; default: that of Hypothesis' settings.
         out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
 
     Raises:
@@ -93,13 +98,17 @@ def explore(
         SpecError: if the specification is wrong.
     """
     __tracebackhide__ = True
-    from hypothesis import settings
-
     from clusterproof.checker.explore import explore_system  # Hypothesis is slow to load
+    from clusterproof.checker.testing import conventions
 
     properties = _names(properties)
-    profile = profile or ("ci" if os.environ.get("CI") else "dev")
-    database = settings().database
+    profile = profile or conventions.default_profile()
+    seed = conventions.default_seed(profile) if seed is None else seed
+    notes = [row("seed", f"{seed}; explore(..., seed={seed}) repeats this search")]
+    database = conventions.default_database() if isinstance(database, EllipsisType) else database
+    if database is not None:
+        caller = traceback.extract_stack(limit=2)[0]
+        database = conventions.DatabaseOfTest(database, current_test().name or f"{caller.filename}::{caller.name}")
     if source := source_of(system):
         from clusterproof.checker.running import exploring, in_tests, one_search
 
@@ -107,19 +116,21 @@ def explore(
         result, subject = in_tests.explore_source(source, properties, search)
         is_complete = bool(result.traces) or not exploring.has_gaps(result)
         if is_complete and not result.traces and (untested := in_tests.named_but_untested(result, subject)):
-            raise PropertyFailed("\n".join(map(str, untested)))
-        return passed(result, subject, out, allow_undetermined=is_complete)
+            raise PropertyFailed("\n".join([*map(str, untested), *notes]))
+        return passed(result, subject, out, allow_undetermined=is_complete, notes=notes)
     result = explore_system(system, properties=properties, bounds=bounds, profile=profile, seed=seed, database=database)
-    return passed(result, None, out, allow_undetermined=True)
+    return passed(result, None, out, allow_undetermined=True, notes=notes)
 
 
-def explore_overlaps(system: System[Any], *, seconds: float | None = None, seed: int = 0, out: FilePath = "") -> None:
+def explore_overlaps(
+    system: System[Any], *, seconds: float | None = None, seed: int | None = None, out: FilePath = ""
+) -> None:
     """Fail for an outage that needs two events, as `explore --overlaps` does. Passing proves nothing.
 
     Args:
         system: a cluster from `system_from`, whose files are read again. Properties that it names are explored, too.
         seconds: the time limit for the overlaps, and again for the properties; default: 45.
-        seed: the seed of all random choices.
+        seed: the seed of all random choices; default: that of --hypothesis-seed, else 0.
         out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
 
     Raises:
@@ -128,7 +139,9 @@ def explore_overlaps(system: System[Any], *, seconds: float | None = None, seed:
     """
     __tracebackhide__ = True
     from clusterproof.checker.overlaps import in_tests, run  # loads the drill
+    from clusterproof.checker.testing.conventions import default_seed
 
+    seed = default_seed("ci") if seed is None else seed
     source = source_of(system)
     if source is None:
         raise UsageError("only a cluster has overlaps; pass the unchanged result of system_from(manifests=[...])")
@@ -136,7 +149,7 @@ def explore_overlaps(system: System[Any], *, seconds: float | None = None, seed:
     with chdir(source.directory):
         report = in_tests.report_for_tests(run.planned_overlaps(source.request), directory, seconds, seed)
     if report.exit_code:
-        raise PropertyFailed(f"\n{report.text}")
+        raise PropertyFailed(f"\n{report.text}{row('seed', str(seed))}")
     if source.request.properties:
         explore(system, bounds=Bounds(seconds=seconds), seed=seed, out=out)
 

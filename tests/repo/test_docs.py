@@ -246,6 +246,8 @@ def is_executed(block: Block) -> bool:
 @pytest.mark.slow
 def test_pages_do_what_they_say(checkout: Checkout, reader: Reader, page: str) -> None:
     """Every file, command and piece of Python on a page works, and prints what is shown."""
+    if page.startswith(f"{EXAMPLES}/chart/") and not shutil.which("helm"):
+        pytest.skip("needs helm on the PATH")
     if page.startswith(EXAMPLES):
         reader.copy((checkout.root / page).parent)
     elif page == "README.md":  # its reader is in a checkout

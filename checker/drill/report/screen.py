@@ -58,8 +58,9 @@ GENERAL_LIMITS = ("capacity", "certificates", "proxy", "memory-use", "disk-use")
 class Screen:
     """The default output. Each cause gets a line, and the first ones get a block while there is room."""
 
-    def __init__(self, result: DrillResult) -> None:
+    def __init__(self, result: DrillResult, hint: str = "Details: --explain NAME, -v") -> None:
         self._result = result
+        self._hint = hint
         self._entries = entries_of(result)
         self._has_outages = any(each.findings and not each.is_brief for each in self._entries)
         questions = [each for each in self._entries if each.diagnostic.level is Level.QUESTION]
@@ -132,7 +133,7 @@ class Screen:
         for text in self._context:
             lines = wrapped(text, terminal.width, 2 * limit)
             context += lines if len(context) + len(lines) <= MAX_CONTEXT_LINES * scale else []
-        ending = wrapped(f"{self._outcome} Details: --explain NAME, -v", terminal.width, limit)
+        ending = wrapped(f"{self._outcome} {self._hint}", terminal.width, limit)
         return [*sections, [*(terminal.paint(each, "dim") for each in context), *ending]]
 
     @cached_property

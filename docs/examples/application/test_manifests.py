@@ -1,8 +1,7 @@
 """Property tests of the manifests in k8s/."""
 
 from clusterproof import Bounds, Claims, always, claim
-from clusterproof.checker.testing import check, explore, system_from
-from clusterproof.properties.own import WorkloadState, about
+from clusterproof.testing import WorkloadState, about, check, explore, system_from
 
 
 def test_replicas_converge() -> None:
@@ -25,6 +24,6 @@ def test_quorum() -> None:
 
 def test_rollout() -> None:
     """No random run with a rollout and the default faults stops a Service."""
-    rollout = {"action": "rollout", "object_name": "deployment/web"}
+    rollout = {"rollout": "deployment/web"}
     system = system_from(manifests=["k8s/"], actions=[rollout], properties=["service-available"], beside=__file__)
     explore(system, bounds=Bounds(states=3000), seed=1)

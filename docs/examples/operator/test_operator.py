@@ -2,7 +2,7 @@
 
 from scenario import system
 
-from clusterproof.checker.testing import check
+from clusterproof.testing import check
 
 
 def test_operator():

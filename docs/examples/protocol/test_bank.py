@@ -3,7 +3,7 @@
 import pytest
 from bank import system
 
-from clusterproof.checker.testing import PropertyFailed, check, explore
+from clusterproof.testing import PropertyFailed, check, explore
 
 
 def test_transfers() -> None:

@@ -1,0 +1,61 @@
+"""Takes the seed and the database of a random search from Hypothesis, as a test with `@given` would."""
+
+from __future__ import annotations
+
+import os
+import secrets
+import zlib
+from collections.abc import Iterable
+
+from hypothesis import currently_in_test_context, settings
+from hypothesis.database import ExampleDatabase
+
+from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.running.current_test import current_test
+
+_SEED_OF_EXAMPLES = secrets.randbelow(2**32)
+"""Hypothesis runs a failing example again, and calls the test flaky if it then passes."""
+
+
+def default_profile() -> str:
+    """The profile of a test that names none.
+
+    Only this reads `derandomize`. Hypothesis sets it by itself in CI, which must not fix the seed of "nightly".
+    """
+    has_no_profile = settings.default is settings.get_profile("default")  # old versions load none for CI
+    return "ci" if settings().derandomize or (has_no_profile and os.environ.get("CI")) else "dev"
+
+
+def default_seed(profile: str) -> int:
+    """The seed of --hypothesis-seed, else that of the profile, else a new one."""
+    if (given := current_test().seed) is not None:
+        return int(given) % 2**32 if given.isdecimal() else zlib.crc32(ascii(given).encode())
+    if (fixed := profile_named(profile).seed) is not None:
+        return fixed
+    return _SEED_OF_EXAMPLES if currently_in_test_context() else secrets.randbelow(2**32)
+
+
+def default_database() -> ExampleDatabase | None:
+    """The database of Hypothesis' settings; None below `@given`, where no example may depend on an earlier one."""
+    return None if currently_in_test_context() else settings().database
+
+
+class DatabaseOfTest(ExampleDatabase):
+    """One test's part of a database. Tests of a flawed and a mended system would otherwise have the same keys."""
+
+    def __init__(self, shared: ExampleDatabase, test: str) -> None:
+        super().__init__()
+        self._shared = shared
+        self._prefix = f"{test!a}\0".encode()
+
+    def fetch(self, key: bytes) -> Iterable[bytes]:
+        """The test's entries, and those of the command line and of earlier releases."""
+        return sorted({*self._shared.fetch(self._prefix + key), *self._shared.fetch(key)})
+
+    def save(self, key: bytes, value: bytes) -> None:
+        """Store an entry for the test."""
+        self._shared.save(self._prefix + key, value)
+
+    def delete(self, key: bytes, value: bytes) -> None:
+        """Delete an entry, if it is the test's own."""
+        self._shared.delete(self._prefix + key, value)

@@ -1,0 +1,151 @@
+"""The drill as a test."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+import attrs
+
+from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.drill.outcomes.cluster_drill import with_scenes
+from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.report.html_report import drill_document
+from clusterproof.checker.drill.report.screen import Screen
+from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.run import DrillPlan
+from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.drill.traces import refuse_large, write_traces
+from clusterproof.checker.inputs.targets.argument_types import FilePath, ManifestsArgument
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.render.html.page import page
+from clusterproof.checker.reports.answers import Answer, all_findings
+from clusterproof.checker.reports.output import not_written
+from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.words import from_here
+from clusterproof.checker.running.building import InOneLine, request_from
+from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, folder_of_test, row
+from clusterproof.data_classes import frozen
+from clusterproof.system import System
+
+
+@frozen(kw_only=True)
+class Finding:
+    """An outage, an event that never ends, or an error that needs no event."""
+
+    event: str
+    """Such as "rollout"; empty if it needs no event."""
+    object_name: str
+    """The Service, the workload or the address, such as "Service/web"."""
+    code: str
+    """Its cause, as `clusterproof drill --explain CODE` takes it."""
+    text: str
+    seconds: float
+    """How long it lasts; `math.inf` if it does not end by itself."""
+    is_stuck: bool
+    """Whether the event does not end. An outage in the same event is another finding."""
+    is_accepted: bool
+    fix: str
+    """What to change. An outage has that only with `fixes=True`."""
+
+
+def drill(
+    manifests: ManifestsArgument,
+    *,
+    events: Iterable[str] = (),
+    accept: Iterable[str] = (),
+    settings: Mapping[str, object] | None = None,
+    needs: Mapping[str, Mapping[str, str | Sequence[str]]] | None = None,
+    namespace: str = "",
+    nodes: FilePath = "",
+    cluster: FilePath = "",
+    beside: FilePath = "",
+    fixes: bool = False,
+    allow_findings: bool = False,
+    out: FilePath = "",
+) -> list[Finding]:
+    """Simulate events as `clusterproof drill` does, and fail for each finding that is not accepted.
+
+        drill(Chart("charts/web", {"replicas": 2}), events=["rollout"], beside=__file__)
+
+    Args:
+        manifests, settings, needs, namespace, nodes, cluster, beside: as for `system_from`.
+        events: the only events, such as "rollout", "upgrade" and "worker-lost".
+        accept: the accepted outages, such as "worker-lost<=60s".
+        fixes: whether to search for the changes that help, which takes several times as long.
+        allow_findings: whether to return all findings instead of failing. A missing answer still fails.
+        out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
+
+    Returns:
+        The findings that are accepted or allowed.
+
+    Raises:
+        PropertyFailed: with the report. Also for a refused object, and for a named event that cannot happen.
+        UsageError: for wrong arguments or input, with one line.
+    """
+    __tracebackhide__ = True
+    if isinstance(manifests, System):
+        raise UsageError('a drill takes no system; pass the manifests, as in drill("k8s/", events=["rollout"])')
+    keys = {
+        "manifests": manifests or [],
+        "drill": {"events": events},
+        "accept": accept,
+        "settings": settings,
+        "needs": needs,
+        "namespace": namespace,
+        "nodes": nodes,
+        "cluster": cluster,
+    }
+    asked = request_from(keys, str(beside))
+    with InOneLine():
+        plan = planned_drill(expanded(asked))
+    result = plan.run(Runner(), has_fixes=fixes, is_brief=not fixes)
+    if result.is_interrupted:
+        raise KeyboardInterrupt
+    if (_without_findings(result) if allow_findings else result).exit_code:
+        hint = "" if fixes else "Pass fixes=True to search for the changes that help."
+        report = Screen(result, hint).text(Terminal(WIDTH))
+        raise PropertyFailed("\n".join(["", report, *_saved(plan, result, folder_of_test(out))]))
+    answered = {each.name for each in result.answers if each.state != "not checked"}
+    if idle := [name for name in plan.facts.choice.events if name not in answered]:
+        raise PropertyFailed(f"nothing was checked for {idle[0]}: the event cannot happen in this cluster")
+    return [_finding(each) for each in all_findings(result.answers)]
+
+
+def _without_findings(result: DrillResult) -> DrillResult:
+    """The result in which no finding decides the exit code, so that a missing answer does."""
+    return attrs.evolve(result, answers=[attrs.evolve(each, is_weakness=True) for each in result.answers])
+
+
+def _finding(answer: Answer) -> Finding:
+    return Finding(
+        event=answer.name if answer.event else "",
+        object_name=answer.about,
+        code=answer.code or answer.rule,
+        text=answer.text,
+        seconds=answer.seconds,
+        is_stuck=answer.is_stuck,
+        is_accepted=answer.state == "accepted",
+        fix=answer.change,
+    )
+
+
+def _saved(plan: DrillPlan, result: DrillResult, folder: Path) -> Iterator[str]:
+    """Write the page with the pictures, and the traces. Yields a line for each file, or why it is missing."""
+    rows = with_scenes(Player(plan.cluster), result.by_name, Runner())
+    document = drill_document(attrs.evolve(result, drilled=[*rows.values()]))
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        write_atomically(folder / "drill.html", page(document))
+        yield row("pictures", from_here(folder / "drill.html"))
+        refuse_large(plan.cluster)
+        yield from (row("trace", line) for line in write_traces(plan, result, Path(from_here(folder))))
+    except OSError as error:
+        yield row("files", not_written(error))
+    except UsageError:
+        yield row("trace", "none, because the cluster is too large")
+    except ReplayError as error:
+        yield row("trace", str(error))
