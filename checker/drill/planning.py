@@ -28,7 +28,7 @@ from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, w
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block, Doubt, blocks_in
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.facts.leaders import with_leaders
-from clusterproof.checker.inputs.clusters.facts.second_pods import ALL
+from clusterproof.checker.inputs.clusters.facts.second_pods import once_and_twice
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
@@ -37,7 +37,6 @@ from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknown
 from clusterproof.checker.inputs.targets.live import is_live
-from clusterproof.checker.inputs.targets.object_names import the_object
 from clusterproof.checker.inputs.targets.omissions import refusal, sentence, summary
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import is_cluster
@@ -49,7 +48,7 @@ from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
-from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import dashed
 
 EXAMPLE = "shop"
@@ -95,7 +94,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     check_annotations(manifests)
     written, traffic = manifests.written, traffic_of(request, inputs.applied[:1], default_on=True)
     backends = traffic.backends if traffic else ()
-    applications = with_addresses(_applications(request, inputs, choice), backends)
+    applications = with_addresses(_applications(request, inputs), backends)
     addresses = [address for each in applications for address in each.addresses]
     dependencies = drilled_dependencies(manifests, request, applications)
     blocks = blocks_in(manifests, backends, dependencies.edges)
@@ -221,11 +220,8 @@ def _with_default_cluster(request: Request) -> Request:
     return request
 
 
-def _applications(request: Request, inputs: Inputs, choice: DrillChoice) -> Sequence[Application]:
-    there = {full_name(each) for each in workloads_of(inputs.applied[0])}
-    once = [the_object("workload", name, there, request.place("drill", "once") or "--once") for name in choice.once]
-    where = request.place("drill", "twice") or "--twice"
-    twice = [name if name == ALL else the_object("workload", name, there, where) for name in choice.twice]
+def _applications(request: Request, inputs: Inputs) -> Sequence[Application]:
+    once, twice = once_and_twice(request, inputs.applied[0])
     described = request.nodes or request.cluster or "workers" in request.settings
     return applications(
         inputs.applied[0],

@@ -32,10 +32,12 @@ def trial_text(trial: Trial, property_name: str) -> str:
     these = "with the changed manifests"
     names = listed(trial.properties, MAX_NAMES)
     reason = f": {trial.reason}" if trial.reason else ""
-    others = f"whether it breaks {names} is not decided" if names else "no checked property breaks"
+    undecided = f"whether it breaks {names} is not decided" if names else ""
+    others = "; ".join(filter(None, (trial.reason, undecided)))
+    but = f", but {trial.reason}" if trial.reason else ""
     return {
-        Effect.PROVED: f"{these}, {property_name} is PROVED; {others}",
-        Effect.NOT_FOUND: f"{these}, random runs of the same events find no counterexample",
+        Effect.PROVED: f"{these}, {property_name} is PROVED; {others or 'no checked property breaks'}",
+        Effect.NOT_FOUND: f"{these}, random runs of the same events find no counterexample{but}",
         Effect.REFUTED: f"{these}, {names} is still REFUTED{reason}",
         Effect.HARM: f"{these}, {names} would be REFUTED, which does harm{reason}",
         Effect.UNDECIDED: f"{these}, {property_name} is not decided{reason}",

@@ -11,7 +11,7 @@ class Effect(Enum):
     """What the fixes did. The values are those of `--json`."""
 
     PROVED = "proved"
-    """The property is PROVED with them. Others may be undecided, but none is newly refuted."""
+    """The property is PROVED with them. Others may be undecided, but only an accepted outage is new."""
     NOT_FOUND = "not found again"
     """Random runs with the same events break nothing new, which is no proof."""
     REFUTED = "still refuted"
@@ -33,7 +33,7 @@ class Trial:
     properties: tuple[str, ...] = ()
     """The properties that are refuted with the changes. If none is, the others that stayed undecided."""
     reason: str = ""
-    """What happens in the new counterexample, or why there is no verdict."""
+    """What happens in the new counterexample, why there is no verdict, or which outage a cure costs."""
 
     @property
     def has_failed(self) -> bool:

@@ -177,10 +177,23 @@ def trial_of(
         trial = attrs.evolve(trial, untried=_sentences([*traces, *left]))
         further = combined(changes, _patches(left))
         if further == changes:
+            if trial.effect is Effect.HARM and any(fix.costs_an_outage for each in changes for fix in each.fixes):
+                return _with_accepted_outage(trial, first, result, wanted)
             break
         changes = further
     assert trial is not None
     return trial
+
+
+def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult, wanted: set[Key]) -> Trial:
+    """Judge a fix such as Recreate again, without the outage that it asks the user to accept."""
+    from clusterproof.models.kubernetes.explain.diagnosis.diagnose import OUTAGE_PROPERTIES
+
+    others = tuple(one for one in result.properties if one.key in wanted or one.name not in OUTAGE_PROPERTIES)
+    again, _ = _judged(first, attrs.evolve(result, properties=others), wanted, trial.changes)
+    if again.effect not in (Effect.PROVED, Effect.NOT_FOUND):
+        return trial
+    return attrs.evolve(again, reason=f"the outage that you accept refutes {' and '.join(trial.properties)}")
 
 
 def _judged(

@@ -46,8 +46,9 @@ from clusterproof.models.kubernetes.components import (
 )
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
 from clusterproof.models.kubernetes.explain.assumptions import assumptions
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.limits import ClusterLimits, ObjectLimit
-from clusterproof.models.kubernetes.explain.narration import NARRATION
+from clusterproof.models.kubernetes.explain.narration import narration_for
 from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts, build_scope
 from clusterproof.models.kubernetes.setup.constants.documents import deployed_order, document_count
@@ -148,6 +149,7 @@ def cluster_system(
     components: Sequence[Component] = (),
     budgets: Mapping[Action[...], Budget] | None = None,
     limits: Callable[[], Iterable[ObjectLimit]] = tuple,
+    targets: Targets = no_targets,
 ) -> tuple[System[Cluster], StableStates | None]:
     """The system to check, and how its initial states were found (None if it starts from apply).
 
@@ -157,6 +159,7 @@ def cluster_system(
     first_only: one placement is enough, and nothing is proved from there.
     custom, components, budgets: the parts that custom controllers add to the cluster.
     limits: finds further limits of proofs.
+    targets: what the fixes for counterexamples need to know.
     """
     further = budgets or {}
     constants = _adjusted_for_check(constants_of(applied, topology, scope, custom), applied, scope, properties)
@@ -169,7 +172,7 @@ def cluster_system(
         "timing": scope.timing,
         "last_in_proofs": LATE_TERMINATION,
         "limits": ClusterLimits(constants, applied, scope, limits),
-        "narration": NARRATION,
+        "narration": narration_for(targets),
         "name": name,
     }
     found: StableStates | None = None

@@ -8,17 +8,8 @@ import attrs
 from clusterproof.checker.drill.model.events import Kind
 from clusterproof.checker.drill.plan.invented import Invented, missing_claims
 from clusterproof.checker.inputs.clusters.facts.applications import Application
-from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
-from clusterproof.checker.inputs.clusters.facts.ports import is_side_port
-from clusterproof.checker.inputs.clusters.facts.quotas import wanted_pods
-from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice
-from clusterproof.checker.inputs.clusters.facts.storage import disk_users
-from clusterproof.checker.inputs.clusters.programs import application_containers
-from clusterproof.checker.inputs.clusters.selecting import selects
+from clusterproof.checker.inputs.clusters.facts.targets import target_of
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.operators import LEADER
-from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.explain.catalogue import (
     budgets,
     nodes,
@@ -31,8 +22,6 @@ from clusterproof.models.kubernetes.explain.catalogue import (
 )
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
-from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import template_of
 
 
 class Reach(Enum):
@@ -63,9 +52,7 @@ class FixRule:
 
     def fix_for(self, application: Application, workload: str) -> Fix | None:
         """The fix for the workload with a full name; None if there is nothing to change."""
-        if workload in application.open_counts and self.make in (replicas.more_pods, replicas.more_instances):
-            return None
-        target = _target(application, workload)
+        target = target_of(application, workload)
         fix = self.make(target)
         if fix and not fix.question and self.reach is not Reach.NONE:  # a trial lets all nodes mount a missing claim
             for claim in Invented(claims=missing_claims(application.manifests)).of(target.workload)[:1]:
@@ -106,38 +93,3 @@ FIX_RULES: Sequence[FixRule] = (
 )
 """Every kind of fix, the smallest first."""
 RULES_BY_NAME: Mapping[str, FixRule] = {rule.name: rule for rule in FIX_RULES}
-
-
-def _target(application: Application, name: str) -> Target:
-    """A workload with all that the plan knows or guesses about it."""
-    manifests, workloads, workload = application.manifests, application.workloads, application.workload(name)
-    written, namespace = application.written(workload), workload.metadata.namespace
-    services = {name_of(each): each for each in manifests.services if selects(each, workload)}
-    own_budgets = (each for each in manifests.pod_disruption_budgets if selects(each, workload))
-    ungated = (each for each in application.backends if each.service in services and each.gate == "no")
-    tight = [each for each in manifests.resource_quotas if "pods" in each.hard]
-    wanted = sum(wanted_pods(each, application.nodes) for each in workloads) if tight else 0
-    has_leader = any(application.failover(each) is not None for each in services.values())
-    for_clients = (each for each in services.values() if not all(map(is_side_port, each.ports)))
-    unmarked = (service_name(each) for each in for_clients if LEADER not in each.metadata.annotations)
-    return Target(
-        workload=workload,
-        written=written,
-        containers=application_containers(template_of(written).spec),
-        ports=sorted((port for each in services.values() for port in each.ports), key=is_side_port),
-        budgets=sorted(own_budgets, key=lambda budget: -sum(selects(budget, each) for each in workloads)),
-        budget_names=application.budget_names,
-        job_labels=[job.template.labels for job in manifests.jobs if job.metadata.namespace == namespace],
-        twice=may_run_twice(application, workload),
-        scaler=application.scalers.get(name),
-        maker=application.makers.get(name),
-        past_the_leader=[each for each in unmarked if has_leader and each not in application.makers],
-        recreated_by=recreated_by(workload),
-        shares_a_disk=any(len(users) > 1 and workload in users for users in disk_users(workloads, manifests)),
-        webhooks=manifests.webhook_configurations,
-        shares_its_namespace=namespace in application.shared_namespaces,
-        gate_labels=[each.gate_label for each in ungated if SENDERS[each.sender].readiness_gate == "by label"],
-        quotas=[q for q in application.as_written.resource_quotas if any(q.metadata == e.metadata for e in tight)],
-        refused_pods=wanted - min((each.hard["pods"] for each in tight), default=0),
-        memory_uses=application.memory_uses.get(name, {}),
-    )

@@ -107,7 +107,7 @@ _CODES = (
         cases={"rollout": "{name} has a RollingUpdate and a ReadWriteOnce volume"},
         explanation="A disk attaches to one node at a time. In a RollingUpdate, a new pod on another node waits for "
         "the disk, while the old pod waits for the new one.",
-        remedy="Use the strategy Recreate, keep the pods on one node, or use a ReadWriteMany volume.",
+        remedy="Use the strategy Recreate, or keep the pods on one node.",
         fixes=("no-surge",),
     ),
     Code(
@@ -233,7 +233,7 @@ _CODES = (
         summary="Replicas share the volume of one node",
         title="the replicas of {name} share a PVC that only one node can mount",
         explanation="All replicas have to run on the node with the volume, so they go down together.",
-        remedy="Give each replica its own volume, or use a ReadWriteMany volume. A spread would leave pods Pending.",
+        remedy="Give each replica its own volume. A spread would leave pods Pending.",
     ),
     Code(
         name="same-node",

@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from enum import Enum, auto
+from functools import partial
 
 import attrs
 
@@ -21,6 +22,7 @@ from clusterproof.checker.drill.simulate.obstacles import (
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
+from clusterproof.checker.inputs.clusters.facts.targets import target_among
 from clusterproof.checker.search.simulator.simulator import Taken
 from clusterproof.models.kubernetes.components import eviction_manager
 from clusterproof.models.kubernetes.components.endpoints import Availability
@@ -168,17 +170,22 @@ class RunOutcomes:
 
 def defects_of(world: World) -> dict[str, Defect]:
     """The defects in a deployed cluster, by subject."""
+    targets = partial(target_among, world.cluster.applications)
     if world.cluster.transition:  # only the pods count, because a new Service that misses them is part of the change
         lacking = workloads_lacking_pods(world.state, world.workload_of)
         subjects = (each for each in world.subjects.values() if not lacking.isdisjoint(each.workloads))
-        return {each.name: Defect(False, why_lacking(world.part(each.workloads))) for each in subjects}
+        return {each.name: Defect(False, why_lacking(world.part(each.workloads), targets)) for each in subjects}
     found = dict(world.cluster.defects)
     for name, subject in world.subjects.items():
         if subject.availability(world.state) is Availability.NONE_ANSWERED:
-            why = found[name].why if name in found else why_never_answered(world.part(subject.workloads), subject)
+            why = (
+                found[name].why
+                if name in found
+                else why_never_answered(world.part(subject.workloads), targets, subject)
+            )
             found[name] = Defect(True, _defect_with_premise(why, world, subject.workloads))
         elif name not in found and subject.running(world.state) < (subject.pods or 0):
-            why = why_lacking(world.part(subject.workloads))
+            why = why_lacking(world.part(subject.workloads), targets)
             found[name] = Defect(False, _defect_with_premise(why, world, subject.workloads))
     return found
 

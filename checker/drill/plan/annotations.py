@@ -3,13 +3,12 @@
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterproof.checker.inputs.clusters.facts import second_pods
 from clusterproof.checker.inputs.clusters.facts.dependencies import declarations
 from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import acceptance
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, PREFIX, QUORUM, QUORUM_GROUP
+from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, MAY_RUN_TWICE, PREFIX, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.backends import SENDER
 from clusterproof.models.kubernetes.setup.workloads import FIELDS
@@ -21,18 +20,18 @@ KINDS = {
     QUORUM_GROUP: ("StatefulSet",),
     FAILOVER: _WORKLOADS,
     LEADER: ("Service",),
-    second_pods.ANNOTATION: _WORKLOADS,
+    MAY_RUN_TWICE: _WORKLOADS,
     declarations.ANNOTATION: _WORKLOADS,
     SENDER: (),
     acceptance.ANNOTATION: (),
 }
 """The kinds on which each annotation is read; empty for any."""
-ALSO_OF_PODS = (second_pods.ANNOTATION, declarations.ANNOTATION)
+ALSO_OF_PODS = (MAY_RUN_TWICE, declarations.ANNOTATION)
 _YES_OR_NO = re.compile("true|false", re.IGNORECASE), '"true" or "false"'
 _VALUES = {
     QUORUM: (re.compile("majority|none|[0-9]{1,6}"), "majority, none, or a number of pods"),
     LEADER: _YES_OR_NO,
-    second_pods.ANNOTATION: _YES_OR_NO,
+    MAY_RUN_TWICE: _YES_OR_NO,
 }
 """The allowed values of each annotation, as a pattern and in words."""
 

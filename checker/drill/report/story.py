@@ -9,7 +9,7 @@ from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Clause, Line, Premise, Reason, Why
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
-from clusterproof.models.kubernetes.explain.diagnosis.starting import NOT_AS_ROOT, ON_ONE_NODE, SHARE, longer_start
+from clusterproof.models.kubernetes.explain.diagnosis.starting import NOT_AS_ROOT, OWN_VOLUMES, longer_start
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
 from clusterproof.system import Diagnosis
 
@@ -66,7 +66,7 @@ def _advice(reason: Reason) -> Iterator[str]:
     placed = partial(change, str(reason.source), "".join(map(str, reason.about[:1])))
     match reason.kind, reason.data:
         case Why.NOT_MOUNTED, _:
-            yield f"{ON_ONE_NODE}, or {SHARE}"
+            yield OWN_VOLUMES
         case Why.EXPIRED, _:
             yield _filled("renew the certificate in the Secret {0}", reason)
         case Why.OUTSIDE_LIMIT_RANGE, _:
@@ -75,8 +75,8 @@ def _advice(reason: Reason) -> Iterator[str]:
             yield placed(longer_start(probe, threshold))
         case Why.FORBIDDEN_ROOT, (container,):
             yield placed(NOT_AS_ROOT.format(container))
-        case Why.WRONG_SELECTOR, (_, labels):
-            yield placed(selector_advice(labels))
+        case Why.WRONG_SELECTOR, (selector, labels):
+            yield placed(selector_advice(selector, labels))
 
 
 def question_of(fix: ProposedFix) -> str:

@@ -8,6 +8,7 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import volumes
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
 from clusterproof.models.kubernetes.explain.diagnosis.admission import owners_lacking_pods, pods_refused
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import joined
@@ -90,9 +91,9 @@ def _not_mounted(c: Cluster) -> Iterator[Diagnosis]:
     return islice((Diagnosis(happened=(why,)) for p, pod in bound for why in volumes.why_not_mounted(c, p, pod)), 1)
 
 
-def why_lacking(c: Cluster) -> Reason:
+def why_lacking(c: Cluster, targets: Targets) -> Reason:
     """The reason why pods do not run before any event."""
-    found = joined([*pods_without_node(c), *pods_refused(c), *_not_mounted(c)])
+    found = joined([*pods_without_node(c, targets), *pods_refused(c, targets), *_not_mounted(c)])
     if not found.happened and (failing := _failing_now(c)):
         return failing
     return Reason(Why.NOT_MOUNTED if any(_not_mounted(c)) else Why.DIAGNOSED, quoted=found)
@@ -102,14 +103,14 @@ def _quoting(kind: Why, found: Iterable[Diagnosis]) -> Reason | None:
     return next((Reason(kind, quoted=each) for each in found), None)
 
 
-def why_never_answered(c: Cluster, subject: Subject) -> Reason:
+def why_never_answered(c: Cluster, targets: Targets, subject: Subject) -> Reason:
     """The reason why a subject does not work before any event."""
-    found = [*pods_refused(c), *pods_without_node(c), *pods_without_keys(c), *pods_never_ready(c)]
+    found = [*pods_refused(c, targets), *pods_without_node(c, targets), *pods_without_keys(c), *pods_never_ready(c)]
     if not found and (failing := _failing_now(c)):
         return failing
     if subject.services and not found:
         found = list(address_unreachable(c, AddressId(subject.name)))
     if subject.takes_requests and not found:
         name = subject.services[0] if subject.services else subject.name
-        found = list(service_unanswered(c, ServiceId(name.removeprefix("Service/")), ()))
-    return Reason(Why.DIAGNOSED, quoted=joined(found or [*pods_never_started(c)]))
+        found = list(service_unanswered(c, targets, ServiceId(name.removeprefix("Service/")), ()))
+    return Reason(Why.DIAGNOSED, quoted=joined(found or [*pods_never_started(c, targets)]))

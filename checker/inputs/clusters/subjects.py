@@ -12,6 +12,8 @@ from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, sc
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
 from clusterproof.checker.inputs.clusters.facts.proofs import limits_of_check, with_ignored_facts
+from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
+from clusterproof.checker.inputs.clusters.facts.targets import targets_of_check
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
     file_warnings,
@@ -80,6 +82,7 @@ def _changed_subject(
 
 def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparation) -> Subject:
     properties, inputs = chosen_properties(request), with_dependencies(inputs, request)
+    inputs = attrs.evolve(inputs, applied=tuple(map(with_minimum_of_keda, inputs.applied)))
     if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
         instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
         raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")
@@ -213,6 +216,7 @@ class _Cluster:
             keep_going=preparation.keep_going,
             remember=begin,
             name=self.title,
+            targets=targets_of_check(self.whole, self.request),
             limits=partial(limits_of_check, self.whole, self.request, self.scope, names_in(self.inputs.applied)),
         )
         system = attrs.evolve(system, assumptions=(*system.assumptions, *self.inputs.assumed))

@@ -16,6 +16,8 @@ QUORUM_GROUP = "clusterproof/quorum-group"
 """The annotation that joins StatefulSets of a namespace: the pods of those with a quorum all vote together."""
 LEADER = "clusterproof/leader"
 """The annotation of a Service that leads only to the leader of the pods that it selects."""
+MAY_RUN_TWICE = "clusterproof/may-run-twice"
+"""The annotation that says whether a fix may give a workload a second pod."""
 FAILOVER = "clusterproof/failover"
 """The annotation that says how long it takes the pods of a workload to replace a lost leader."""
 

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
+
+import attrs
 
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import (
@@ -17,6 +20,7 @@ from clusterproof.models.kubernetes.components import (
 )
 from clusterproof.models.kubernetes.components.statefulset_controller import pods_of
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.changed_fields import tidy
 from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import diagnose
@@ -180,4 +184,9 @@ def _ended_drains(c: Cluster) -> list[str]:
 
 
 NARRATION = Narration(describe=describe, tidy=tidy, explain=explain, diagnose=diagnose)
-"""The narration of every cluster."""
+"""The narration of a cluster, without the fixes of the catalogue."""
+
+
+def narration_for(targets: Targets) -> Narration:
+    """The narration with those fixes."""
+    return attrs.evolve(NARRATION, diagnose=partial(diagnose, targets=targets))

@@ -13,6 +13,7 @@ from support.kubernetes import builder
 from support.kubernetes.builder import as_yaml, block, flow, with_metadata
 
 from clusterproof import Action, Map, Property, System, Table, evolve
+from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE
@@ -297,7 +298,9 @@ def small_system(
     parts = [part for p in properties for part in (CATALOGUE[p] if isinstance(p, str) else (p,))]
     nodes = topology(workers, pods=pods, mapped=mapped, version=version, control_planes=control_planes)
     nodes = attrs.evolve(nodes, default_storage=tuple(storage))
-    system, found = cluster_system(applied, nodes, scope, properties=parts, remember=remember)
+    system, found = cluster_system(
+        applied, nodes, scope, properties=parts, remember=remember, targets=CheckedTargets(applied, nodes.nodes)
+    )
     assert found is None or found.complete
     return system
 

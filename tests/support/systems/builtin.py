@@ -9,6 +9,7 @@ import attrs
 
 from clusterproof import Bounds, Property, System
 from clusterproof.checker.check import check_system
+from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.memo import remember
@@ -55,7 +56,15 @@ def example(
     if not services:
         applied = [attrs.evolve(manifests, services=()) for manifests in applied]
     topology = load_topology(builtin.path("hello-server") / "cluster.yaml")
-    return cluster_system(applied, topology, scope, properties=parts, name=name, remember=remember)[0]
+    return cluster_system(
+        applied,
+        topology,
+        scope,
+        properties=parts,
+        name=name,
+        remember=remember,
+        targets=CheckedTargets(applied, topology.nodes),
+    )[0]
 
 
 def check(system: System[Cluster], seconds: float = 600) -> CheckResult:

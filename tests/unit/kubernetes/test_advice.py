@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 from attrs import field, frozen
 from support.kubernetes.clusters import (
-    CLAIMED,
     CPU,
     USED,
     WORKER,
@@ -22,7 +21,6 @@ from support.kubernetes.clusters import (
     quota,
     service,
     small_system,
-    stateful_set,
     webhook,
 )
 
@@ -60,7 +58,6 @@ START_FIRST = (
     "can you confirm that old and new pods may run side by side? If so, start the new pod first " + ROLLING % (1, 0)
 )
 STOP_FIRST = "stop the old pod first " + ROLLING % (0, 1)
-SHARE = "use a volume with accessModes: [ReadWriteMany]"
 NAME_TAINTS = "you can name the taints that the pods need?", "(spec.template.spec.tolerations: [])"
 
 SPREAD = (
@@ -74,21 +71,13 @@ APART = (
     "[{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}}]}}"
 )
 
-SHARED = claim(modes="ReadWriteMany")
 RECREATE = "{type: Recreate}"
 IN_PLACE = "{rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}"
 NOT_HERE = "{key: kubernetes.io/metadata.name, operator: NotIn, values: [default]}"
 PORT = "ports: [{containerPort: 8080}]"
 PROXY = "containers: [{name: main, image: m}, {name: proxy, image: p, ports: [{containerPort: 15090}]}]"
-ONE_POD = service().replace("app: web", "app: db")
 
 ADVICE = {
-    "a Service of one pod of a StatefulSet": Advice(
-        (stateful_set(2), service().replace("app: web", "app: db, statefulset.kubernetes.io/pod-name: db-0")),
-        "remove statefulset.kubernetes.io/pod-name from spec.selector, or accept this if clients can use another pod",
-        (stateful_set(2), ONE_POD),
-        CRASH,
-    ),
     "one pod that crashes": Advice(
         (deployment(1), service()),
         (TWICE, TWO_PODS),
@@ -114,9 +103,9 @@ ADVICE = {
         ROLLOUT,
     ),
     "a rollout that stops the old pod first": Advice(
-        (deployment(1, strategy=RECREATE, container=PROBE), service()),
+        (deployment(2, strategy=RECREATE, container=PROBE), service()),
         START_FIRST,
-        (deployment(1, strategy="{type: RollingUpdate}", container=PROBE), service()),
+        (deployment(2, strategy="{type: RollingUpdate}", container=PROBE), service()),
         ROLLOUT,
     ),
     "a rollout that never starts a pod too many": Advice(
@@ -125,23 +114,11 @@ ADVICE = {
         (deployment(1, strategy="{rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}", container=PROBE), service()),
         ROLLOUT,
     ),
-    "a rollout with a volume for one pod at a time": Advice(
-        (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE), service()),
-        (START_FIRST, SHARE),
-        (SHARED, deployment(strategy="{type: RollingUpdate}", spec=USED, container=PROBE), service()),
-        ROLLOUT,
-    ),
     "a volume that the new pod cannot have": Advice(
         (claim(), deployment(strategy="{}", spec=USED, container=PROBE)),
         "stop the old pod first (spec.strategy: {type: Recreate, rollingUpdate: null})",
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE)),
         {**ROLLOUT, "workers": 2},
-    ),
-    "a rollout of a single pod with its own volume": Advice(
-        (stateful_set(1, spec=CLAIMED), ONE_POD),
-        ("its pods copy their data to each other", TWO_PODS, ADD_PROBE),
-        (stateful_set(2, spec=CLAIMED).replace("image: 'db:1'", f"image: 'db:1', {PROBE}"), ONE_POD),
-        {"rollouts": 1, "actions": {"rollout-stateful-set": 1}},
     ),
     "a drain that takes the only pod": Advice(
         (deployment(1, container=PROBE), service()),
@@ -154,12 +131,6 @@ ADVICE = {
         "(spec: {minAvailable: null, maxUnavailable: 1})",
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
-    ),
-    "a lost worker with the volume": Advice(
-        (claim(), deployment(strategy=RECREATE, spec=USED), service()),
-        (TWO_PODS, SPREAD, SHARE),
-        (SHARED, deployment(2, strategy=RECREATE, spec=f"{USED}, {SPREAD}"), service()),
-        LOST,
     ),
     "a quota for fewer pods": Advice(
         (quota("pods: 1"), deployment(2)),
@@ -179,8 +150,7 @@ ADVICE = {
     ),
     "a webhook that refuses its own pods": Advice(
         (webhook(), deployment(), service()),
-        "set failurePolicy: Ignore, or add {key: kubernetes.io/metadata.name, operator: NotIn, values: [default]} "
-        "to namespaceSelector.matchExpressions",
+        ("leave its own namespace out of the webhook", NOT_HERE),
         (webhook(f"namespaceSelector: {{matchExpressions: [{NOT_HERE}]}}"), deployment(), service()),
         {**LOST, "properties": ["replicas-converge"]},
     ),

@@ -11,6 +11,7 @@ from support.kubernetes.clusters import (
     deployment,
     disruption_budget,
     job,
+    manifests,
     quota,
     running_cluster,
     service,
@@ -20,8 +21,10 @@ from support.kubernetes.clusters import (
 
 from clusterproof import System
 from clusterproof.checker.check import check_system
+from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets
 from clusterproof.checker.results.trace import Why
 from clusterproof.models.kubernetes.components import deployment_controller, kubectl
+from clusterproof.models.kubernetes.explain.catalogue.target import no_targets
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.state.names import ServiceId
 
@@ -31,6 +34,11 @@ APART = """affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExe
 
 MANY_DOMAINS = """topologySpreadConstraints: [{maxSkew: 1, minDomains: 4, topologyKey: kubernetes.io/hostname,
  whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}}]"""
+
+
+def targets_of(*documents: str) -> CheckedTargets:
+    """Return what fixes know about some objects."""
+    return CheckedTargets([manifests(*documents)], ())
 
 
 def why(system: System[Any]) -> Why:
@@ -64,7 +72,7 @@ def test_a_rollout_is_told_what_is_missing() -> None:
     at_once = deployment(2, strategy="{rollingUpdate: {maxUnavailable: 2}}", container=probe)
     c = running_cluster(at_once, service(), rollouts=1, actions={"rollout": 0})
     c = after(after(c, kubectl.rollout, "web"), deployment_controller.create_new_replica_set, "web")
-    (found,) = service_unanswered(c, ServiceId("web"), ())
+    (found,) = service_unanswered(c, targets_of(at_once, service()), ServiceId("web"), ())
 
     assert found.change[0].endswith("rollingUpdate: {maxSurge: 1, maxUnavailable: 0}})")
 
@@ -128,7 +136,7 @@ def test_the_advice_against_a_drain_is_something_new(budget: list[str], advice: 
     """If a drain leaves no pod, the advice is a budget, or a better one."""
     probed = deployment(2, container="readinessProbe: {tcpSocket: {port: 80}}")
     c = after(running_cluster(probed, service(), *budget, drains=[WORKER]), kubectl.drain, WORKER)
-    (found,) = service_unanswered(c, ServiceId("web"), ())
+    (found,) = service_unanswered(c, targets_of(probed, service(), *budget), ServiceId("web"), ())
 
     assert advice in found.change[0]
 
@@ -193,7 +201,7 @@ def test_a_pod_with_a_name_of_its_own_that_tolerates_lost_nodes_waits_for_its_no
 def test_a_paused_deployment_gets_no_pods() -> None:
     """A Service without pods names the Deployment that is created paused."""
     c = running_cluster(deployment(more="paused: true"), service())
-    (found,) = service_unanswered(c, ServiceId("web"), ())
+    (found,) = service_unanswered(c, no_targets, ServiceId("web"), ())
 
     assert found.happened == ("Deployment/web has no pods, because it is created with spec.paused: true",)
     assert found.change[0].endswith("Deployment/web: remove spec.paused")

@@ -80,6 +80,6 @@ def test_the_real_programs_read_the_same(tmp_path: Path, command: str, style: St
 
 def test_yaml_in_a_sentence_has_quotes_too() -> None:
     """A proposed selector quotes the labels that look like numbers or booleans."""
-    proposed = selector_advice({"app": "web", "commit": "8765e43", "canary": "true"})
+    proposed = selector_advice({}, {"app": "web", "commit": "8765e43", "canary": "true"})
 
     assert proposed == 'set spec.selector to {app: web, commit: "8765e43", canary: "true"}'

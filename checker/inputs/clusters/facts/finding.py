@@ -73,8 +73,6 @@ def _sizes(manifests: api.Manifests) -> Iterator[Fact]:
             if any(selects(budget, each) and _keeps_all(budget, least) for budget in manifests.pod_disruption_budgets):
                 stake |= Stake.DRAINS
             yield Fact(kind, Ref.to(each), assumed, each.source, stake, is_declared=True, spare_pods=least - 1)
-        elif least > written and kind is FactKind.SCALED_OBJECT:  # the model's own autoscaler adds missing pods
-            yield Fact(kind, Ref.to(each), assumed, each.source)
     for name, field in open_counts(manifests).items():
         assumed = f"keep its number of pods, although {field.path} of {field.owner} may change it"
         yield Fact(FactKind.OPEN_COUNT, Ref.named(name), assumed, field.source, ~Stake.OTHERS)

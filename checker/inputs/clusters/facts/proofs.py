@@ -19,13 +19,13 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.check_scope import Scope
-from clusterproof.models.kubernetes.explain.diagnosis.diagnose import DRAIN_PROPERTIES, SERVICE_PROPERTIES
+from clusterproof.models.kubernetes.explain.diagnosis.diagnose import DRAIN_PROPERTIES, OUTAGE_PROPERTIES
 from clusterproof.models.kubernetes.explain.limits import ObjectLimit
 from clusterproof.properties.catalogue import CATALOGUE
 
 _STAKES = {
     **dict.fromkeys(CATALOGUE, Stake.OTHERS),
-    **dict.fromkeys((*SERVICE_PROPERTIES, "address-available"), Stake.SERVICES),
+    **dict.fromkeys(OUTAGE_PROPERTIES, Stake.SERVICES),
     **dict.fromkeys(DRAIN_PROPERTIES, Stake.DRAINS),
 }
 

@@ -4,6 +4,7 @@ Source: https://keda.sh/docs/latest/reference/scaledobject-spec/
 """
 
 from collections.abc import Iterator
+from typing import Any
 
 import attrs
 
@@ -12,9 +13,15 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
-from clusterproof.models.kubernetes.explain.catalogue.target import Scaler, scaler_of
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    full_name,
+    template_of,
+    with_each_workload,
+    workloads_of,
+)
 
 MAX_PODS = 100
 """The maxReplicaCount of a ScaledObject that names none."""
@@ -42,7 +49,7 @@ def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     for each in manifests.autoscalers:
         shrinks = id(each) not in idle and (each.behavior is None or each.behavior.down.select_policy != "Disabled")
         target = f"{each.target_kind}/{qualified(each.metadata.namespace, each.target_name)}"
-        found[target] = attrs.evolve(scaler_of(each), max_replicas=each.max_replicas if shrinks else each.min_replicas)
+        found[target] = attrs.evolve(_scaler_of(each), max_replicas=each.max_replicas if shrinks else each.min_replicas)
     for written in manifests.written:
         name = written.value("spec.scaleTargetRef.name")
         if written.kind == "ScaledObject" and isinstance(name, str):
@@ -68,8 +75,32 @@ def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     }
 
 
+def with_minimum_of_keda(manifests: api.Manifests) -> api.Manifests:
+    """Add the pods that ScaledObjects guarantee. The model has a controller only for HorizontalPodAutoscalers."""
+    least = {name: each.min_replicas for name, each in scalers(manifests).items() if each.kind == "ScaledObject"}
+
+    def sized(workload: Any) -> Any:
+        pods = least.get(full_name(workload))
+        return attrs.evolve(workload, replicas=pods) if pods and pods > workload.replicas else workload
+
+    return with_each_workload(manifests, sized)
+
+
 def _written_replicas(manifests: api.Manifests) -> dict[str, int]:
     """The replicas that manifests give. Those of a dump are left out, because the autoscaler has set them."""
     stored = {each.source for each in manifests.written if each.is_stored}
     scalable: tuple[api.Deployment | api.StatefulSet, ...] = (*manifests.deployments, *manifests.stateful_sets)
     return {full_name(each): each.replicas for each in scalable if each.replicas_given and each.source not in stored}
+
+
+def _scaler_of(autoscaler: HorizontalPodAutoscaler) -> Scaler:
+    """The limits of a HorizontalPodAutoscaler."""
+    return Scaler(
+        api_version="autoscaling/v2",
+        kind="HorizontalPodAutoscaler",
+        name=autoscaler.metadata.name,
+        field="minReplicas",
+        min_replicas=autoscaler.min_replicas,
+        max_replicas=autoscaler.max_replicas,
+        may_grow=autoscaler.max_replicas > 1,
+    )

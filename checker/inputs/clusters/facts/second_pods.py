@@ -6,16 +6,17 @@ from collections.abc import Iterator
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.storage import claims_of, disk_users
 from clusterproof.checker.inputs.clusters.programs import named, program_of
+from clusterproof.checker.inputs.targets.object_names import the_object
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.operators import MAY_RUN_TWICE
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.target import Evidence, Twice
 from clusterproof.models.kubernetes.manifests.data_stores import DATA_STORES, Voting, store_names
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.wording import listed
-
-ANNOTATION = "clusterproof/may-run-twice"
 
 ALL = "all"
 """The value of `--twice` for every workload that mounts no data and shows no other sign against a second pod."""
@@ -34,10 +35,22 @@ _PROXIES = re.compile(
 """Programs that pass requests on, and keep nothing between them."""
 
 
+def once_and_twice(request: Request, manifests: api.Manifests) -> tuple[list[str], list[str]]:
+    """The full names of the workloads for which the user forbids and allows a second pod. Raises UsageError."""
+    choice = request.drill or DrillChoice()
+    there = {full_name(each) for each in workloads_of(manifests)}
+    once = [the_object("workload", name, there, request.place("drill", "once") or "--once") for name in choice.once]
+    where = request.place("drill", "twice") or "--twice"
+    twice = [name if name == ALL else the_object("workload", name, there, where) for name in choice.twice]
+    return once, twice
+
+
 def may_run_twice(application: Application, workload: Workload) -> Evidence:
     """Only the user can allow a second pod. Otherwise it is a question, unless the manifest speaks against it."""
     written, name = application.written(workload), full_name(workload)
-    said = written.metadata.annotations.get(ANNOTATION, template_of(written).annotations.get(ANNOTATION, "")).lower()
+    said = written.metadata.annotations.get(
+        MAY_RUN_TWICE, template_of(written).annotations.get(MAY_RUN_TWICE, "")
+    ).lower()
     if name in application.only_once or said == "false":
         return Evidence(Twice.FORBIDDEN, "you said that it may run only once")
     if name in application.makers:

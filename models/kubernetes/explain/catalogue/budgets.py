@@ -70,7 +70,7 @@ def _changed_budget(target: Target, old: api.PodDisruptionBudget) -> Fix | None:
         what_to_do += ", with maxUnavailable instead of minAvailable"
     spec = spec if old.min_available is None else {"minAvailable": None, **spec}
     condition = "its only pod may stop during a drain" if replicas_of(target.workload) == 1 and not may_grow else ""
-    found = object_fix({**head_of_budget(old), "spec": spec})
+    found = attrs.evolve(object_fix({**head_of_budget(old), "spec": spec}), costs_an_outage=bool(condition))
     return found.saying(what_to_do, condition)
 
 

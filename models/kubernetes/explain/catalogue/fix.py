@@ -31,6 +31,8 @@ class Fix:
     what_to_do: str = ""
     condition: str = ""
     """A clause that follows "only if". The fix does harm unless it holds, so `--write-fixes` skips it."""
+    costs_an_outage: bool = False
+    """Whether its condition asks the user to accept an outage, which is then no harm for a trial."""
 
     @property
     def question(self) -> str:

@@ -15,7 +15,7 @@ def more_pods(target: Target) -> Fix | None:
     workload, twice = target.workload, target.twice
     if not isinstance(workload, api.Deployment | api.StatefulSet) or not 0 < workload.replicas < target.pods_needed:
         return None
-    if twice.is_against:
+    if twice.is_against or target.has_open_count:
         return None
     found, what_to_do = _scaled(target)
     if quotas := raised_quotas(target, added=target.pods_needed - workload.replicas):
@@ -44,7 +44,7 @@ def _scaled(target: Target) -> tuple[Fix, str]:
 def more_instances(target: Target) -> Fix | None:
     """Ask the operator for enough pods to lose one, if the table of kinds says that more pods are safe."""
     maker, workload = target.maker, target.workload
-    if maker is None or target.twice.answer is Twice.FORBIDDEN:
+    if maker is None or target.twice.answer is Twice.FORBIDDEN or target.has_open_count:
         return None
     if not isinstance(workload, api.Deployment | api.StatefulSet) or workload.replicas >= maker.safe_replicas:
         return None

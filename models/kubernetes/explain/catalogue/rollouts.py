@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import attrs
+
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload, spec_fix
 from clusterproof.models.kubernetes.explain.catalogue.readiness import add_readiness_probe
@@ -58,6 +60,7 @@ def stop_first(target: Target) -> Fix | None:
         return None  # another workload would keep the disk on its node, and the new pod might never start
     else:
         found = spec_fix(workload, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
+        found = attrs.evolve(found, costs_an_outage=True)
         condition = "it may be down in each rollout, and after a broken one until you roll back"
     return found and found.saying(what_to_do, condition)
 

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from enum import Enum, auto
-
-from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
-from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.setup.workloads import Workload
 
@@ -63,22 +60,9 @@ class Scaler:
     """The replicas in the manifest of the workload, which each release sets again; None if there are none."""
 
 
-def scaler_of(autoscaler: HorizontalPodAutoscaler) -> Scaler:
-    """The limits of a HorizontalPodAutoscaler."""
-    return Scaler(
-        api_version="autoscaling/v2",
-        kind="HorizontalPodAutoscaler",
-        name=autoscaler.metadata.name,
-        field="minReplicas",
-        min_replicas=autoscaler.min_replicas,
-        max_replicas=autoscaler.max_replicas,
-        may_grow=autoscaler.max_replicas > 1,
-    )
-
-
 @frozen(kw_only=True, eq=False)
 class Target:
-    """A workload with its surroundings. The defaults say that nothing more is known."""
+    """A workload with its surroundings. No field has a default, because a forgotten one makes advice harmful."""
 
     workload: Workload
     """It has the fixes that were applied before."""
@@ -86,34 +70,44 @@ class Target:
     """The same without them, and with the fields that make no difference to a simulation."""
     containers: Sequence[api.Container]
     """The containers of the application, without its sidecars."""
-    ports: Sequence[api.ServicePort] = ()
+    ports: Sequence[api.ServicePort]
     """The ports of its Services, those that clients use first."""
-    budgets: Sequence[api.PodDisruptionBudget] = ()
+    budgets: Sequence[api.PodDisruptionBudget]
     """The budgets that select its pods, the widest first."""
-    budget_names: Collection[str] = ()
+    budget_names: Collection[str]
     """The names of all budgets, with their namespaces."""
-    job_labels: Sequence[api.Labels] = ()
+    job_labels: Sequence[api.Labels]
     """The labels of the pods of the Jobs and CronJobs that these budgets, or its own selector, may select."""
-    pods_needed: int = 2
+    pods_needed: int
     """The number of pods of which one outlasts the faults."""
-    twice: Evidence = Evidence(Twice.UNKNOWN)
-    scaler: Scaler | None = None
-    maker: Maker | None = None
+    has_open_count: bool
+    """Whether something else may set its replicas, so that no fix can."""
+    twice: Evidence
+    scaler: Scaler | None
+    maker: Maker | None
     """The custom object from which an operator makes it."""
-    past_the_leader: Sequence[str] = ()
+    past_the_leader: Sequence[str]
     """The user's Services that select all its pods, although only one of them leads."""
-    recreated_by: str = ""
+    recreated_by: str
     """The annotation that makes each release delete it."""
-    shares_a_disk: bool = False
+    shares_a_disk: bool
     """Whether another workload uses a volume that only one node can have."""
-    webhooks: Sequence[WebhookConfiguration] = ()
+    webhooks: Sequence[WebhookConfiguration]
     """The webhooks that its application answers."""
-    shares_its_namespace: bool = True
-    gate_labels: Collection[str] = ()
+    shares_its_namespace: bool
+    gate_labels: Collection[str]
     """The labels of a Namespace for which a load balancer's controller would give its pods a readiness gate."""
-    quotas: Sequence[ResourceQuota] = ()
+    quotas: Sequence[ResourceQuota]
     """The quotas that may refuse its pods."""
-    refused_pods: int = 0
+    refused_pods: int
     """The number of pods that the tightest of them refuses; negative if it admits more."""
-    memory_uses: Mapping[str, int] = Factory(dict)
+    memory_uses: Mapping[str, int]
     """The most bytes that each container was seen to use."""
+
+
+Targets = Callable[[str], Target | None]
+"""Gives the target for the full name of a workload. Without one, a diagnosis proposes no fix of the catalogue."""
+
+
+def no_targets(_: str) -> None:
+    """The `Targets` of a caller that asks only what has happened."""

@@ -8,6 +8,7 @@ from clusterproof.models.kubernetes.api.traffic import EXCLUDE_NODE, INJECT_GATE
 from clusterproof.models.kubernetes.components.endpoints import is_answered
 from clusterproof.models.kubernetes.components.load_balancers import is_excluded
 from clusterproof.models.kubernetes.explain.catalogue.pauses import add_pause
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, workload_of
 from clusterproof.models.kubernetes.state import Cluster
@@ -16,13 +17,13 @@ from clusterproof.models.kubernetes.state.traffic import TargetState
 from clusterproof.system import Diagnosis
 
 
-def address_unanswered(c: Cluster, a: AddressId) -> Iterator[Diagnosis]:
+def address_unanswered(c: Cluster, targets: Targets, a: AddressId) -> Iterator[Diagnosis]:
     """A Service or a proxy on the way is down, or the sender has no pod to send to."""
     address = c.scope.traffic.addresses[a]
     down = [s for s in (*address.controllers, *address.services) if not is_answered(c, s)]
     for s in down:
         yield Diagnosis(happened=(f"Service/{s} does not answer",))
-        yield from service_unanswered(c, s, ())
+        yield from service_unanswered(c, targets, s, ())
     yield from address_unreachable(c, a)
     for g in (each.group for each in address.backends if each.group is not None and not down):
         group, states = c.scope.traffic.groups[g], {each.state for each in c.target_groups[g].targets.values()}

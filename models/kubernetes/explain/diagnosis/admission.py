@@ -16,13 +16,13 @@ from clusterproof.models.kubernetes.components import (
     webhooks,
 )
 from clusterproof.models.kubernetes.decisions.resource_quota import constraints, pod_compute_usage
-from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of
 from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
+from clusterproof.models.kubernetes.explain.catalogue.starts import leave_out_own_namespace
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, setting, workload_of
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
-from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.admission_state import Resource
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId, QuotaId
@@ -59,13 +59,13 @@ def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId,
             yield j, j, c.scope.jobs[j].pods, 1
 
 
-def pods_refused(c: Cluster) -> Iterator[Diagnosis]:
+def pods_refused(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
     """A diagnosis for every workload whose new pods are refused."""
     for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in _refusals(c)).items():
-        yield Diagnosis(happened=tuple(happened), change=tuple(dict.fromkeys(_changes(c, p, owner))))
+        yield Diagnosis(happened=tuple(happened), change=tuple(dict.fromkeys(_changes(c, targets, p, owner))))
 
 
-def _changes(c: Cluster, p: PodId, owner: OwnerId) -> Iterator[str]:
+def _changes(c: Cluster, targets: Targets, p: PodId, owner: OwnerId) -> Iterator[str]:
     """The fixes for each part of admission that refuses a pod."""
     spec, namespace = c.scope.template(p, owner).spec, c.scope.namespace(p, owner)
     workload = workload_of(c.scope, p, owner)
@@ -73,17 +73,20 @@ def _changes(c: Cluster, p: PodId, owner: OwnerId) -> Iterator[str]:
     if admission.forbidden(c, spec, namespace):
         yield of_pods("change these fields of the pods, or lower the level in the labels of the Namespace")
     for scope in webhooks.refusing(c, "CREATE", "Pod", namespace, admission.labels_of(c, p, owner)):
-        own = [scope.webhook.service[0]] if scope.webhook.service else []
-        others = yaml_line({"key": NAMESPACE_NAME_LABEL, "operator": "NotIn", "values": own})
-        text = f"set failurePolicy: Ignore, or add {others} to namespaceSelector.matchExpressions"
-        yield change(scope.source, f"webhook {scope.webhook.name}", text)
+        target = targets(workload.name) if workload else None
+        own = [each.name for one in target.webhooks for each in one.webhooks] if target else []
+        if target and scope.webhook.name in own and (exempted := leave_out_own_namespace(target)):
+            yield of_pods(advice(exempted))
+        else:
+            text = "keep its Service answering, or leave these pods out with its namespaceSelector or objectSelector"
+            yield change(scope.source, f"webhook {scope.webhook.name}", text)
     for q in quotas.of_namespace(c, namespace):
         manifest = c.scope.quotas[q].manifest
         if constraints(manifest.hard, spec):
             yield of_pods("write these into the containers, or give the namespace a LimitRange with defaults")
         elif c.quotas[q].observed and quotas.refusal(c, q, pod_compute_usage(spec)):
             yield change(manifest.source, f"ResourceQuota/{q}", _more_room(c, q))
-            if fix := advice(stopping_first(c, workload)):
+            if fix := advice(stopping_first(c, targets, workload)):
                 yield of_pods(setting(fix.field, f"or {fix}"))
 
 

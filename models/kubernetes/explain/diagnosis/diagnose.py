@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import cast
 
 from clusterproof.models.kubernetes.components import apiserver
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unanswered, pod_stops_early
 from clusterproof.models.kubernetes.explain.diagnosis.admission import pods_refused
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
@@ -31,6 +32,7 @@ from clusterproof.models.kubernetes.state.names import AddressId, AutoscalerId, 
 from clusterproof.system import BrokenClaim, Diagnosis
 
 SERVICE_PROPERTIES = frozenset({"entry-point-reachable", "service-available"})
+OUTAGE_PROPERTIES = SERVICE_PROPERTIES | {"address-available"}
 DRAIN_PROPERTIES = frozenset({"drain-terminates", "drain-is-not-blocked"})
 
 
@@ -41,46 +43,41 @@ def control_plane_down(c: Cluster) -> Iterator[Diagnosis]:
         yield Diagnosis(happened=(happened,), change=("bring the control plane back",))
 
 
-_WORKLOADS: tuple[Callable[[Cluster], Iterable[Diagnosis]], ...] = (
-    control_plane_down,
-    pods_without_node,
-    pods_put_on_lost_workers,
-    daemon_rollouts_blocked,
-    pods_never_started,
-    pods_refused,
-    pods_without_keys,
-    pods_never_ready,
-    pods_without_dependencies,
-    paused_deployments,
-    jobs_with_servers,
-    jobs_with_lost_pods,
-    pods_stuck_on_lost_workers,
-    pods_that_never_leave,
-)
+def workloads_held_up(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
+    """The reasons why workloads lack pods in a state."""
+    yield from control_plane_down(c)
+    yield from pods_without_node(c, targets)
+    yield from pods_put_on_lost_workers(c, targets)
+    yield from daemon_rollouts_blocked(c)
+    yield from pods_never_started(c, targets)
+    yield from pods_refused(c, targets)
+    yield from pods_without_keys(c)
+    yield from pods_never_ready(c)
+    yield from pods_without_dependencies(c)
+    yield from paused_deployments(c)
+    yield from jobs_with_servers(c)
+    yield from jobs_with_lost_pods(c)
+    yield from pods_stuck_on_lost_workers(c)
+    yield from pods_that_never_leave(c, targets)
 
 
-def workloads_held_up(c: Cluster) -> list[Diagnosis]:
-    """A diagnosis for everything that keeps a workload from having its pods."""
-    return [each for cause in _WORKLOADS for each in cause(c)]
-
-
-def diagnose(c: Cluster, broken: BrokenClaim) -> Diagnosis:
+def diagnose(c: Cluster, broken: BrokenClaim, targets: Targets = no_targets) -> Diagnosis:
     """The causes of a false claim in this state, and the changes to the manifests; empty if no known cause fits."""
     found: list[Diagnosis] = []
     if broken.property_name in SERVICE_PROPERTIES:
-        found += service_unanswered(c, cast("ServiceId", broken.about[0]), broken.about[1:])
+        found += service_unanswered(c, targets, cast("ServiceId", broken.about[0]), broken.about[1:])
     elif broken.property_name == "address-available":
-        found += address_unanswered(c, cast("AddressId", broken.about[0]))
+        found += address_unanswered(c, targets, cast("AddressId", broken.about[0]))
     elif broken.property_name == "pods-outlast-their-traffic":
         found += pod_stops_early(c, cast("TargetGroupId", broken.about[0]))
     elif broken.property_name in DRAIN_PROPERTIES:
-        found += drains_blocked(c)
+        found += drains_blocked(c, targets, joined([*workloads_held_up(c, targets)]))
     elif broken.property_name == "endpoints-eventually-right":
         found += wrong_references(c, cast("ServiceId", broken.about[0]), broken.about[1:])
     elif broken.property_name == "apply-keeps-min-replicas":
         found += replicas_beside_autoscaler(c, cast("AutoscalerId", broken.about[0]))
     elif not broken.property_name.startswith("no-"):
-        found += workloads_held_up(c)
+        found += workloads_held_up(c, targets)
         if not found and broken.property_name == "rollouts-meet-their-deadline":
             found += short_deadline(c, cast("DeploymentId", broken.about[0]))
     return joined(found)

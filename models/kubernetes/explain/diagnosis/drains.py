@@ -11,6 +11,8 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
 from clusterproof.models.kubernetes.explain.catalogue.budgets import deleting, head_of_budget, one_at_a_time
+from clusterproof.models.kubernetes.explain.catalogue.replicas import more_pods
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, pods_text, workload_of
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
@@ -19,8 +21,11 @@ from clusterproof.system import Diagnosis
 from clusterproof.wording import series
 
 
-def drains_blocked(c: Cluster) -> Iterator[Diagnosis]:
-    """A diagnosis for every budget that keeps pods on a node that is being drained."""
+def drains_blocked(c: Cluster, targets: Targets = no_targets, missing: Diagnosis | None = None) -> Iterator[Diagnosis]:
+    """A diagnosis for every budget that keeps pods on a node that is being drained.
+
+    missing: why pods are missing, for a budget that waits for them.
+    """
     for n, drain in c.drains.items():
         if drain is DrainState.REFUSED:
             there = (kubectl.missing_flag(c, p, pod) for p, pod in c.pods.items() if pod.node == n)
@@ -42,7 +47,7 @@ def drains_blocked(c: Cluster) -> Iterator[Diagnosis]:
             for b, budget in c.budgets.items():
                 pods = [p for p in waiting if b in budgets_of(c, p)]
                 if pods and not budget.disruptions_allowed:
-                    yield _blocked(c, n, pods, b)
+                    yield _blocked(c, targets, n, pods, b, missing)
 
 
 def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterator[Diagnosis]:
@@ -62,7 +67,9 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
         )
 
 
-def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagnosis:
+def _blocked(
+    c: Cluster, targets: Targets, n: NodeId, pods: Sequence[PodId], b: BudgetId, missing: Diagnosis | None
+) -> Diagnosis:
     budget, manifest = c.budgets[b], c.scope.budgets[b]
     name = f"PodDisruptionBudget/{b}"
     counts = f"healthy pods: {budget.current_healthy}, needed: {budget.desired_healthy}"
@@ -72,11 +79,13 @@ def _blocked(c: Cluster, n: NodeId, pods: Sequence[PodId], b: BudgetId) -> Diagn
         counts = f"it cannot count its pods, because it also selects those of {series(unscaled)}"
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({counts})"
     if budget.desired_healthy < budget.expected_pods:
+        if missing and missing.change and all(c.pods[p].ready for p in pods):
+            return Diagnosis(happened=(happened, *missing.happened), change=missing.change)
         words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
         text: str = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)
     else:
         owner = workload_of(c.scope, pods[0], c.pods[pods[0]].owner)
-        target = owner.target(c, pods) if owner else None
-        fix = one_at_a_time(target) if target else None
+        target = targets(owner.name) if owner else None
+        fix = (one_at_a_time(target) or more_pods(target)) if target else None
         text = advice(fix, of=name) or "let it allow an eviction"
     return Diagnosis(happened=(happened,), change=(change(manifest.source, name, text),), about=tuple(pods))

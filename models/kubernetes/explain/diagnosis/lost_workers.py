@@ -12,6 +12,7 @@ from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.nodes import leave_at_all, tolerates_lost_node
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     PodOwner,
     advice,
@@ -39,7 +40,7 @@ def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
             )
 
 
-def pods_that_never_leave(c: Cluster) -> Iterator[Diagnosis]:
+def pods_that_never_leave(c: Cluster, targets: Targets) -> Iterator[Diagnosis]:
     """A diagnosis for every pod that nobody deletes although its node is down."""
     for p, pod in c.pods.items():
         workload = workload_of(c.scope, p, pod.owner)
@@ -48,12 +49,12 @@ def pods_that_never_leave(c: Cluster) -> Iterator[Diagnosis]:
         if tolerates_lost_node(c.scope.template(p, pod.owner).spec):
             yield Diagnosis(
                 happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes permanently",),
-                change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(c, workload),),
+                change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(targets, workload),),
                 about=(p,),
             )
 
 
-def pods_put_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
+def pods_put_on_lost_workers(c: Cluster, targets: Targets) -> Iterator[Diagnosis]:
     """A diagnosis for every node that is down while new pods of a Deployment or ReplicaSet may be put on it.
 
     Each one waits there as long as it tolerates the node, usually five minutes, and the next one may do the same.
@@ -71,7 +72,7 @@ def pods_put_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
             new_pods = f"new pods of {workload.name} may be put on {pod.node}"
             yield Diagnosis(
                 happened=(f"{new_pods}, which is down, again and again, because they tolerate its taints",),
-                change=(_name_taints(c, workload),),
+                change=(_name_taints(targets, workload),),
             )
 
 
@@ -93,8 +94,8 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
             yield Diagnosis(happened=(happened,), change=(change(manifest.source, f"DaemonSet/{d}", text),))
 
 
-def _name_taints(c: Cluster, workload: PodOwner) -> str:
-    target = workload.target(c)
+def _name_taints(targets: Targets, workload: PodOwner) -> str:
+    target = targets(workload.name)
     otherwise = setting(f"{workload.pod_spec}.tolerations", "add tolerationSeconds for lost nodes in {field}")
     return workload.change(advice(leave_at_all(target) if target else None) or otherwise)
 

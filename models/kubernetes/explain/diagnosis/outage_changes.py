@@ -10,47 +10,49 @@ import attrs
 
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import DaemonSet, Deployment, NodeSpec, Pod, PodSpec, Service, StatefulSet
+from clusterproof.models.kubernetes.api.operators import MAY_RUN_TWICE
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.percent import max_unavailable
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.explain.catalogue import budgets, nodes, readiness, replicas, rollouts, spread
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_service
-from clusterproof.models.kubernetes.explain.catalogue.target import Target
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import ADD_WORKER
-from clusterproof.models.kubernetes.explain.diagnosis.starting import SHARE
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, edit, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, workload_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.sets import POD_NAME
 from clusterproof.models.kubernetes.setup.workloads import template_of
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
-from clusterproof.models.kubernetes.state.storage_scope import ClaimScope
 
 
-def changes_against_outages(c: Cluster, service: Service, pods: Sequence[PodId]) -> Iterator[str]:
+def changes_against_outages(c: Cluster, targets: Targets, service: Service, pods: Sequence[PodId]) -> Iterator[str]:
     """A line for each workload behind a Service of which no pod answers."""
     owners = {p: each for p in pods if p in c.pods and (each := workload_of(c.scope, p, c.pods[p].owner))}
     for own in grouped((each.name, p) for p, each in owners.items()).values():
         workload = owners[own[0]]
         if POD_NAME in (service.selector or {}) and (workload.replicas or 0) > 1:
-            text = f"remove {POD_NAME} from spec.selector, or accept this if clients can use another pod"
-            removed = edit(head_of_service(service), "spec.selector", {POD_NAME: None}, text)
-            yield change(service.source, str(Ref.to(service)), removed)
+            text = "accept this if clients can wait or use another pod, because it selects one pod by its name"
+            yield change(service.source, str(Ref.to(service)), text)
         else:
-            yield from _changes(c, service, workload, own)
+            yield from _changes(c, targets, workload, own)
 
 
-def _changes(c: Cluster, service: Service, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:
+def _changes(c: Cluster, targets: Targets, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:
     """The change against the faults that have hit the pods of a workload in this state."""
-    target = workload.target(c, own, service)
+    target = targets(workload.name)
     if target is None or isinstance(target.workload, Pod):
         yield from [workload.change("let a Deployment with two pods take its place")] if target else ()
     elif any(_is_on_lost_node(c, p) for p in own) and len(_workers(c)) < 2:
         yield ADD_WORKER
     elif fixes := [*filter(None, _fixes(c, target, own))]:
-        is_shared = isinstance(target.workload, Deployment) and any(each.one_node for each in _claims(c, own[0]))
-        yield workload.change(advice(*fixes), SHARE if is_shared else "")
+        yield workload.change(advice(*fixes))
+    elif workload.replicas == 1 and target.twice.is_against:
+        text = f"accept this, or set up a standby. A plain second pod may do harm, because {target.twice.reason}"
+        if target.twice.is_guess:
+            text += f'. If that guess is wrong, add the annotation {MAY_RUN_TWICE}: "true"'
+        yield workload.change(text)
 
 
 def _fixes(c: Cluster, target: Target, own: Sequence[PodId]) -> Iterator[Fix | None]:
@@ -67,8 +69,11 @@ def _fixes(c: Cluster, target: Target, own: Sequence[PodId]) -> Iterator[Fix | N
         yield rollouts.start_first(target)
     elif isinstance(manifest, Deployment | StatefulSet):
         needed = _pods_needed(c, spec, lost=lost, one_away=drained or not crashed)
-        yield replicas.more_pods(attrs.evolve(target, pods_needed=needed))
-        target = attrs.evolve(target, workload=attrs.evolve(manifest, replicas=max(manifest.replicas, needed)))
+        if more := replicas.more_pods(attrs.evolve(target, pods_needed=needed)):
+            yield more
+            target = attrs.evolve(target, workload=attrs.evolve(manifest, replicas=needed))
+        elif manifest.replicas == 1:
+            return  # nothing else keeps a single pod answering
     if lost:
         yield nodes.allow_more_nodes(target) if workers_for(c, spec) < 2 else None
         yield None if _keeps_apart(spec) else spread.over_workers(target)
@@ -98,10 +103,6 @@ def _pods_needed(c: Cluster, spec: PodSpec, *, lost: bool, one_away: bool) -> in
     """A replica count that leaves one pod answering if containers crash while a worker or a pod is lost."""
     workers = max(workers_for(c, spec), 2)
     return next(n for n in count(2) if n - (ceil(n / workers) if lost else one_away) > c.scope.container_crashes)
-
-
-def _claims(c: Cluster, p: PodId) -> list[ClaimScope]:
-    return [c.scope.claims[claim] for claim in c.scope.claims_of(p, c.pods[p].owner)]
 
 
 def on_one_lost_node(c: Cluster, pods: Sequence[PodId]) -> bool:

@@ -37,7 +37,13 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         labels = ", ".join(f"{key}={value}" for key, value in (service.selector or {}).items())
         yield Diagnosis(
             happened=(f"Service/{s} selects no pod: none has the labels {labels}",),
-            change=(change(service.source, f"Service/{s}", selector_advice(_labels_of_namesake(c, s), service)),),
+            change=(
+                change(
+                    service.source,
+                    f"Service/{s}",
+                    selector_advice(service.selector or {}, _labels_of_namesake(c, s), service),
+                ),
+            ),
         )
     there = (p for p in c.scope.pods_of_service[s] if p in c.pods and p in c.containers)
     pods = [p for p in there if not among or p in among]
@@ -49,17 +55,22 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         protocol = "" if port.protocol == "TCP" else f"/{port.protocol}"
         text = f"set targetPort of port {port.port} to {_suggested_ports(c, pods[0], port.protocol)}"
         text += ", or let spec.selector leave these pods out" if among else ""
+        if Target.REFUSES in found:  # containerPort is only informational, so the Service may be right
+            text = f"declare containerPort {port.target_port} if a container listens there; otherwise {text}"
         yield Diagnosis(
             happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {pods_text(c, pods)}, where {why}",),
             change=(change(service.source, f"Service/{s}", setting("spec.selector" if among else "spec.ports", text)),),
         )
 
 
-def selector_advice(labels: Labels, service: Service | None = None) -> str:
+def selector_advice(selector: Labels, labels: Labels, service: Service | None = None) -> str:
     """The advice for a Service's selector, with a patch if the Service is given.
 
     labels: the matchLabels of its workload; empty if they are unknown.
     """
+    if labels and labels.items() < selector.items():  # a wider selector might send writes to a standby
+        further = yaml_line({key: value for key, value in selector.items() if key not in labels})
+        return setting("spec.selector", f"correct {further} in {{field}}, or label the pods that are meant to answer")
     text = f"set {{field}} to {yaml_line(dict(labels))}" if labels else "write the labels of its pods in {field}"
     if service is None or not labels:
         return setting("spec.selector", text)

@@ -4,26 +4,33 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from clusterproof.models.kubernetes.api import Deployment
-from clusterproof.models.kubernetes.decisions.percent import max_surge
+from clusterproof.models.kubernetes.api import DaemonSet, Deployment
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, edit
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import Workload
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, PodId
 from clusterproof.system import Diagnosis
 
 
-def stopping_first(c: Cluster, workload: PodOwner | None) -> Fix | None:
-    """The fix for a rollout that waits for a surge pod, although it could stop one of several old pods first."""
-    target = workload.target(c) if workload else None
-    if target is None or not isinstance(written := target.workload, Deployment) or written.replicas < 2:
-        return None
-    surge = max_surge(written.strategy, written.replicas, written.max_surge, written.max_unavailable)
-    sets = c.scope.replica_sets_of(DeploymentId(name_of(written)))
-    wanted = sum(c.replica_sets[r].replicas or 0 for r in sets if r in c.replica_sets)
-    return stop_first(target) if surge and wanted > written.replicas else None
+def stopping_first(c: Cluster, targets: Targets, workload: PodOwner | None) -> Fix | None:
+    """The fix for a rollout that waits for a surge pod, although it could stop an old pod first."""
+    target = targets(workload.name) if workload and _surges(c, workload.manifest) else None
+    return stop_first(target) if target else None
+
+
+def _surges(c: Cluster, written: Workload | None) -> bool:
+    """Whether a rollout wants a new pod beside the old ones."""
+    if isinstance(written, DaemonSet):
+        by_node = c.scope.daemon_sets[DaemonSetId(name_of(written))].pods.values()
+        return any(sum(p in c.pods and not c.pods[p].deleting for p in own) > 1 for own in by_node)
+    if not isinstance(written, Deployment) or (d := DeploymentId(name_of(written))) not in c.deployments:
+        return False
+    wanted = sum(c.replica_sets[r].replicas or 0 for r in c.scope.replica_sets_of(d) if r in c.replica_sets)
+    return wanted > c.deployments[d].replicas
 
 
 def paused_deployments(c: Cluster, among: Collection[PodId] | None = None) -> Iterator[Diagnosis]:

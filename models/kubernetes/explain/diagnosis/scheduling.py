@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.models.kubernetes.api import LabelSelector, PodSpec
+from clusterproof.models.kubernetes.api import DaemonSet, LabelSelector, PodSpec
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.components import node_objects, scheduler
 from clusterproof.models.kubernetes.decisions.scheduler import explain, find_nodes_that_fit, fit_error
@@ -15,6 +15,8 @@ from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, pods_text, setting, workload_of
@@ -42,21 +44,31 @@ def refusals_of_nodes(c: Cluster, p: PodId, pod: Pod) -> Mapping[str, Refusal] |
     return reasons if len(reasons) == len(node_objects.existing_nodes(c)) else None
 
 
-def pods_without_node(c: Cluster) -> Iterator[Diagnosis]:
+def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
     """A diagnosis for the pods that no node accepts; those with the same reasons are combined."""
     groups: dict[tuple[str, tuple[str, ...]], list[PodId]] = {}
     for p, pod in c.pods.items():
         if (reasons := refusals_of_nodes(c, p, pod)) is not None:
             incoming, there = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
             workload = workload_of(c.scope, p, pod.owner)
-            changes = tuple(_changes(c, workload, list(reasons.values()), incoming, there))
-            fix = stopping_first(c, workload)
+            changes = tuple(_changes(targets, workload, list(reasons.values()), incoming, there))
+            fix = stopping_first(c, targets, workload)
             if workload and fix and _fits_instead(incoming, there, workload.selector):
-                changes = (workload.change(advice(fix)), ADD_NODES)
+                changes = _for_a_surge(workload, fix, changes)
             groups.setdefault((refusals_text(incoming.spec, reasons), changes), []).append(p)
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
         yield Diagnosis(happened=(f"{pods_text(c, pods)} {fit} no node: {error}",), change=changes, about=tuple(pods))
+
+
+def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...]) -> tuple[str, ...]:
+    """The changes for a new pod that would fit in the place of an old one. others: those of its spec."""
+    stopping = advice(stop_first)
+    if isinstance(workload.manifest, DaemonSet):  # each further node would have the same two pods
+        return (workload.change(stopping),)
+    if stop_first.costs_an_outage and any(SuggestedChange.of(each).fixes for each in others):
+        return *others, workload.change(setting(stopping.field, f"or {stopping}"))
+    return workload.change(stopping), *(others if stop_first.costs_an_outage else [ADD_NODES])
 
 
 def refusals_text(spec: PodSpec, reasons: Mapping[str, Refusal]) -> str:
@@ -73,7 +85,7 @@ def refusals_text(spec: PodSpec, reasons: Mapping[str, Refusal]) -> str:
 
 
 def _changes(
-    c: Cluster, workload: PodOwner | None, reasons: Sequence[Refusal], pod: PlacedPod, nodes: Sequence[NodeInfo]
+    targets: Targets, workload: PodOwner | None, reasons: Sequence[Refusal], pod: PlacedPod, nodes: Sequence[NodeInfo]
 ) -> Iterator[str]:
     """The changes to the pod's spec: each one that is enough alone, or else all that are needed together.
 
@@ -99,7 +111,7 @@ def _changes(
             "softly": "remove minDomains and set" if _has_minimum(pod.spec) else "set",
         }
         adds_nodes = fix is not None and fix.adds_nodes
-        target = workload.target(c)
+        target = targets(workload.name)
         patch = fix.patch(target) if fix and target else None
         changes = [setting(names["field"], text.format(**names), adds_nodes=adds_nodes) for text in texts]
         if patch is not None and patch.documents:

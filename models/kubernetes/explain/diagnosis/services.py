@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.outage_changes import (
     changes_against_outages,
     is_hit_by_fault,
@@ -26,7 +27,7 @@ from clusterproof.system import Diagnosis
 from clusterproof.wording import series
 
 
-def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> Iterator[Diagnosis]:
+def service_unanswered(c: Cluster, targets: Targets, s: ServiceId, blamed: Sequence[object]) -> Iterator[Diagnosis]:
     """The reasons why connections to a Service fail. blamed: the claim's witnesses besides the Service."""
     mapped = [NodeId(m.node) for m in c.scope.port_mappings if m.node in blamed]
     down = [n for n in mapped if n in c.machines and not c.machines[n].up]
@@ -49,11 +50,11 @@ def service_unanswered(c: Cluster, s: ServiceId, blamed: Sequence[object]) -> It
     states = "; ".join(f"{fate}: {pods_text(c, names)}" for fate, names in by_state.items())
     happened = f"no pod of Service/{s} answers ({states})" if states else f"Service/{s} has no pods"
     unscheduled, broken = (
-        list(pods_without_node(c)),
-        [*pods_never_started(c), *pods_never_ready(c), *pods_without_dependencies(c, pods)],
+        list(pods_without_node(c, targets)),
+        [*pods_never_started(c, targets), *pods_never_ready(c), *pods_without_dependencies(c, pods)],
     )
     matters = not broken and (not unscheduled or any(is_hit_by_fault(c, p) for p in pods))
-    changes = tuple(changes_against_outages(c, c.scope.services[s], pods)) if matters else ()
+    changes = tuple(changes_against_outages(c, targets, c.scope.services[s], pods)) if matters else ()
     yield Diagnosis(happened=(happened, *_why_together(c, pods)), change=changes)
     yield from (*unscheduled, *broken)
 

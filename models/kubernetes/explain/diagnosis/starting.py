@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping
 
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.api.needs import Effect, Need
@@ -10,6 +10,7 @@ from clusterproof.models.kubernetes.components import kubelet_admission, prober,
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop
 from clusterproof.models.kubernetes.components.needs import unavailable
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
+from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice
 from clusterproof.models.kubernetes.explain.diagnosis.references import listened_ports
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, advice, workload_of
@@ -17,9 +18,8 @@ from clusterproof.models.kubernetes.state import Cluster, Container, ContainerSt
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.system import Diagnosis
 
-SHARE = "use a volume with accessModes: [ReadWriteMany]"
 NOT_AS_ROOT = "give the container {} another runAsUser, or runAsNonRoot: false if it needs root"
-ON_ONE_NODE = "keep the pods that share the volume on one node, with a required podAffinity"
+OWN_VOLUMES = "give each pod its own volume, or keep pods that must share one on one node with a required podAffinity"
 
 _SYMPTOMS: Mapping[Effect, str] = {
     "startup": "fails its startup probe",
@@ -31,7 +31,7 @@ _SYMPTOMS: Mapping[Effect, str] = {
 }
 
 
-def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
+def pods_never_started(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
     """A diagnosis for every pod that is bound to a node and waits there forever."""
     for p, pod in c.pods.items():
         if pod.node is None or pod.deleting:
@@ -48,9 +48,9 @@ def pods_never_started(c: Cluster) -> Iterator[Diagnosis]:
             lost = [n for n in holders if n is not None and not c.machines[n].up]
             happened = f"cannot start on {pod.node}: {why}"
             if lost:
-                yield about_pod(c, p, happened, f"{SHARE}, or {delete_node_advice(lost[0])}")
+                yield about_pod(c, p, happened, delete_node_advice(lost[0]))
             else:
-                yield about_pod(c, p, happened, *_for_a_volume_in_use(c, p, pod))
+                yield about_pod(c, p, happened, _for_a_volume_in_use(c, targets, p, pod))
 
 
 def _failing_start(c: Cluster, p: PodId, spec: PodSpec) -> Iterator[Diagnosis]:
@@ -72,19 +72,12 @@ def longer_start(probe: str, threshold: object) -> str:
     return f"add a startupProbe like the livenessProbe, with failureThreshold: {threshold}"
 
 
-def _for_a_volume_in_use(c: Cluster, p: PodId, pod: Pod) -> Sequence[str]:
-    """The alternatives for a volume that another pod has. A strategy helps only a workload with one pod."""
+def _for_a_volume_in_use(c: Cluster, targets: Targets, p: PodId, pod: Pod) -> str:
+    """The change for a volume that another pod has. A strategy helps only a workload with one pod."""
     workload = workload_of(c.scope, p, pod.owner)
-    target = workload.target(c) if workload and workload.replicas == 1 else None
-    fix = stop_first(target) if target and not _shares_with_another_workload(c, p, pod) else None
-    return [advice(fix), f"or {SHARE}"] if fix else [f"{SHARE}, or {ON_ONE_NODE}"]
-
-
-def _shares_with_another_workload(c: Cluster, p: PodId, pod: Pod) -> bool:
-    """Whether a pod of another workload uses one of its claims. A strategy orders only the pods of one workload."""
-    claims, own = set(c.scope.claims_of(p, pod.owner)), workload_of(c.scope, p, pod.owner)
-    others = ((q, c.pods[q].owner) for q in c.pods.ids if q in c.pods)  # a drill lists only the pods of one Service
-    return any(claims & {*c.scope.claims_of(q, owner)} and workload_of(c.scope, q, owner) != own for q, owner in others)
+    target = targets(workload.name) if workload and workload.replicas == 1 else None
+    fix = stop_first(target) if target else None
+    return advice(fix) or OWN_VOLUMES
 
 
 def pods_never_ready(c: Cluster) -> Iterator[Diagnosis]:

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Deployment, LabelSelector, Service, Source, StatefulSet
+from clusterproof.models.kubernetes.api import Deployment, LabelSelector, Source, StatefulSet
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, field_patch
-from clusterproof.models.kubernetes.explain.catalogue.target import Target, scaler_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
-from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, template_of
+from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, OwnerId, PodId, StatefulSetId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -44,23 +43,6 @@ class PodOwner:
     def change(self, *parts: str) -> SuggestedChange:
         """A change to this object."""
         return change(self.source, self.name, *parts)
-
-    def target(self, c: Cluster, pods: Iterable[PodId] = (), service: Service | None = None) -> Target | None:
-        """What the catalogue of fixes needs to know about it and some of its pods; None for a Job."""
-        if self.manifest is None:
-            return None
-        budgets = dict.fromkeys(b for p in pods for b in c.scope.budgets_of_pod.get(p, ()))
-        scalers = (each for each in c.scope.autoscalers.values() if "/".join(each.target) == self.name)
-        return Target(
-            workload=self.manifest,
-            written=self.manifest,
-            containers=template_of(self.manifest).spec.containers,
-            ports=service.ports if service else (),
-            budgets=[c.scope.budgets[b] for b in budgets],
-            budget_names=c.scope.budgets.keys(),
-            job_labels=[job.template.labels for job in c.scope.jobs.values()],
-            scaler=next((scaler_of(each.manifest) for each in scalers), None),
-        )
 
 
 def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> SuggestedChange:
