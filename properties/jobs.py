@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.state.job_state import Job, JobEnd, PodCount
 from clusterproof.models.kubernetes.state.names import JobId
 from clusterproof.models.kubernetes.state.pods import ENDED, is_active
 from clusterproof.properties.control_plane_loss import NO_WRITE, unwritten
+from clusterproof.properties.excuses import lost_workers
 from clusterproof.properties.store import next_revision
 from clusterproof.properties.workloads import CONVERGE, was_created, was_refused
 
@@ -45,6 +46,8 @@ def jobs_converge(c: Cluster, j: JobId) -> Claims:
     job = c.jobs.get(j)
     if job is None or job.deleting:
         yield from was_created(c, j, j)
+        return
+    if lost_workers(c):
         return
     active = [p for p, pod in job_controller.pods_of(c, j) if is_active(pod)]
     yield claim(job.active == len(active), "status.active counts the pods that are active", j, *active)

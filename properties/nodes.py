@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.state import Cluster, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.pods import ENDED
+from clusterproof.properties.excuses import lost_workers
 
 
 @step
@@ -82,7 +83,7 @@ def drain_is_not_blocked(c: Cluster, n: NodeId) -> Whenever:
     A drain that gave up because the connection was refused may be repeated. `drain-terminates` covers whether a drain
     survives that.
     """
-    blocked = c.drains[n] in (DrainState.DRAINING, DrainState.REFUSED)
+    blocked = c.drains[n] in (DrainState.DRAINING, DrainState.REFUSED) and not lost_workers(c)
     return Whenever(given=blocked, then=not blocked)
 
 

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.decisions.statefulset import get_stateful_se
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import DaemonSetId, Ordinal, PodId, StatefulSetId
 from clusterproof.models.kubernetes.state.pods import ENDED
+from clusterproof.properties.excuses import lost_workers
 from clusterproof.properties.workloads import CONVERGE, really_available, really_ready, was_created
 
 FLOOR = "rollout-keeps-its-floor"
@@ -32,6 +33,8 @@ def stateful_sets_converge(c: Cluster, s: StatefulSetId) -> Claims:
     stateful_set = c.stateful_sets.get(s)
     if stateful_set is None:
         yield from was_created(c, f"StatefulSet/{s}", s)
+        return
+    if lost_workers(c):
         return
     manifest = statefulset_controller.manifest_of(c, s)
     wanted = range(manifest.start, manifest.start + stateful_set.replicas)
@@ -61,6 +64,8 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
     daemon_set = c.daemon_sets.get(d)
     if daemon_set is None:
         yield from was_created(c, f"DaemonSet/{d}", d)
+        return
+    if lost_workers(c):
         return
     desired = daemonset_controller.desired_nodes(c, d)
     running = [n for n in desired if not c.machines[n].lost]

@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.state.names import (
     WorkloadId,
 )
 from clusterproof.models.kubernetes.state.pods import is_active
+from clusterproof.properties.excuses import is_excused, lost_workers
 
 CONVERGE = "replicas-converge"
 _CONTROLLERS = ("deployment-controller", "replicaset-controller")
@@ -71,6 +72,8 @@ def deployments_converge(c: Cluster, d: DeploymentId) -> Claims:
     if deployment is None or deployment.deleting:
         yield from was_created(c, f"Deployment/{d}", d)
         return
+    if is_excused(c, d):
+        return
     wanted = deployment.replicas
     up_to_date = deployment_controller.new_replica_set_of(c, d)
     pods = c.scope.pods_of_deployment[d]
@@ -104,6 +107,8 @@ def bare_replica_sets_converge(c: Cluster, r: BareReplicaSetId) -> Claims:
     owned = c.scope.replica_sets[r].deployment is not None and not ownership.is_orphaned(c, r)
     if rs is None or owned:
         yield from was_created(c, f"ReplicaSet/{r}", r)
+        return
+    if lost_workers(c):
         return
     pods = c.scope.replica_sets[r].pods
     staying = c.pods.count(_is_not_deleting, c, among=pods)

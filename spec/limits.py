@@ -28,6 +28,7 @@ class LimitKind(Enum):
     UNMODELLED_INPUT = Effect.VOIDS, "{about}: the model leaves out {detail}"
     DECLARED_FACT = Effect.VOIDS, "{about} is assumed to {detail}. clusterproof drill takes that into account"
     UNMODELLED_PROGRAM = Effect.IS_NAMED, "{about} is assumed to {detail}"
+    UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
 
     def __init__(self, effect: Effect, sentence: str) -> None:
         self.effect = effect

@@ -54,18 +54,19 @@ REPORT_IT = "the audit found this after a proof: please report it as a bug of cl
 CONTRADICTED = "the audit contradicts another proof of this check; add --reductions off"
 
 
-def audited(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckResult:
+def audited(result: CheckResult, system: System[Any], bounds: Bounds, parts: int = 1) -> CheckResult:
     """Audit the proofs of a result, and return the new result.
 
     If a run breaks a property, that is REFUTED, and the other proofs that used a reduction become UNDETERMINED.
     bounds: only the seconds and the memory apply.
+    parts: the number of audits in one check, which share the least number of steps.
     """
     started = time.monotonic()
     with deferred_interrupts() as interrupted:
         watchdog = Watchdog(Options.after_check(bounds, result.seconds), interrupted)
         compiled = Compiled(system)
         runs = _Runs(compiled, _proved(compiled, result.properties), watchdog, max(MIN_LENGTH, 2 * result.depth))
-        found, cut = runs.take(steps_for(result))
+        found, cut = runs.take(max(steps_for(result) - MIN_STEPS + MIN_STEPS // parts, 1))
     audit = Audit(runs=runs.count, steps=runs.steps, failed=bool(found), cut=cut)
     properties = _corrected(result.properties, found) if found else result.properties
     return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + time.monotonic() - started)

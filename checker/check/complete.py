@@ -141,15 +141,15 @@ def _was_interrupted(result: CheckResult) -> bool:
     return StoppedBy.USER in map(stopped_by, reasons)
 
 
-def with_audit(result: CheckResult, system: System[Any], bounds: Bounds) -> CheckResult:
-    """The result after an audit, if a proof needs one. bounds: the memory, and the seconds that are left."""
+def with_audit(result: CheckResult, system: System[Any], bounds: Bounds, parts: int = 1) -> CheckResult:
+    """The result after an audit, if a proof needs one. bounds: those that are left. parts: see `audited`."""
     if not any(one.needs_audit for one in result.properties):
         return result
     if not _was_interrupted(result):
         with suppress(KeyboardInterrupt):
             from clusterproof.checker.check.audit import audited  # noqa: PLC0415  (small systems use no reduction)
 
-            return audited(result, system, bounds)
+            return audited(result, system, bounds, parts)
     return attrs.evolve(result, audit=Audit(cut=INTERRUPTED))
 
 

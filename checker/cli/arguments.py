@@ -104,6 +104,7 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
         "check", help="prove or refute properties, for any order of events", epilog=help_texts.CHECK
     )
     _add_target(check)
+    _add_event(check)
     _add_drain(check)
     _add_search_options(check)
     _add_result_options(check)
@@ -111,6 +112,7 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
         "explore", help="search for counterexamples at random, where a check takes too long", epilog=help_texts.EXPLORE
     )
     _add_target(explore, seconds=45)
+    _add_event(explore)
     _add_drain(explore)
     _add_explore_options(explore)
     _add_result_options(explore)
@@ -231,6 +233,15 @@ def _add_scope(parser: argparse.ArgumentParser, seconds: int = 600) -> None:
     add_list(scope, "--bound", "NAME=N", f"stop at states=N, seconds=N (default: {seconds}), depth=N or memory=8GiB")
 
 
+def _add_event(parser: argparse.ArgumentParser) -> None:
+    add_list(
+        parser,
+        "--event",
+        "NAME|all",
+        "ask whether everything recovers from: rollout, container-crash, upgrade, worker-lost or control-plane-away",
+    )
+
+
 def _add_drain(parser: argparse.ArgumentParser) -> None:
     add_list(parser, DRAIN, "NODE", "the user may drain this node")
 
@@ -346,6 +357,7 @@ def request_of(options: argparse.Namespace) -> Request:
         **inputs,
         actions=tuple(ActionChoice(action="drain", object_name=n, place=DRAIN) for n in getattr(options, "drain", ())),
         accept=tuple(getattr(options, "accept", ())),
+        events=tuple(getattr(options, "event", ())),
         faults=requests.parse_faults(options.fault),
         settings=settings,
         properties=tuple(options.property),

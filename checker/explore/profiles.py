@@ -18,6 +18,8 @@ class Profile:
     """The number of swarm configurations that Hypothesis may choose."""
     steps: int = 200
     """The maximum length of a walk."""
+    scenarios: int = 100
+    """With events, the number of scenarios that Hypothesis draws for each group of workloads."""
     seed: int | None = None
     """The seed of all random choices. With None each search picks a new one, which the report shows."""
 
@@ -25,7 +27,7 @@ class Profile:
 PROFILES: Mapping[str, Profile] = {
     "dev": Profile(),
     "ci": Profile(seed=0),
-    "nightly": Profile(seconds=900.0, examples=1_000_000, steps=500),
+    "nightly": Profile(seconds=900.0, examples=1_000_000, steps=500, scenarios=10_000),
 }
 """"dev" takes new walks each time, "ci" the same ones, and "nightly" longer ones for a quarter of an hour."""
 

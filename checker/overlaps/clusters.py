@@ -7,9 +7,9 @@ import attrs
 from clusterproof.checker.drill.model.outcome import Placement, Source
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.shrinking import fewer_nodes
-from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import Subject
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME

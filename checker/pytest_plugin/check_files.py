@@ -24,7 +24,7 @@ from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import Accepted, with_accepted
-from clusterproof.checker.reports.answers import is_expected
+from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.expected import accepted_of
 from clusterproof.checker.reports.gaps import omission_gaps
@@ -49,7 +49,7 @@ Key = tuple[str, str]
 class CheckFile(pytest.File):
     """A check file. Each process checks it once, when its first item runs.
 
-    With `drill`, or as clusterproof.yaml, it is drilled, and checked only if it also names properties.
+    With `drill`, or as clusterproof.yaml, it is drilled, and checked only if it also names properties or events.
     """
 
     accepted: Sequence[Accepted] = ()
@@ -89,7 +89,8 @@ class CheckFile(pytest.File):
                 from clusterproof.checker.pytest_plugin.overlaps import overlap_items  # noqa: PLC0415
 
                 yield from overlap_items(self, self.request, self._directory())
-            if (self.request.drill is not None or self.request.overlaps) and not self.request.properties:
+            is_checked = self.request.properties or self.request.events
+            if (self.request.drill is not None or self.request.overlaps) and not is_checked:
                 return
             subject = self.subject
             self.accepted = accepted_of(subject, drill_names)
@@ -99,16 +100,27 @@ class CheckFile(pytest.File):
             raise self.CollectError(message_and_code(error)[0]) from None
         if self.request.drill is None:
             yield from gap_items(self, omission_gaps(subject.omitted))
+        if self.request.events:
+            yield from self._event_items()
+            return
         for name, object_name in dict.fromkeys(instance.key for instance in property_instances):
             shown = f"{name}[{object_name}]" if object_name else name
             yield PropertyItem.from_parent(self, name=printable(shown), key=(name, object_name))
+
+    def _event_items(self) -> Iterator[pytest.Item]:
+        from clusterproof.checker.running.events.cells import cells_of  # noqa: PLC0415  (loads the simulator)
+        from clusterproof.checker.running.events.plan import EventPlan  # noqa: PLC0415
+
+        for workload, event in cells_of(EventPlan.of(self.subject)):
+            yield EventItem.from_parent(self, name=printable(f"after-{event}[{workload}]"), key=(event, workload))
 
     @cached_property
     def result(self) -> CheckResult:
         """The result for the selected properties: by `-k`, by name, or all."""
         wanted = {item.key[0] for item in self.session.items if isinstance(item, PropertyItem) and item.parent is self}
         workers = 1 if hasattr(self.config, "workerinput") else cores()  # pytest-xdist uses the other cores itself
-        return check_subject(with_only_properties(self.subject, wanted), ProgressLine(), OneCheck(workers=workers))[0]
+        subject = self.subject if self.request.events else with_only_properties(self.subject, wanted)
+        return check_subject(subject, ProgressLine(), OneCheck(workers=workers))[0]
 
     @cached_property
     def verdicts(self) -> dict[Key, PropertyResult]:
@@ -137,24 +149,27 @@ class PropertyItem(FileItem):
 
     def runtest(self) -> None:
         """Pass or fail by the verdict. Raises PropertyFailed, and skips properties that were not checked."""
-        one = self.parent.verdicts[self.key]
+        one = self._result()
         if one.verdict is None:
             pytest.skip(f"not checked: {one.reason}")
         self.user_properties += [("verdict", one.verdict.value), ("states", self.parent.result.states)]
         self.user_properties += [("limit", str(each)) for each in one.caveats]
         if one.reason:
             self.user_properties.append(("reason", str(one.reason)))  # pytest-xdist sends no other class of text
-        if one.verdict is Verdict.REFUTED:
-            (answer,) = with_accepted(verdict_answers([one], self.parent.subject, "undetermined"), self.parent.accepted)
-            if is_expected(answer):
-                pytest.xfail(answer.note)
+        if one.verdict is Verdict.REFUTED and is_expected(answer := self._answer(one)):
+            pytest.xfail(answer.note)
         allowed = one.verdict is Verdict.UNDETERMINED and self.parent.subject.request.allow_undetermined
         if one.verdict is not Verdict.PROVED and not allowed:
             raise PropertyFailed(self._failure(one))
-        if self.key == next(
-            (key for key, each in self.parent.verdicts.items() if each.verdict is Verdict.PROVED), None
-        ):
+        if one.key == next((key for key, each in self.parent.verdicts.items() if each.verdict is Verdict.PROVED), None):
             warn_of_mistakes(self.parent.result)
+
+    def _result(self) -> PropertyResult:
+        return self.parent.verdicts[self.key]
+
+    def _answer(self, one: PropertyResult) -> Answer:
+        (answer,) = with_accepted(verdict_answers([one], self.parent.subject, "undetermined"), self.parent.accepted)
+        return answer
 
     def _failure(self, one: PropertyResult) -> str:
         if one.verdict is Verdict.REFUTED and one.traces:
@@ -175,3 +190,25 @@ class PropertyItem(FileItem):
         if isinstance(excinfo.value, Exception) and not self.config.getoption("fulltrace"):
             return message_and_code(excinfo.value)[0]
         return super().repr_failure(excinfo, style)
+
+
+class EventItem(PropertyItem):
+    """One event and workload of a check file, which are its key."""
+
+    def _result(self) -> PropertyResult:
+        """The verdict that decides its cell; one that is not accepted comes first."""
+        result, event = self.parent.result, self.key[0]
+        cell = next(each for each in result.cells if (each.event, each.workload) == self.key)
+        unchecked = [one for one in result.properties if one.name in self.parent.subject.named and one.needs]
+        found = [self.parent.verdicts[key] for key in cell.keys]
+        if cell.verdict is Verdict.REFUTED:
+            one = min(found, key=lambda each: is_expected(self._answer(each)))
+            return evolve(one, traces=tuple(each for each in one.traces if set(each.events) <= {event}))
+        if vacuous := [one for one in unchecked if one.verdict is Verdict.UNDETERMINED]:
+            return vacuous[0]
+        one = found[0] if found else PropertyResult(name=event, object_name=cell.workload)
+        reason = cell.reason if cell.verdict else "no property is about it"
+        return evolve(one, verdict=cell.verdict, reason=reason, traces=())
+
+    def _command(self) -> str:
+        return command_of(Request(target=from_here(self.path), events=self.key[:1]), "check")

@@ -7,8 +7,7 @@ from itertools import chain
 
 import attrs
 
-from clusterproof.checker.inputs.targets.builtins import DEFAULT
-from clusterproof.checker.inputs.targets.request import DEFAULT_SECONDS, FaultChoice, Request
+from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DEFAULT_SECONDS, FaultChoice, Request
 from clusterproof.checker.inputs.targets.resolving import is_python
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
@@ -34,7 +33,15 @@ MORE_FAULTS = (
 def next_steps(outcome: ReportData) -> list[tuple[str, str]]:
     """Useful next commands, each with a reason."""
     steps = _after_exploring if outcome.command == "explore" else _steps
-    return list(dict(chain(_with_more_workers(outcome), steps(outcome))).items())[:MAX_COMMANDS]
+    return list(dict(chain(_with_events(outcome), _with_more_workers(outcome), steps(outcome))).items())[:MAX_COMMANDS]
+
+
+def _with_events(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    """The default faults replace no pod, so they leave the most common flaws untried."""
+    subject = outcome.subject
+    if subject.is_cluster and not subject.request.names_a_question and not outcome.asked.ranges:
+        with_events = attrs.evolve(outcome.asked, events=(ALL_EVENTS,))
+        yield command_of(with_events, outcome.command), "try rollouts, drains and lost workers"
 
 
 def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
@@ -44,7 +51,8 @@ def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
         yield command_of(attrs.evolve(asked, bounds={}), "explore", "--profile", "nightly"), "search for 15 minutes"
         if not (result.coverage and len(result.coverage.scopes) > 1):
             yield command_of(asked, "check"), "search exhaustively, which can prove properties"
-        yield command_of(asked, "explore", "--show", "3"), "show three of the random runs"
+        if not subject.request.events:
+            yield command_of(asked, "explore", "--show", "3"), "show three of the random runs"
     if subject.is_cluster:
         yield "clusterproof list", "list all properties, faults and actions"
 
@@ -72,7 +80,7 @@ def _with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
     asked, result = outcome.asked, outcome.result
     reasons = (trace.why for one in result.properties if one.verdict is Verdict.REFUTED for trace in one.traces)
     missing = any(SuggestedChange.of(line).adds_nodes for why in reasons if why for line in why.change)
-    if not missing or asked.nodes or asked.cluster or "workers" in asked.settings:
+    if not missing or asked.nodes or asked.cluster or "workers" in asked.settings or outcome.subject.request.events:
         return
     from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 
@@ -86,7 +94,7 @@ def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]
     if subject.applied and subject.applied[0].services and not is_python(asked.target):
         size = {key: text for key, text in asked.settings.items() if key in MANAGED}
         size |= {"control_plane": "managed"} if size else {}
-        target = asked.target if asked.target or asked.manifests or asked.check_file else DEFAULT
+        target = asked.target if asked.check_file else asked.target or subject.request.target
         drilled = attrs.evolve(asked, target=target, faults={}, actions=(), properties=(), bounds={}, settings=size)
         yield command_of(drilled, "drill"), "see in seconds which Services go down, and when"
 
@@ -138,6 +146,9 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
         return
     if undecided:
         yield command_of(attrs.evolve(asked, bounds={}), "explore"), "search for counterexamples at random"
+    elif subject.request.events and not refuted:
+        yield from _with_a_drill(subject, asked)
+        yield command_of(attrs.evolve(asked, bounds={}), "explore"), "combine several events at random"
     elif not refuted:
         for name, reason in MORE_FAULTS:
             if name not in asked.faults:

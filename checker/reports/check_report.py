@@ -108,6 +108,8 @@ def _json(outcome: ReportData, directory: Path) -> dict[str, Any]:
     data: dict[str, Any] = outcome.result.to_json(trace_json=lambda trace: to_json(as_file(trace, directory)))
     if outcome.subject.part is not None:
         data["part"] = str(outcome.subject.part)
+    if outcome.subject.excused:
+        data["excused"] = list(outcome.subject.excused)
     warnings = outcome.subject.warnings
     data["assumptions"] += [f"not modelled: {line}" for line in warnings if line not in data["assumptions"]]
     return data

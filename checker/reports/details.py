@@ -10,6 +10,8 @@ from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import coverage_rows
+from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
+from clusterproof.checker.reports.first_screen import extent
 from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, rests_on, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
@@ -33,12 +35,16 @@ def details(outcome: ReportData) -> str:
     """The full report, for `--verbose`. Refuted properties come first, as on the first screen."""
     result, terminal = outcome.result, outcome.terminal
     counts = _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
+    if result.coverage is not None and outcome.subject.request.events:
+        counts = _each_alone([("searched", extent(outcome))])
     written = [("wrote", [", ".join(map(str, outcome.evidence.files))]), ("", [outcome.evidence.message])]
     statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
     sections = [
         [_summary(result)],
+        *unrecovered_sections(outcome),
         *([story] for story in _stories(outcome)),
         _verdicts(result, terminal),
+        event_table(outcome),
         terminal.rows(_each_alone(outcome.subject.facts), FACTS_COLUMN),
         terminal.rows([*counts, *written], FACTS_COLUMN),
         terminal.rows(statistics if outcome.statistics else (), FACTS_COLUMN),

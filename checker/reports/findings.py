@@ -53,12 +53,11 @@ class Finding:
             yield from terminal.rows([("expected", [self.says])], COLUMN)
             return
         yield from terminal.rows([("events", limited(self._event_lines(), MAX_REASONS, MORE_LINES))], COLUMN)
-        for heading, lines in reasons(self.traces[0], brief=True, with_fixes=False):
-            yield from terminal.rows([(heading, limited(lines, MAX_REASONS, MORE_LINES))], COLUMN)
+        yield from self.cause_lines(terminal)
         outage = self.traces[0].outage
         if with_steps and outage:
             yield from outage_lines(outage, terminal.width)
-        yield from self._fix_lines(terminal, applied)
+        yield from self.fix_lines(terminal, applied)
         if with_steps and not outage:
             yield from terminal.rows([("steps", _steps(self.traces[0], terminal.width - COLUMN))], COLUMN)
 
@@ -80,12 +79,18 @@ class Finding:
         for events, objects in grouped(
             (trace.events, trace.object_name) for trace in self.traces if trace.events
         ).items():
-            text = " + ".join(dashed(each.partition(".")[2]) for each in events)
+            text = " + ".join(dashed(each.split(".", 1)[-1]) for each in events)
             is_for_all = set(objects) >= set(self.objects)
             lines.append(text if is_for_all else f"{text}: {listed(dict.fromkeys(objects), MAX_CHANGES)}")
         return [*lines[:1], *(f"or {line}" for line in lines[1:])]
 
-    def _fix_lines(self, terminal: Terminal, applied: Sequence[Manifests]) -> Iterator[str]:
+    def cause_lines(self, terminal: Terminal) -> Iterator[str]:
+        """The rows `expected` and `happened`."""
+        for heading, lines in reasons(self.traces[0], brief=True, with_fixes=False):
+            yield from terminal.rows([(heading, limited(lines, MAX_REASONS, MORE_LINES))], COLUMN)
+
+    def fix_lines(self, terminal: Terminal, applied: Sequence[Manifests]) -> Iterator[str]:
+        """The fixes with their diffs, and what became of them."""
         for heading, changes in fix_rows(self.traces):
             for number, change in enumerate(limited([*_merged_changes(changes)], MAX_CHANGES, MORE_LINES)):
                 text, diffs = with_diffs(change, applied)
@@ -150,10 +155,12 @@ def _cause(trace: Trace) -> object:
     return None
 
 
-def _order(finding: Finding) -> tuple[int, int, bool]:
-    """Few causes come first. Among the findings of a search by events, so do outages."""
+def _order(finding: Finding) -> tuple[int, bool, int, bool]:
+    """First comes what never recovers in a cluster, then few causes, then the outages of a search by events."""
+    is_endless = any(each.focus and (each.stutters or each.loop_from is not None) for each in finding.traces)
     causes = min((len(each.events) or each.faults for each in finding.traces), default=0)
-    return finding.outnumbered_pods, causes, any(each.events and not each.outage for each in finding.traces)
+    is_no_outage = any(each.events and not each.outage for each in finding.traces)
+    return finding.outnumbered_pods, not is_endless, causes, is_no_outage
 
 
 def finding_sections(

@@ -12,6 +12,7 @@ from clusterproof.checker.render.text import execution_lines, trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import frequency_rows
+from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
 from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline
 from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, notes_on_names, rests_on
 from clusterproof.checker.reports.report_data import ReportData
@@ -29,6 +30,7 @@ MAX_GROUPS = 3
 MAX_NAMES = 5
 MAX_ASSUMED = 3
 MAX_FREQUENCIES = 10
+MAX_ROWS = 15
 MAX_NEXT_STEPS = 2
 
 
@@ -39,10 +41,12 @@ def first_screen(outcome: ReportData) -> str:
     runs = outcome.result.coverage.runs if outcome.result.coverage is not None else ()
     sections = [
         *([trace_text(run, "", outcome.terminal.width).rstrip()] for run in runs),
+        *unrecovered_sections(outcome, limit=1),
         *finding_sections(findings(outcome.without_expected.properties), outcome.terminal, outcome.subject.applied),
         *_errors(outcome),
         *_undetermined(outcome),
         [*_others(outcome)],
+        [*event_table(outcome, MAX_ROWS)],
         [*outcome.terminal.rows(_scope(outcome), COLUMN), *_next(outcome)],
         [outcome.exit_line()],
     ]
@@ -148,6 +152,7 @@ def properties(number: int, which: str = "") -> str:
 def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     result, subject, evidence = outcome.result, outcome.subject, outcome.evidence
     yield "scope", [subject.scope]
+    yield "excused", subject.excused
     yield "together", subject.together[:MAX_GROUPS]
     yield "part", [subject.part.description] if subject.part else []
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
@@ -193,6 +198,9 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
 def extent(outcome: ReportData) -> str:
     """How much was searched, and why not more."""
     result = outcome.result
+    if result.coverage is not None and outcome.subject.request.events:
+        runs, steps = counted(result.coverage.walks, "scenario"), counted(result.coverage.steps, "step")
+        return f"{runs}, {steps} in {result.seconds:.1f} s; --seed {result.coverage.seed} repeats them"
     if result.coverage is not None:
         walks, seen = counted(result.coverage.walks, "random run"), counted(result.coverage.seen, "state")
         return f"{walks}, {seen} in {result.seconds:.1f} s"

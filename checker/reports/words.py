@@ -39,6 +39,8 @@ def command_of(asked: Request, command: str = "check", *more: str) -> str:
         choice.object_name for choice in asked.actions if choice.place == DRAIN and command in COMMANDS_WITH_DRAIN
     ]
     words = [*_words(asked, command), *(word for node in drains for word in (DRAIN, node))]
+    if command in COMMANDS_WITH_DRAIN:
+        words += (word for event in asked.events for word in ("--event", event))
     return " ".join(["clusterproof", command, *map(shlex.quote, words), *more])
 
 

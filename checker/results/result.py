@@ -8,6 +8,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.results.audit import Audit, SecondOpinion, Ticking
+from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
@@ -199,6 +200,10 @@ class CheckResult:
     """None if the kernel was not asked."""
     ticking: Ticking | None = None
     """None if no proof had to be repeated between two timers."""
+    cells: tuple[EventCell, ...] = ()
+    """For a check of events, the verdict on each workload and event."""
+    unrecovered: tuple[PropertyResult, ...] = ()
+    """What events break, if a command has simulated them without being asked. They change no exit code."""
 
     @property
     def caveats(self) -> dict[Limit, list[str]]:
@@ -350,10 +355,16 @@ class CheckResult:
             ],
             **({"kernel": self.second_opinion.to_json()} if self.second_opinion else {}),
             **({"ticking": self.ticking.to_json()} if self.ticking else {}),
+            **({"cells": [each.to_json() for each in self.cells]} if self.cells else {}),
+            **({"unrecovered": [*map(_unrecovered, self.unrecovered)]} if self.unrecovered else {}),
             **covered,
             **verified,
             **({"warnings": list(self.warnings)} if self.warnings else {}),
         }
+
+
+def _unrecovered(one: PropertyResult) -> dict[str, str]:
+    return {"name": one.name, "object": one.object_name, "event": one.traces[0].events[0]}
 
 
 def _full(one: Exploration) -> dict[str, int | str]:

@@ -67,6 +67,8 @@ class Source:
 
         is_pinned: it has only the workers that the test names, and raises UsageError instead of taking a sample.
         """
+        if self.request.events:
+            raise UsageError("each event is a system of its own; give this to check or explore, or name faults instead")
         preparation = self.preparation()
         preparation.separate_groups = False
         preparation.enough_workers &= not is_pinned

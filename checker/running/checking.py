@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.running.joined_properties import joined, with_whole_bound
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.machines import Machines
@@ -17,6 +19,10 @@ def check_subject(
     check = check or OneCheck()
     if subject.is_idle:
         result = CheckResult(engine=subject.request.engine, timing=subject.system.timing)
+    elif subject.request.events:
+        from clusterproof.checker.running.events.proving import check_events  # loads the model
+
+        result = check_events(subject, check, progress, machines)
     elif subject.groups:
         from clusterproof.checker.running.separate_groups import check_groups  # slow to import
 
@@ -25,3 +31,16 @@ def check_subject(
         on_refuted = progress.on_refuted or (progress.note_refuted if subject.system.stepwise else None)
         result = joined(check.result(subject, progress.search, on_refuted))
     return with_whole_bound(result, subject.max_seconds), subject
+
+
+def with_events_played(result: CheckResult, subject: Subject, request: Request) -> CheckResult:
+    """The result of a command, which also simulates the events if the user has named nothing to try.
+
+    request: the expanded request.
+    """
+    is_interrupted = StoppedBy.USER in map(stopped_by, (subject.incomplete, *(e.cut for e in result.explorations)))
+    if request.names_a_question or is_interrupted or not subject.is_cluster or subject.is_idle:
+        return result
+    from clusterproof.checker.running.events.unasked import with_unasked_events  # loads the model
+
+    return with_unasked_events(result, subject, request)

@@ -35,7 +35,7 @@ from clusterproof.checker.results.stop_reason import (
 )
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.confirming import NOT_CONFIRMED, with_confirmation
-from clusterproof.checker.running.fix_trials import with_trials
+from clusterproof.checker.running.fix_trials import AnyTrials, with_trials
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_properties import joined, with_whole_bound
 from clusterproof.checker.running.joined_searches import found_nothing, has_walked, joined_searches
@@ -71,7 +71,7 @@ def prepare_scopes(
     asked: Request, request: Request, progress: ProgressLine, seconds: float
 ) -> tuple[Subject, list[ScopeChoice]]:
     """The subject of a request. If its settings have ranges, that is the first scope, and all scopes follow."""
-    scopes = scopes_of(request)
+    scopes = [request] if request.events else scopes_of(request)
     seconds = max(seconds, MIN_PREPARATION_SECONDS)
     if len(scopes) == 1:
         return prepare_for_walks(asked, scopes[0], progress, seconds), []
@@ -122,6 +122,8 @@ def explore_subject(
     progress: ProgressLine,
     expected: ExpectedFindings | None = None,
     scopes: Sequence[ScopeChoice] = (),
+    *,
+    tries_fixes: bool = True,
 ) -> CheckResult:
     """Search a subject, and return one verdict for each property and object.
 
@@ -134,8 +136,13 @@ def explore_subject(
     search = attrs.evolve(search, progress=progress.walks)
     now = time.monotonic()
     seconds = max(progress.started + search.seconds - now, search.seconds * MIN_SHARE)
-    phases = _Phases(subject, search, expected or ExpectedFindings(earlier={}), progress, now, seconds)
-    result = phases.by_groups() if subject.groups else phases.undivided(scopes)
+    phases = _Phases(subject, search, expected or ExpectedFindings(earlier={}), progress, now, seconds, tries_fixes)
+    if subject.request.events:
+        result = phases.by_events()
+    elif subject.groups:
+        result = phases.by_groups()
+    else:
+        result = phases.undivided(scopes)
     return with_whole_bound(attrs.evolve(result, seconds=time.monotonic() - now), search.seconds)
 
 
@@ -149,6 +156,7 @@ class _Phases:
     progress: ProgressLine
     started: float
     seconds: float
+    tries_fixes: bool
     _cut: StopReason | None = field(init=False, default=None)
     """Why no further walks may begin."""
 
@@ -159,6 +167,13 @@ class _Phases:
             return joined(search.result(self.subject, None, scopes))
         result = joined(search.result(self.subject, Focus(until=self._at(LAST_WALK_END)), scopes))
         return result if scopes else self._with_trials(result, self._at(1))
+
+    def by_events(self) -> CheckResult:
+        """The result for a subject with events."""
+        from clusterproof.checker.running.events.drawing import ScenarioTrials, explore_events  # loads the model
+
+        result = explore_events(self.subject, self.search.until(self._at(1)), self.progress)
+        return self._with_trials(result, self._at(1), ScenarioTrials)
 
     def by_groups(self) -> CheckResult:
         """The result for a subject with groups."""
@@ -226,11 +241,12 @@ class _Phases:
             self._cut = FIRST_REFUTATION
         return None if _is_late(result) and not result.traces else result
 
-    def _with_trials(self, result: CheckResult, until: float) -> CheckResult:
+    def _with_trials(
+        self, result: CheckResult, until: float, kind: Callable[..., AnyTrials] = RandomTrials
+    ) -> CheckResult:
         """The result with trials of its fixes."""
-        if not result.traces or StoppedBy.USER in {stopped_by(each.cut) for each in result.explorations}:
+        is_interrupted = StoppedBy.USER in {stopped_by(each.cut) for each in result.explorations}
+        if is_interrupted or not (result.traces and self.tries_fixes):
             return result
-        trials = RandomTrials(
-            first=result, subject=self.subject, search=self.search, progress=self.progress, until=until
-        )
+        trials = kind(first=result, subject=self.subject, search=self.search, progress=self.progress, until=until)
         return with_trials(trials, self.expected)

@@ -58,6 +58,9 @@ def _subject(source: Source, preparation: Preparation, properties: Iterable[str]
     if properties is None:
         return source.subject(preparation)
     wanted = list(properties)
+    if source.request.events:
+        request = attrs.evolve(_without_other_own(source.request, wanted), properties=tuple(wanted))
+        return attrs.evolve(source, request=request).subject(preparation)
     subject = attrs.evolve(source, request=_without_other_own(source.request, wanted)).subject(preparation)
     names = tuple(dict.fromkeys(each.name for each in selected(subject.system, wanted)))
     return attrs.evolve(with_only_properties(subject, names), named=names)

@@ -105,8 +105,9 @@ def joined_groups(found: Sequence[GroupResult], subject: Subject) -> tuple[Check
     return in_requested_order(result, subject), subject
 
 
-def combined_results(results: Sequence[CheckResult]) -> CheckResult:
-    """The combined results of all groups. An action that happened in one group has happened."""
+def combined_results(results: Sequence[CheckResult], *, are_groups: bool = True) -> CheckResult:
+    """The combined results of all groups, or of other searches. An action that happened in one has happened."""
+    composition = {Reduction.COMPOSITION} if are_groups else set()
     first, searched = results[0], [one for one in results if one.states] or results
     audits = [one.audit for one in results if one.audit is not None]
     return attrs.evolve(
@@ -114,9 +115,7 @@ def combined_results(results: Sequence[CheckResult]) -> CheckResult:
         audit=sum(audits, Audit()) if audits else None,
         engine=" and ".join(dict.fromkeys(one.engine for one in searched)),
         properties=tuple(
-            attrs.evolve(each, reductions=each.reductions | {Reduction.COMPOSITION})
-            for one in results
-            for each in one.properties
+            attrs.evolve(each, reductions=each.reductions | composition) for one in results for each in one.properties
         ),
         explorations=tuple(each for one in results for each in one.explorations),
         assumptions=tuple(dict.fromkeys(line for one in results for line in one.assumptions)),

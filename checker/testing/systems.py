@@ -22,6 +22,7 @@ def system_from(
     namespace: str = "",
     nodes: FilePath = "",
     cluster: FilePath = "",
+    events: str | Iterable[str] = (),
     faults: Mapping[str, Budget | Fault] | None = None,
     actions: Iterable[UserAction | dict[str, str]] = (),
     settings: Mapping[str, object] | None = None,
@@ -42,6 +43,8 @@ def system_from(
         namespace: the only namespace to use.
         nodes: a file with the output of `kubectl get nodes -o yaml`.
         cluster: a kind configuration that describes the nodes.
+        events: `"all"`, or some such as `["rollout", "upgrade"]`. They take the place of the default faults, and unless
+            you name properties, everything must recover from each. Only `check` and `explore` take such a system.
         faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
         actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.
         settings: further settings, such as `workers`, `zones` and `timing`: the `scope` of a check file.
@@ -66,6 +69,7 @@ def system_from(
         "namespace": namespace,
         "nodes": nodes,
         "cluster": cluster,
+        "events": one_or_several(events),
         "faults": faults,
         "actions": actions,
         "settings": settings,

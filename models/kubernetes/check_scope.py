@@ -11,7 +11,7 @@ from attrs import Factory
 from clusterproof import Action, unbounded
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.traffic import Traffic
-from clusterproof.models.kubernetes.components import autoscaler_controller, faults, kubelet, lost_disks
+from clusterproof.models.kubernetes.components import autoscaler_controller, faults, kubectl, kubelet, lost_disks
 from clusterproof.models.kubernetes.components.user_commands import STEPS
 from clusterproof.models.kubernetes.decisions.failing_starts import STARTUP_SECONDS
 from clusterproof.models.kubernetes.state.names import WorkloadId
@@ -72,6 +72,8 @@ class Scope:
     """The addresses, and how late proxies and load balancers learn of changes; None: they learn at once."""
     failing_workloads: tuple[WorkloadId, ...] = ()
     """The workloads whose pods a simulation may let fail, as they do in a real cluster."""
+    asks_for_recovery: bool = False
+    """Whether this is the check of an event, in which some workloads may wait for a lost worker."""
     as_in_first_release: bool = False
     """Whether the check uses the initial states of the first release, so that its traces can be replayed."""
     reductions: bool = True
@@ -111,6 +113,7 @@ class Scope:
             "memory_may_run_out": faults["exhaust-memory"].budget != 0,
             "failing_workloads": self.failing_workloads,
             "disks_may_be_lost": faults["lose-disk"].budget != 0,
+            "excuses_lost_workers": self.asks_for_recovery and faults["crash-node"].budget != 0,
         }
 
     def _back_off_grows(self) -> bool:
@@ -139,6 +142,8 @@ class Scope:
             budgets[kubelet.forget_back_off] = 0
         if not self.actions.get("delete-node") and fault_budgets["lose-disk"].budget == 0:
             budgets[kubelet.register_node] = 0
+        if not self.user_actions.upgrades:
+            budgets[kubectl.return_node] = 0
         for name, action in USER_ACTIONS.items():
             budgets[action] = self.actions.get(name, 0)
         for name, step in STEPS.items():

@@ -118,6 +118,7 @@ COMPONENTS: tuple[Component, ...] = (
     kubectl.user,
     autoscaler_controller.clients,
     faults.faults,
+    kubectl.upgrade,
 )
 
 
@@ -183,7 +184,7 @@ def cluster_system(
         every = deployed_states if scope.start == "deployed" else sampled_states
         at_once = first_only and scope.start == "deployed"  # the first sample stays the same, so its traces replay
         search = first_deployed_state if at_once else partial(sampled_states, samples=1) if first_only else every
-        never = (*FAULTS.values(), *USER_ACTIONS.values(), *further)
+        never = (*FAULTS.values(), *USER_ACTIONS.values(), kubectl.return_node, *further)
 
         def without_faults(states: Sequence[Cluster]) -> System[Cluster]:
             return System(states, budgets=dict.fromkeys(never, 0), **common)

@@ -26,6 +26,8 @@ def groups_may_lack_moments(scope: Scope, cluster: ClusterScope) -> bool:
         for name, fault in scope.fault_budgets().items()
     }
     commands = sum(map(_times, scope.actions.values()))
+    if scope.user_actions.upgrades:
+        commands += 1  # the worker is uncordoned
     happening = {name for name, times in events.items() if times}
     if not commands and happening <= {"stop-control-plane", "crash-container"} and _outage_starts_no_timer(cluster):
         return events["crash-container"] > 1  # only the group of a crashed container has timers

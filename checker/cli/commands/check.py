@@ -20,7 +20,7 @@ from clusterproof.checker.reports.destinations import check_destinations, delive
 from clusterproof.checker.reports.expected import expected_findings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.verdict import FailOn
-from clusterproof.checker.running.checking import check_subject
+from clusterproof.checker.running.checking import check_subject, with_events_played
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
@@ -33,6 +33,8 @@ def run(options: argparse.Namespace) -> int:
     workers, part = cores_of(options), None if options.part is None else _part(options.part)
     checkpoints = _checkpoints(options, asked)
     request = expanded(asked)
+    if request.events and part is not None:
+        raise UsageError("--part cannot divide events; give each machine one --event NAME instead")
     check_destinations(options, request)
     address = ray_address_of(options, is_cluster=is_cluster(request))
     with closing(ProgressLine(started=options.began)) as progress:
@@ -56,6 +58,7 @@ def run(options: argparse.Namespace) -> int:
             is_short = options.try_fixes == "auto"
             trials = Trials(first=result, subject=subject, check=check, progress=progress, is_short=is_short)
             result = with_trials(trials, expected)
+        result = with_events_played(result, subject, request)
     fail_on: FailOn = "refuted" if subject.request.allow_undetermined else "undetermined"
     more = [] if part is None else ["--part", str(part)]
     return deliver(check_report(result, subject, options, fail_on, expected, more=more), options)

@@ -22,6 +22,7 @@ from clusterproof.checker.reports.expected import expected_findings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.results.verdict import FailOn
+from clusterproof.checker.running.checking import with_events_played
 from clusterproof.checker.running.exploring import explore_subject, has_gaps, prepare_scopes
 from clusterproof.checker.running.one_search import OneSearch
 
@@ -48,8 +49,8 @@ def run(options: argparse.Namespace) -> int:
         return deliver(_searched(asked, request, search, seconds, options), options)
     from clusterproof.checker.cli.overlaps_option import searched_overlaps
 
-    request = attrs.evolve(request, overlaps=True)
-    named = _searched(asked, request, search, seconds / 2, options) if request.properties else None
+    request = attrs.evolve(request, overlaps=True, events=asked.events)
+    named = _searched(asked, request, search, seconds / 2, options) if request.properties or request.events else None
     return deliver(searched_overlaps(asked, request, search, options, named), options)
 
 
@@ -65,7 +66,8 @@ def _searched(
             bounds=attrs.evolve(search.bounds, seconds=seconds),
             stops_after_finding=not (expected.accepted or expected.earlier),
         )
-        result = explore_subject(subject, search, progress, expected, scopes)
+        result = explore_subject(subject, search, progress, expected, scopes, tries_fixes=options.try_fixes != "off")
+        result = with_events_played(result, subject, request)
     fail_on: FailOn = "undetermined" if has_gaps(result) else options.fail_on
     more = [] if options.profile == "dev" else ["--profile", options.profile]
     return check_report(result, subject, options, fail_on, expected, command="explore", more=more)

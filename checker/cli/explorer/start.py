@@ -66,7 +66,7 @@ def start_of(options: argparse.Namespace) -> Start:
     if trace is not None:
         return _of_trace(trace[0], options.python)
     asked = request_of(options)
-    request = with_choices(expanded(asked))
+    request = with_choices(attrs.evolve(expanded(asked), events=()))
     refuse_ranges(request)
     with closing(ProgressLine(started=options.began)) as progress:
         subject = prepare_for_walks(

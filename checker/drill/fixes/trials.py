@@ -22,10 +22,10 @@ from clusterproof.checker.drill.outcomes.excuses import with_only
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.outcomes.twins import Renaming
 from clusterproof.checker.drill.plan.shrinking import fewer_nodes
-from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import subjects_of
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.facts.applications import Application, parts_of
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen

@@ -240,6 +240,8 @@ CHANGE = Event(
 """It is played on a cluster of its own, which begins with the old version."""
 
 BY_NAME: Mapping[str, Event] = {event.name: event for event in (*EVENTS, CHANGE)}
+CHECKED_EVENTS: Mapping[str, Event] = {event.name: event for event in EVENTS if event.starts}
+"""The events of `check` and `explore`."""
 
 
 def with_place(events: Sequence[Event], nodes: Sequence[str], zone: str, zones: int) -> Sequence[Event]:

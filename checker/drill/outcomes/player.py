@@ -17,11 +17,11 @@ from clusterproof.checker.drill.outcomes.merging import PlacementResult
 from clusterproof.checker.drill.outcomes.scenes import scenes_of
 from clusterproof.checker.drill.outcomes.story import story_of
 from clusterproof.checker.drill.outcomes.twins import twins_in, with_twins
-from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen

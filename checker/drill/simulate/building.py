@@ -9,8 +9,9 @@ from clusterproof.checker.drill.model.present import Present
 from clusterproof.checker.drill.plan.invented import invented_facts
 from clusterproof.checker.drill.plan.present import with_present_nodes
 from clusterproof.checker.drill.plan.shrinking import fewer_nodes
-from clusterproof.checker.drill.simulate.capacity import ROLLING, with_unlimited_capacity
+from clusterproof.checker.drill.simulate.capacity import ROLLING
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, shunned_labels, with_wanted_labels
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.simplifying import Simplifier

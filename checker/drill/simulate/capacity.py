@@ -1,10 +1,9 @@
 """Decides whether the size of the nodes can change an outcome."""
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
-import attrs
-
+from clusterproof.checker.inputs.clusters.assumed_capacity import UNLIMITED_UNLESS_STATED
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import (
@@ -13,32 +12,16 @@ from clusterproof.models.kubernetes.decisions.scheduler import (
     passes_node_filters,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import (
-    STANDARD_RESOURCES,
     capacity_of,
     pod_requests,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
-UNLIMITED_UNLESS_STATED = (*STANDARD_RESOURCES, "pods")
-MANY_DEVICES = 10**15
 ROLLING = 2
 """During a rollout every pod may exist twice."""
 
 Nodes = Sequence[api.NodeSpec]
-
-
-def with_unlimited_capacity(
-    topology: api.Topology, manifests: api.Manifests, keep: Collection[str] = ()
-) -> api.Topology:
-    """The cluster with nodes that have enough of everything, except for the resources to keep."""
-    wanted = (name for spec, _ in _pods(manifests) for name in pod_requests(spec))
-    devices = dict.fromkeys((name for name in wanted if name not in UNLIMITED_UNLESS_STATED), MANY_DEVICES)
-    nodes = (
-        attrs.evolve(node, allocatable=devices | {k: v for k, v in node.allocatable.items() if k in keep})
-        for node in topology.nodes
-    )
-    return attrs.evolve(topology, nodes=tuple(nodes))
 
 
 def has_ample_capacity(manifests: api.Manifests, nodes: Nodes) -> bool:

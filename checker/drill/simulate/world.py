@@ -16,7 +16,6 @@ from clusterproof.checker.drill.model.outcome import Placement, Source
 from clusterproof.checker.drill.model.script import EventStep, Script
 from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_machine
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.simulate.capacity import with_unlimited_capacity
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
 from clusterproof.checker.drill.simulate.first_state import RealState
 from clusterproof.checker.drill.simulate.needs import NeededServices
@@ -26,6 +25,7 @@ from clusterproof.checker.drill.simulate.placements import Colocation
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline, with_failovers
 from clusterproof.checker.drill.simulate.versions import delete_missing
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.assumed_labels import wanted_labels
@@ -36,6 +37,15 @@ def workers_and_zones(manifests: api.Manifests, spare: int = 1) -> tuple[int, in
             if key in needed and domains <= MAX_DOMAINS:
                 needed[key] = max(needed[key], domains)
     return max(needed.values()), needed[ZONE]
+
+
+def domains_to_spread(manifests: api.Manifests) -> Iterator[tuple[Workload, str, int]]:
+    """Each workload with a topology key, and the number of domains that its pods need while a further one is away."""
+    index = WorkloadIndex(each for each in workloads_of(manifests) if replicas_of(each))
+    for workload in index.workloads:
+        yield from ((workload, key, domains) for key, domains in _required_domains(workload, index, spare=0))
+        for each in hard_constraints(template_of(workload).spec):  # a domain that is away counts as an empty one
+            yield workload, each.topology_key, math.ceil((replicas_of(workload) or 0) / each.max_skew)
 
 
 def _required_domains(workload: Workload, index: WorkloadIndex, spare: int) -> Iterator[tuple[str, int]]:

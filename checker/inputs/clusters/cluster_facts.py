@@ -51,11 +51,15 @@ def cluster_facts(inputs: Inputs, scope: Scope, start: str, groups: int = 1) -> 
     return tuple((heading, text) for heading, text in facts if text)
 
 
-def scope_line(topology: Topology, scope: Scope) -> str:
-    """The scope in one line: the number and size of nodes, the faults, and the actions of the user."""
+def scope_line(topology: Topology, scope: Scope, events: str = "") -> str:
+    """The scope in one line: the number and size of nodes, the events, the faults, and the actions of the user."""
     faults = [f"{name} {times(fault.budget)}" for name, fault in scope.fault_budgets().items() if fault.budget != 0]
     actions, size = _action_texts(scope), node_size(topology.nodes)
-    parts = [_nodes_text(topology) + (f" of {size}" if size else ""), f"faults: {', '.join(faults) or 'none'}"]
+    parts = [_nodes_text(topology) + (f" of {size}" if size else "")]
+    if events:
+        parts.append(f"events: {events}")
+    if faults or not events:
+        parts.append(f"faults: {', '.join(faults) or 'none'}")
     return "; ".join(parts + ([f"actions: {', '.join(actions)}"] if actions else []))
 
 

@@ -10,7 +10,7 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import RECOVERY, UPGRADES, Request, is_number
 from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
@@ -39,6 +39,8 @@ SETTINGS = (
     DELAYS,
     *TIMES,
     "dependencies",
+    RECOVERY,
+    UPGRADES,
     *node_pools.SETTINGS,
 )
 SCHEDULERS = ("any-feasible-node", "highest-score")
@@ -66,11 +68,16 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         faults[name] = FaultBudget(budget=choice.in_language, heals=choice.heals)
     flags = {flag: request.choice(flag, "true", "false") == "true" for flag in DRAIN_FLAGS}
     allowed = user_actions(request.actions, _object_names(inputs), **flags)
+    if upgrades := upgrades_of(request):
+        allowed["actions"]["drain"] = allowed["actions"].get("drain", 0) + upgrades
+        allowed["user_actions"] = attrs.evolve(allowed["user_actions"], upgrades=True)
     if _may_replace_twice(request):
         allowed["user_actions"] = attrs.evolve(allowed["user_actions"], pods_per_replica=REPLACED_TWICE)
     needs_delays = not NEED_DELAYS.isdisjoint(map(dashed, request.properties))
     return Scope(
         faults=faults,
+        default_faults=not request.is_on(RECOVERY),
+        asks_for_recovery=request.is_on(RECOVERY),
         timing=request.choice("timing", "timed", "untimed"),
         start=request.choice("start", *STARTS),
         scheduler=_scheduler(request, inputs.topology),
@@ -83,12 +90,23 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
     )
 
 
+def upgrades_of(request: Request) -> int:
+    """How often any worker may be drained and uncordoned. Raises UsageError."""
+    text = request.settings.get(UPGRADES, "0")
+    if not is_number(text):
+        raise UsageError.at(request.place_of_setting(UPGRADES), f"{text!r} is no number of drains; write 0, 1, 2...")
+    return int(text)
+
+
 def _may_replace_twice(request: Request) -> bool:
     """Whether pods may be replaced while others are still being replaced, by two actions or by one and a lost node.
 
     Traces of older versions have no names for so many pods.
     """
     replacing = sum(choice.budget for choice in request.actions if choice.action in POD_REPLACING_ACTIONS)
+    replacing += upgrades_of(request)
+    if request.is_on(RECOVERY):
+        replacing += sum(name in request.faults for name in ("crash-node", "reboot-node"))
     lost = "crash-node" in request.faults and bool(request.actions)
     return not request.older and (lost or replacing > 1)
 

@@ -12,7 +12,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.inputs.clusters.assumed_capacity import with_capacity
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_capacity, with_min_replicas
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.parameters import (
@@ -27,7 +27,7 @@ from clusterproof.checker.inputs.repository.guessing.search import folders_among
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import choices, headline, refusal, sentence
 from clusterproof.checker.inputs.targets.programs import STANDARD_INPUT
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Topology
@@ -129,7 +129,7 @@ def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Reque
     Nothing changes if more than MAX_ASSUMED are needed, because every worker makes a check longer.
     """
     present = sum(node.role == "worker" for node in inputs.topology.nodes)
-    needed = max(workers_and_zones(inputs.applied[0], spare=0))
+    needed = max(workers_and_zones(with_min_replicas(inputs.applied[0]), spare=0))
     if request.nodes or request.cluster or "workers" in request.settings or not present < needed <= MAX_ASSUMED:
         return inputs, request
     request = attrs.evolve(request, settings={**request.settings, "workers": str(needed)})
@@ -143,7 +143,7 @@ def with_assumed_nodes(inputs: Inputs, request: Request) -> Inputs:
     """Give the nodes the capacity and the labels that pods require, unless the user describes them."""
     topology, manifests, assumed = inputs.topology, inputs.applied[0], [*inputs.assumed]
     if not (request.nodes or SIZES.keys() & request.settings.keys()):
-        larger = with_capacity(topology, manifests)
+        larger = with_capacity(topology, with_min_replicas(manifests))
         if larger != topology:
             assumed.append(
                 SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")
@@ -184,6 +184,8 @@ def read_topology(request: Request, nodes: Sequence[ParsedDocument] = ()) -> Top
         topology = load_topology(request.cluster or None)
     else:
         topology = managed_topology()
+    if request.is_on(RECOVERY) and "zones" in request.settings and not (request.nodes or request.cluster):
+        request = attrs.evolve(request, settings={"workers": request.settings["zones"], **request.settings})
     topology = with_node_size(with_zones(with_workers(topology, request), request), request)
     return attrs.evolve(topology, kubernetes_version=version or topology.kubernetes_version)
 

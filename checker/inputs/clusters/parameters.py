@@ -135,8 +135,7 @@ def with_workers(topology: Topology, request: Request) -> Topology:
             request.place_of_setting("workers"), "the cluster has no workers, so their number cannot change"
         )
     others = [node for node in topology.nodes if node.role != "worker"]
-    prefix = "worker-" if topology.is_managed else f"{topology.name}-worker"
-    copies = [_copy(workers[-1], f"{prefix}{number}") for number in range(len(workers) + 1, wanted + 1)]
+    copies = [copy_of_node(workers[-1], worker_name(topology, n)) for n in range(len(workers) + 1, wanted + 1)]
     kept = [*workers[:wanted], *copies]
     names = {node.name for node in (*others, *kept)}
     mappings = tuple(mapping for mapping in topology.port_mappings if mapping.node in names)
@@ -179,5 +178,11 @@ def _count(request: Request, key: str) -> int:
     return int(text)
 
 
-def _copy(node: NodeSpec, name: str) -> NodeSpec:
+def worker_name(topology: Topology, number: int) -> str:
+    """The name of a further worker."""
+    return f"worker-{number}" if topology.is_managed else f"{topology.name}-worker{number}"
+
+
+def copy_of_node(node: NodeSpec, name: str) -> NodeSpec:
+    """An equal node with another name."""
     return attrs.evolve(node, name=name, labels={**node.labels, HOSTNAME: name})

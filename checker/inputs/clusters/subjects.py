@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.assumed_for_events import with_harmless_cluster
 from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, scope_line, start_text
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
@@ -23,7 +24,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
     with_enough_workers,
 )
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import quoting
 from clusterproof.checker.search.shared.memo import remember
@@ -86,9 +87,11 @@ def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparat
     if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
         instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
         raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")
-    if preparation.enough_workers:
+    if preparation.enough_workers and not request.is_on(RECOVERY):
         inputs, request = with_enough_workers(inputs, request)
-    if not request.older:
+    if request.is_on(RECOVERY):
+        inputs = with_harmless_cluster(inputs, request)
+    elif not request.older:
         inputs = with_assumed_nodes(inputs, request)
     scope = cluster_scope(request, inputs)
     if preparation.for_walks:
@@ -281,6 +284,7 @@ class _Cluster:
             file_warnings=(*file_warnings(self.inputs), *_refusal_warnings(system)),
             warnings=not_modelled(self.inputs),
             applied=self.inputs.applied,
+            topology=self.inputs.topology,
         )
 
 

@@ -131,6 +131,8 @@ def action_objects(action: str, user_actions: UserActions) -> str:
         if step.parameter is not None and step.limits[-1] != "targets":
             text += step.parameter.report(allowed.get(name, ()))
         texts.append(f"{text} once it is down" if (step.action.name, name) in user_actions.only_if_down else text)
+    if "drains" in step.limits and user_actions.upgrades:
+        texts.append("any worker, which is then uncordoned")
     return "; ".join(texts) + (_drain_flags(user_actions) if "drains" in step.limits else "")
 
 

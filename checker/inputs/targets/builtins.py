@@ -11,6 +11,7 @@ import attrs
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import ActionChoice, Request
 from clusterproof.system import System
+from clusterproof.wording import dashed
 
 DEFAULT = "hello-server"
 
@@ -52,6 +53,13 @@ def doc(name: str) -> str:
     if name in CLUSTERS:
         return CLUSTERS[name]
     return (importlib.import_module(CLASSICS[name]).__doc__ or "").partition("\n")[0]
+
+
+def with_manifests(request: Request) -> Request:
+    """The request for a cluster, with the files of a built-in one if it has none of its own."""
+    if request.manifests and not request.target:
+        return request
+    return built_in_request(dashed(request.target) or DEFAULT, request)
 
 
 def built_in_request(name: str, request: Request) -> Request:

@@ -129,7 +129,7 @@ class _Reader:
     def request(self, known: Collection[str], whose: str) -> Request:
         top = self.top
         refuse_unknown(top, known, whose)
-        for name in ("target", "accept"):
+        for name in ("target", "accept", "events"):
             self._record_place(name, top, name)
         self._refuse_empty_paths()
         allowed = top.choice("undetermined", UNDETERMINED, "forbid")
@@ -140,6 +140,7 @@ class _Reader:
             cluster=self._path(top.text("cluster", ""), top, "cluster"),
             manifests=tuple(self._path(each, top, "manifests") for each in one_or_more(top, "manifests")),
             actions=tuple(map(self._action, top.items("actions"))),
+            events=one_or_more(top, "events"),
             faults=self._faults(),
             properties=self._properties(),
             bounds=self._bounds(),

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, get_args
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS, Schema
+from clusterproof.checker.inputs.targets.request import ALL_EVENTS
 from clusterproof.data_classes import frozen
 
 OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
@@ -153,6 +154,12 @@ def _scope() -> Schema:
     return {"type": ["object", "null"], "properties": known, "additionalProperties": SCALAR}
 
 
+def _events() -> Schema:
+    from clusterproof.checker.drill.model.events import CHECKED_EVENTS
+
+    return _one_or_more({"enum": [ALL_EVENTS, *CHECKED_EVENTS]})
+
+
 def _actions() -> Schema:
     from clusterproof.models.kubernetes.components.user_commands import USER_COMMANDS
 
@@ -185,6 +192,7 @@ KEYS: Mapping[str, Key] = {
         "files and folders of manifests", lambda: {"anyOf": [PATH, {"type": "array", "items": PATH, "minItems": 1}]}
     ),
     "namespace": Key("the only namespace to check", lambda: {"type": ["string", "null"]}),
+    "events": Key("the events from which everything must recover, or all; a drill has its own", _events),
     "actions": Key("what the user may do, once each", _actions),
     "faults": Key("how often each fault may happen", _faults),
     "properties": Key("the properties to check; default: all that ordinary clusters keep", _names_or_text(_properties)),

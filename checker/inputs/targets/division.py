@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 
 import attrs
@@ -56,14 +56,24 @@ def divided(subject: Subject, part: Part) -> Subject:
     if own and pieces > 1:
         subject = with_only_properties(subject, own[0][1])  # there are at least as many parts as searches
     kept = {group.request.group for group, _ in own if group is not None}
+    facts = (("part", part.description), *subject.facts)
+    return attrs.evolve(_with_only_groups(subject, kept), part=part, facts=facts)
+
+
+def with_only_groups_of(subject: Subject, workload: str) -> Subject:
+    """The subject with only the groups that contain a workload."""
+    return _with_only_groups(subject, {each.request.group for each in subject.groups if workload in each.request.group})
+
+
+def _with_only_groups(subject: Subject, kept: Collection[tuple[str, ...]]) -> Subject:
+    """The other groups only verify that they leave these alone."""
     own_groups = [group for group in subject.groups if group.request.group in kept]
     independence_checks = [
         attrs.evolve(group, prepare=partial(_prepared, group.prepare_independence, ()))
         for group in subject.groups
         if group.request.group not in kept and group.prepare_independence is not None
     ]
-    facts = (("part", part.description), *subject.facts)
-    return attrs.evolve(subject, groups=(*own_groups, *independence_checks), part=part, facts=facts)
+    return attrs.evolve(subject, groups=(*own_groups, *independence_checks))
 
 
 def _group_with_only(group: Group, names: Iterable[str]) -> Group:

@@ -36,6 +36,9 @@ MORE_SECONDS = 60.0
 NO_BOUNDS = Bounds()
 DRAIN = "--drain"
 """The option that drains a node, which is also the place of the action in messages."""
+RECOVERY, UPGRADES = "recovery", "upgrades"
+"""The settings with which an event becomes an ordinary request, and so the request of a trace."""
+ALL_EVENTS = "all"
 
 
 @frozen(kw_only=True)
@@ -147,6 +150,8 @@ class Request:
     """Warnings from reading `texts`."""
     cluster: str = ""
     """The configuration of a kind cluster."""
+    events: tuple[str, ...] = ()
+    """The events that `check`, `explore` and tests try, each alone. A drill has its own."""
     faults: Mapping[str, FaultChoice] = Factory(dict)
     actions: tuple[ActionChoice, ...] = ()
     settings: Mapping[str, str] = Factory(dict)
@@ -195,6 +200,16 @@ class Request:
         return self.choice(key, "on", "off") == "on" if key in self.settings else default
 
     @property
+    def names_a_question(self) -> bool:
+        """Whether the user has said what to try or what must hold."""
+        return bool(self.events or self.faults or self.actions or self.properties)
+
+    @property
+    def ranges(self) -> list[str]:
+        """The settings whose value is a range, such as 2..4."""
+        return [key for key, text in self.settings.items() if ".." in text]
+
+    @property
     def more_seconds(self) -> float:
         """How long a check continues after its first refutation: a minute, or until the time that was given ends."""
         return math.inf if "seconds" in self.bounds else MORE_SECONDS
@@ -216,7 +231,7 @@ class Request:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
         data = attrs.asdict(self, filter=lambda each, _: bool(each.eq))  # without what is only for rendering
         del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
-        del data["overlaps"]
+        del data["overlaps"], data["events"]
         if not self.needs:
             del data["needs"]
         if self.texts:
@@ -291,6 +306,7 @@ def merged(first: Request, over: Request) -> Request:
         declarations=(*first.declarations, *over.declarations),
         nodes=over.nodes or ("" if over.cluster else first.nodes),
         cluster=over.cluster or ("" if over.nodes else first.cluster),
+        events=over.events or first.events,
         faults={**first.faults, **over.faults},
         actions=(*first.actions, *over.actions),
         settings={**first.settings, **over.settings},
@@ -326,8 +342,8 @@ def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> Drill
 def _is_overridden(name: str, over: Request) -> bool:
     section, _, key = name.partition(".")
     given = {"faults": over.faults, "scope": over.settings, "properties": over.properties, "target": over.target}
-    inside = given.get(section, ())
-    return bool(inside) if section in ("properties", "target") else key in inside
+    inside = {**given, "events": over.events}.get(section, ())
+    return bool(inside) if section in ("events", "properties", "target") else key in inside
 
 
 def paths_in(request: Request) -> list[str]:

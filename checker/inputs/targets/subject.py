@@ -25,6 +25,7 @@ from clusterproof.system import Bounds, System
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.clusters.inputs import Inputs
+    from clusterproof.models.kubernetes.api import Topology
 
 KUBERNETES = "clusterproof.models.kubernetes."
 
@@ -72,6 +73,10 @@ class Subject:
     """The workloads that are not searched separately, with the reason."""
     inputs: Inputs | None = None
     """The manifests and nodes of a cluster, as they were read."""
+    topology: Topology | None = None
+    """Its nodes, with all that is assumed about them."""
+    excused: tuple[str, ...] = ()
+    """The workloads that need not recover from some event, with the reason."""
     prepare_changed: Callable[[Sequence[SuggestedChange], Preparation], Subject] | None = None
     """Makes the subject for the same request, with changes to its manifests; None if it has none."""
     independence_property: str = ""

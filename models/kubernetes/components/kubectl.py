@@ -48,6 +48,7 @@ def may(c: Cluster, action: str, name: str) -> bool:
 user = Component("user", runs_when=apiserver.is_serving, urgent=False)
 kubectl = Component("kubectl", fair=weak)
 """It runs even if the API server does not answer; each of its requests checks that."""
+upgrade = Component("upgrade", runs_when=apiserver.is_serving, fair=weak, urgent=False)
 
 
 # ---------------------------------------------------------------- apply
@@ -260,6 +261,31 @@ def cordon(c: Cluster, n: NodeId) -> None:
 def uncordon(c: Cluster, n: NodeId) -> None:
     """`kubectl uncordon`."""
     require(may(c, "uncordon", n) and c.nodes[n].unschedulable and c.drains[n] is not DrainState.DRAINING)
+    _uncordon(c, n)
+
+
+@upgrade.action(writes=("nodes.unschedulable", "nodes.resource_version", "drains", *apiserver.COMMIT))
+def return_node(c: Cluster, n: NodeId) -> None:
+    """`kubectl uncordon`: an upgrade returns a worker, any time after its drain has ended."""
+    require(_is_upgraded(c, n) and c.drains[n] in (DrainState.DONE, DrainState.ABORTED) and node_objects.exists(c, n))
+    _uncordon(c, n)
+
+
+def _is_upgraded(c: Cluster, n: NodeId) -> bool:
+    """Whether an upgrade may drain a node. It leaves out those that the user drains, or that are cordoned already."""
+    scope = c.scope
+    if not scope.user.upgrades or n in scope.user.drains:
+        return False
+    return n not in scope.control_planes and not scope.nodes[n].unschedulable
+
+
+def _may_drain(c: Cluster, n: NodeId) -> bool:
+    if _is_upgraded(c, n):
+        return all(c.drains[each] is DrainState.NONE for each in c.scope.nodes if _is_upgraded(c, each))
+    return n in c.scope.user.drains
+
+
+def _uncordon(c: Cluster, n: NodeId) -> None:
     c.nodes[n].unschedulable = False
     c.drains[n] = DrainState.NONE
     apiserver.update(c, c.nodes[n])
@@ -272,7 +298,7 @@ def drain(c: Cluster, n: NodeId) -> None:
     If a pod needs a flag that was not given, the drain is refused after the node was cordoned. Source:
     staging/src/k8s.io/kubectl/pkg/cmd/drain/drain.go (RunDrain), pkg/drain/drain.go (GetPodsForDeletion)
     """
-    require(n in c.scope.user.drains and node_objects.exists(c, n))
+    require(_may_drain(c, n) and node_objects.exists(c, n))
     require(c.drains[n] in (DrainState.NONE, DrainState.ABORTED))
     there = {p: pod for p, pod in c.pods.items() if pod.node == n}
     refused = any(missing_flag(c, p, pod) for p, pod in there.items())

@@ -163,6 +163,8 @@ class ClusterScope:
     """The pods that may have sidecars."""
     disks_may_be_lost: bool = False
     """Whether etcd members may lose their disks, so that their content matters."""
+    excuses_lost_workers: bool = False
+    """Whether a worker may stay away, and only some workloads have to recover then: see properties/excuses.py."""
     images_may_fail: bool = False
     """Whether the registry may be down, or its images broken."""
     memory_may_run_out: bool = False

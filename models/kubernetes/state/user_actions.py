@@ -28,6 +28,8 @@ class UserActions:
     stateful_set_rollouts: Mapping[StatefulSetId, int] = Factory(dict)
     daemon_set_rollouts: Mapping[DaemonSetId, int] = Factory(dict)
     drains: tuple[NodeId, ...] = ()
+    upgrades: bool = False
+    """Whether any other worker may be drained, too: one at a time, and each is uncordoned once its drain has ended."""
     demands: Mapping[tuple[str, str], tuple[int, ...]] = Factory(dict)
     """The possible CPU demands of a workload in millicores, by kind and name."""
     ignore_daemonsets: bool = True
@@ -40,6 +42,11 @@ class UserActions:
     """The actions on a node that the user takes only while its machine is down."""
     pods_per_replica: int = REPLACED_ONCE
     """How many pods a Deployment may have for each replica, including the pods that are being replaced."""
+
+    @property
+    def may_drain(self) -> bool:
+        """Whether some node may be drained."""
+        return self.upgrades or bool(self.drains)
 
     @property
     def drain_flags(self) -> Mapping[str, bool]:

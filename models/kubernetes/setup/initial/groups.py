@@ -191,7 +191,7 @@ def _reasons_to_join_all(
     yield from (f"{each} changes, so it may be about other workloads" for each in changed if each.kind != "Service")
     if scheduler == "highest-score":
         yield "each pod changes the scheduler's scores for the others"
-    if scope.user.drains and scope.user.missing_flags:
+    if scope.user.may_drain and scope.user.missing_flags:
         yield "kubectl may refuse to drain a node because of one pod"
     known = {*KINDS, *WITHOUT_EFFECT, "resource_quotas", "webhook_configurations"}
     for field in attrs.fields_dict(api.Manifests):

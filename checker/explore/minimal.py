@@ -1,0 +1,84 @@
+"""Lets Hypothesis find, shrink and remember an example on which a function fails."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from typing import TypeVar
+
+import hypothesis
+from hypothesis import HealthCheck, Phase, Verbosity, given, settings
+from hypothesis.database import ExampleDatabase
+from hypothesis.strategies import SearchStrategy
+
+from clusterproof.checker.explore.configs import outside_given
+
+Example = TypeVar("Example")
+Failure = TypeVar("Failure")
+
+
+class _Failed(Exception):
+    """Tells Hypothesis that an example fails."""
+
+
+class _Stopped(BaseException):
+    """Ends the search. Hypothesis would shrink an Exception."""
+
+
+def minimal_failure(
+    strategy: SearchStrategy[Example],
+    failure_of: Callable[[Example], Failure],
+    *,
+    examples: int,
+    seed: int,
+    database: ExampleDatabase | None,
+    name: str,
+    may_go_on: Callable[[], bool],
+) -> Failure | None:
+    """The failure of the simplest failing example; None if none fails.
+
+    failure_of: returns a false value for an example that passes.
+    name: tells this search from the others in the database.
+    may_go_on: is asked before each example. If it ends the shrinking, the last failure is returned.
+    """
+    last: list[Failure] = []
+
+    @settings(  # after `seed`, which turns the database off
+        max_examples=examples,
+        database=database and _Section(database, name.encode()),
+        derandomize=False,
+        deadline=None,
+        phases=(Phase.reuse, Phase.generate, Phase.shrink),
+        report_multiple_bugs=False,
+        suppress_health_check=list(HealthCheck),
+        verbosity=Verbosity.quiet,
+    )
+    @hypothesis.seed(seed)
+    @given(strategy)
+    def passes(example: Example) -> None:
+        if not may_go_on():
+            raise _Stopped
+        if failure := failure_of(example):
+            last[:] = [failure]
+            raise _Failed
+
+    with suppress(_Failed, _Stopped):
+        outside_given(passes)
+    return last[0] if last else None
+
+
+class _Section(ExampleDatabase):
+    """A part of a database. Hypothesis has one key for each function, and deletes the examples that pass."""
+
+    def __init__(self, whole: ExampleDatabase, prefix: bytes) -> None:
+        super().__init__()
+        self._whole, self._prefix = whole, prefix
+
+    def save(self, key: bytes, value: bytes) -> None:
+        self._whole.save(self._prefix + key, value)
+
+    def fetch(self, key: bytes) -> Iterable[bytes]:
+        return self._whole.fetch(self._prefix + key)
+
+    def delete(self, key: bytes, value: bytes) -> None:
+        self._whole.delete(self._prefix + key, value)

@@ -1,0 +1,120 @@
+"""The cluster that a check of events assumes where the user has described none. It must cause no failure by itself."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import count
+
+import attrs
+
+from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker.drill.plan.invented import Invented, missing_claims
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_min_replicas, with_unlimited_capacity
+from clusterproof.checker.inputs.clusters.assumed_labels import (
+    shunned_labels,
+    wanted_labels,
+    with_wanted_labels,
+    with_wanted_names,
+    without_labels,
+)
+from clusterproof.checker.inputs.clusters.assumed_size import MAX_ZONES, domains_to_spread, workers_and_zones
+from clusterproof.checker.inputs.clusters.assumed_storage import (
+    assumed_disks,
+    with_assumed_storage,
+)
+from clusterproof.checker.inputs.clusters.inputs import Inputs, read_topology
+from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
+from clusterproof.wording import listed, series
+
+
+def with_harmless_cluster(inputs: Inputs, request: Request) -> Inputs:
+    """The inputs with nodes and storage that are as harmless as the request allows, and with these assumptions."""
+    return _with_storage(inputs if request.nodes else _with_nodes(inputs, request))
+
+
+def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
+    topology, applied = inputs.topology, inputs.applied
+    manifests = with_min_replicas(applied[0])
+    sizes = [resource for key, resource in SIZES.items() if key in request.settings]
+    assumed = [] if sizes else ["room for all pods"]
+    if not request.cluster:
+        topology = min(_candidates(inputs, request, manifests), key=lambda each: _missing_workers(each, manifests))
+        if "workers" not in request.settings:
+            topology = _with_spares(topology)
+            assumed.append("a spare worker in each zone and pool")
+        if any(wanted_labels(manifests)):
+            assumed.append("the labels that pods ask for")
+        usual = {key for node in inputs.topology.nodes for key in node.labels}
+        shunned = set(shunned_labels(topology, manifests)) - usual
+        applied = tuple(without_labels(each, shunned) for each in applied)
+    lines = [SpecificAssumption(f"nodes: unknown without --nodes, so they have {series(assumed)}")] if assumed else []
+    topology = with_unlimited_capacity(topology, manifests, keep=sizes)
+    return attrs.evolve(inputs, applied=applied, topology=topology, assumed=(*inputs.assumed, *lines))
+
+
+def _candidates(inputs: Inputs, request: Request, manifests: api.Manifests) -> Iterator[api.Topology]:
+    """Labelled clusters of growing size. Pools share the workers, so the smallest may be too small for one of them."""
+    workers, zones = workers_and_zones(manifests, spare=0)
+    for _, key, domains in domains_to_spread(manifests):
+        if key == HOSTNAME:
+            workers = max(workers, domains)
+        elif key == ZONE:
+            zones = max(zones, min(domains + 1, MAX_ZONES))
+    zones = int(request.settings.get("zones", zones))
+    workers = max(workers, zones, 1)
+    defaults = {"control_plane": "managed"}  # a tainted node of our own would count as a domain of a spread
+    nodes = {node.name for node in inputs.topology.nodes}
+    if any(each.object_name in nodes for each in request.actions):
+        defaults = {}
+        workers = max(workers, len(_workers(inputs.topology)))
+    pools = len(set(wanted_labels(manifests)))
+    given = request.settings.get("workers")
+    for number in [int(given)] if given else range(workers, workers * max(pools, 1) + 1):
+        size = {"workers": str(number), **({"zones": str(min(zones, number))} if zones else {})}
+        topology = read_topology(attrs.evolve(request, settings={**defaults, **size, **request.settings}))
+        yield with_wanted_labels(with_wanted_names(topology, manifests), manifests)
+
+
+def _missing_workers(topology: api.Topology, manifests: api.Manifests) -> int:
+    """The number of workers that all workloads together lack."""
+    wanted = [(each, 1) for each in workloads_of(manifests)]
+    wanted += [(each, domains) for each, key, domains in domains_to_spread(manifests) if key == HOSTNAME]
+    missing = 0
+    for workload, number in wanted:
+        usable = sum(may_run_on(template_of(workload).spec, node) for node in _workers(topology))
+        missing += max(number - usable, 0)
+    return missing
+
+
+def _with_spares(topology: api.Topology) -> api.Topology:
+    """Add one worker to each set of workers with equal labels."""
+    pools = {frozenset({**node.labels, HOSTNAME: ""}.items()): node for node in _workers(topology)}
+    taken = {name for node in topology.nodes for name in (node.name, node.labels.get(HOSTNAME))}
+    names = (worker_name(topology, number) for number in count(len(_workers(topology)) + 1))
+    spares = map(copy_of_node, pools.values(), (name for name in names if name not in taken))
+    return attrs.evolve(topology, nodes=(*topology.nodes, *spares))
+
+
+def _workers(topology: api.Topology) -> list[api.NodeSpec]:
+    return [node for node in topology.nodes if node.role == "worker"]
+
+
+def _with_storage(inputs: Inputs) -> Inputs:
+    topology, manifests = inputs.topology, with_assumed_storage(inputs.applied[0])
+    if "network disk" not in topology.default_storage:
+        return inputs
+    topology = attrs.evolve(topology, default_storage=("network disk",))
+    lines = []
+    if missing := missing_claims(manifests):
+        claims = (*manifests.persistent_volume_claims, *Invented(claims=missing).shared_claims)
+        manifests = attrs.evolve(manifests, persistent_volume_claims=claims)
+        lines.append(f"{listed(map(str, missing))}: in no manifest, so any number of nodes can mount it")
+    if any(assumed_disks(each, manifests, topology) for each in workloads_of(manifests)):
+        lines.append("volumes: a claim of an unknown class gets a network disk, which can move to another node")
+    assumed = (*inputs.assumed, *map(SpecificAssumption, lines))
+    return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)

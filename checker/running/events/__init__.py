@@ -1,0 +1,6 @@
+"""`--event`: whether everything recovers from a rollout, a drain or a fault.
+
+An event becomes ordinary requests, so its counterexamples are ordinary traces. `plan.py` makes the requests, `alone.py`
+simulates each event, and then `proving.py` searches every order, or `drawing.py` lets Hypothesis combine events.
+A workload is PROVED for an event only if every search of that event in its group has ended.
+"""

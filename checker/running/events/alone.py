@@ -1,0 +1,79 @@
+"""Plays each event alone on the simulator. That finds most flaws long before a search has its initial states."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from typing import Any
+
+from clusterproof import Action
+from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.running.events.plan import OUTAGE, ROLLOUT, EventPlan, Question, WorkloadGroup
+from clusterproof.checker.running.simulation import Key, Simulation, with_sampled_start
+from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario, ScenarioPlayer
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
+from clusterproof.models.kubernetes.components.user_commands import COMMANDS
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
+from clusterproof.system import Bounds
+
+MAX_DEPLOYMENT_STEPS = 20_000
+"""A deployment that takes more steps probably never ends."""
+
+
+def simulation_of(plan: EventPlan, group: WorkloadGroup, preparation: Preparation, times: int = 1) -> Simulation:
+    """The simulation in which all events may happen to a group. times: as in `with_questions`."""
+    request = with_sampled_start(plan.request_for(group, group.questions, times))
+    return Simulation(plan.subject_for(request, preparation))
+
+
+def one_placement(seconds: float | None = None) -> Preparation:
+    """The options for the single initial state in which events are played alone."""
+    return Preparation(bounds=Bounds(states=MAX_DEPLOYMENT_STEPS, seconds=seconds), first_only=True)
+
+
+def action_of(question: Question) -> Action[Any]:
+    """The action of the model that starts an event."""
+    if question.start == ROLLOUT:
+        return next(each.action for each in COMMANDS[ROLLOUT].steps if each.kind == Ref.named(question.workload).kind)
+    return {**FAULTS, **USER_ACTIONS}[question.start]
+
+
+def played_alone(
+    plan: EventPlan, group: WorkloadGroup, simulation: Simulation, may_go_on: Callable[[], bool]
+) -> Iterator[tuple[Question | None, PropertyResult]]:
+    """What each question breaks. It is None for what is broken without any event.
+
+    may_go_on: is asked before each run.
+    """
+    if simulation.subject.unstarted or not simulation.subject.system.is_timed:
+        return
+    is_named = bool(plan.request.properties)
+    always = simulation.broken_by(Scenario(), judges_steps=is_named)
+    if simulation.failure:
+        return
+    yield from ((None, simulation.result(each)) for each in always)
+    for question in sorted(group.questions, key=lambda each: each.start == ROLLOUT):  # a rollout replaces every pod
+        known: set[Key] = {each.instance.key for each in always}
+        for move in _moves(question, simulation.player()):
+            if not may_go_on():
+                return
+            judges_steps = is_named or question.start == OUTAGE
+            found = simulation.broken_by(Scenario((move,)), known, judges_steps=judges_steps)
+            known.update(each.instance.key for each in found)
+            yield from ((question, simulation.result(each, [question.event])) for each in found)
+
+
+def _moves(question: Question, player: ScenarioPlayer) -> list[Move]:
+    """The rollout of a workload. Other events strike the first and the last pod of each workload, or their nodes."""
+    player.rewind()
+    action, c = action_of(question), player.state
+    targets = player.targets(action)
+    if question.workload:
+        return [Move(action, targets.index((Ref.named(question.workload).qualified_name,)))]
+    wanted: list[tuple[Any, ...]] = []
+    for workload in pod_pools(c.scope):
+        pods = [p for p in workload.pods if p in c.pods]
+        for p in (*pods[:1], *pods[-1:]):
+            wanted += [(p,), (c.pods[p].node,)]
+    return [Move(action, targets.index(each)) for each in dict.fromkeys(wanted) if each in targets] or [Move(action)]

@@ -1,0 +1,76 @@
+"""Gives each workload a verdict for each event, from the verdicts on properties."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+
+from clusterproof.checker.drill.model.events import CHECKED_EVENTS
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.checker.running.events.plan import EventPlan, Question, WorkloadGroup
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
+
+Owners = Mapping[str, Collection[str]]
+"""The workloads behind each workload, pod and Service, by names such as `Pod/web-a`."""
+
+
+def cells_of(plan: EventPlan) -> list[tuple[str, str]]:
+    """The workload and the event of each cell, row by row."""
+    cells = {(row, each.event) for group in plan.groups for each in group.questions for row in _rows(group, each)}
+    return sorted(cells, key=lambda cell: (cell[0], [*CHECKED_EVENTS].index(cell[1])))
+
+
+def _rows(group: WorkloadGroup, question: Question) -> Collection[str]:
+    return [question.workload] if question.workload else group.workloads
+
+
+def owners_in(subject: Subject) -> Owners:
+    """The owners of the objects of a cluster."""
+    scope = subject.system.initial_states[0].scope
+    of_pod = {p: each.name for each in pod_pools(scope) for p in each.pods}
+    owners = {f"Service/{s}": {of_pod[p] for p in pods} for s, pods in scope.pods_of_service.items()}
+    return owners | {name: {owner} for p, owner in of_pod.items() for name in (owner, f"Pod/{p}")}
+
+
+def workloads_behind(one: PropertyResult, owners: Owners) -> set[str]:
+    """The workloads that a verdict is about; for a drain that hangs, those that it waits for. Empty if unknown."""
+    if one.object_name in owners:
+        return set(owners[one.object_name])
+    pods = (name for name in owners if Ref.named(name).kind == "Pod")
+    paths = {name: f"pods[{Ref.named(name).qualified_name}].awaited" for name in pods}
+    awaited = (name for trace in one.traces for name, path in paths.items() if trace.states[-1].get(path))
+    return {owner for name in awaited for owner in owners[name]}
+
+
+def cell_parts(
+    group: WorkloadGroup, question: Question, results: Iterable[PropertyResult], owners: Owners
+) -> Iterator[EventCell]:
+    """What each verdict of a question says about each workload. One without a known owner counts for all of them."""
+    rows = set(_rows(group, question))
+    for one in results:
+        behind = workloads_behind(one, owners) & rows
+        for row in behind or rows:
+            yield EventCell(workload=row, event=question.event, verdict=one.verdict, reason=one.reason, keys=(one.key,))
+        if one.verdict is Verdict.REFUTED and behind and one.object_name not in owners:
+            reason = f"{one.name} is REFUTED for another workload, which may hide a failure of this one"
+            for row in rows - behind:
+                yield EventCell(workload=row, event=question.event, verdict=Verdict.UNDETERMINED, reason=reason)
+
+
+def joined_cells(plan: EventPlan, parts: Iterable[EventCell]) -> Iterator[EventCell]:
+    """Each cell with the most serious verdict of its parts. Nothing proves that a pod without a controller recovers."""
+    by_cell = grouped(((each.workload, each.event), each) for each in parts)
+    for workload, event in cells_of(plan):
+        own = by_cell.get((workload, event), [])
+        verdict = combined(each.verdict for each in own)
+        if verdict is Verdict.PROVED and Ref.named(workload).kind == "Pod" and not plan.request.properties:
+            verdict = None
+        decisive = [each for each in own if each.verdict is verdict and verdict is not None]
+        reason = joined_reasons(each.reason for each in decisive)
+        keys = tuple(dict.fromkeys(key for each in decisive for key in each.keys))
+        yield EventCell(workload=workload, event=event, verdict=verdict, reason=reason, keys=keys)

@@ -1,0 +1,200 @@
+"""`explore --event`: plays each event alone, and then lets Hypothesis draw and shrink scenarios of several."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Iterator, Sequence
+
+import attrs
+from hypothesis import strategies as st
+
+from clusterproof.checker.explore.minimal import minimal_failure
+from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
+from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason, quoting, seconds_bound
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trial import Trial
+from clusterproof.checker.running.errors import message_and_code
+from clusterproof.checker.running.events.alone import action_of, one_placement, played_alone, simulation_of
+from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.fix_trials import NotTried, trial_of
+from clusterproof.checker.running.joined_groups import in_requested_order
+from clusterproof.checker.running.joined_searches import joined_searches
+from clusterproof.checker.running.one_check import unexplored
+from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.running.random_trials import NO_TIME
+from clusterproof.checker.running.simulation import Key, Simulation
+from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.stopping import deferred_interrupts
+from clusterproof.data_classes import define
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import dashed
+
+MAX_MOVES = 4
+INSTANTS = (None, 0, 1, 2, 3, 5, 8)
+"""The delays after a move, the simplest first."""
+ORDERS = 256
+DRAWING_END = 0.8
+"""The share of the time after which only fixes are tried."""
+NOTHING_FOUND = joined_reasons(["no scenario broke it", PROVES_NOTHING])
+
+
+def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, *, draws: bool = True) -> CheckResult:
+    """One verdict for each property and object. The time limit counts from now. draws: False only plays each alone."""
+    plan = EventPlan.of(subject)
+    if not subject.system.is_timed:
+        raise UsageError("explore plays events with a clock; leave --timing untimed out, or use check")
+    if not plan.groups:
+        return CheckResult(engine="explore", timing=subject.system.timing)
+    with deferred_interrupts() as interrupted:
+        scenarios = _Scenarios(plan, search, time.monotonic(), interrupted)
+        results = [*map(scenarios.alone, plan.groups)]
+        for number, group in enumerate(plan.groups):
+            progress.tasks("groups of workloads", number, len(plan.groups))
+            known = {one.key for one in results[number].properties if one.traces}
+            if draws and results[number].transitions and not (known and search.stops_after_finding):
+                results += scenarios.drawn(group, known, groups_left=len(plan.groups) - number)
+    return in_requested_order(joined_searches(results), subject)
+
+
+@define(eq=False)
+class _Scenarios:
+    """Plays the scenarios of a plan within one time limit."""
+
+    plan: EventPlan
+    search: OneSearch
+    started: float
+    interrupted: list[bool]
+    has_finding: bool = False
+
+    @property
+    def seed(self) -> int:
+        seed = profile_named(self.search.profile).seed if self.search.seed is None else self.search.seed
+        assert seed is not None
+        return seed
+
+    def alone(self, group: WorkloadGroup) -> CheckResult:
+        """The result for single events. Unless all were played, it is incomplete."""
+        end = self.started + self.search.seconds
+        simulation = simulation_of(self.plan, group, attrs.evolve(self._preparation(end), for_walks=True))
+        found = []
+        for _, one in played_alone(self.plan, group, simulation, lambda: not self._cut(end)):
+            found.append(one)
+            self.has_finding = True
+        problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
+        return self._result(simulation, found, self._cut(end) or (quoting("", problem) if problem else None))
+
+    def drawn(self, group: WorkloadGroup, known: Collection[Key], groups_left: int) -> Iterator[CheckResult]:
+        """The result for the scenarios that Hypothesis draws in a share of the time; none if no time is left."""
+        now = time.monotonic()
+        end = now + (self.started + DRAWING_END * self.search.seconds - now) / groups_left
+        if self._cut(end):
+            return
+        preparation = attrs.evolve(self._preparation(now + SHARE_OF_SECONDS * (end - now)), first_only=False)
+        simulation = simulation_of(self.plan, group, preparation, times=MAX_MOVES)
+        if simulation.subject.unstarted:
+            return
+        is_named = bool(self.plan.request.properties)
+        found = minimal_failure(
+            _scenarios(simulation),
+            lambda drawn: simulation.broken_by(drawn[0], known, drawn[1], judges_steps=is_named),
+            examples=self.search.examples or profile_named(self.search.profile).scenarios,
+            seed=self.seed,
+            database=self.search.database,
+            name=" ".join([self.plan.title, *self.plan.request.events, *group.workloads]),
+            may_go_on=lambda: not self._cut(end),
+        )
+        self.has_finding |= bool(found)
+        results = [simulation.result(each, _events_in(each, group, simulation)) for each in found or ()]
+        yield self._result(simulation, results, INTERRUPTED if self.interrupted else None)
+
+    def _preparation(self, end: float) -> Preparation:
+        seconds = 0.0 if self._cut(end) else (end - time.monotonic()) / SHARE_OF_SECONDS
+        return attrs.evolve(one_placement(max(seconds, 0.0)), interrupted=self.interrupted)
+
+    def _cut(self, end: float) -> StopReason | None:
+        if self.interrupted:
+            return INTERRUPTED
+        if self.has_finding and self.search.stop_at_first and self.search.stops_after_finding:
+            return FIRST_REFUTATION
+        return seconds_bound(self.search.seconds) if time.monotonic() > end else None
+
+    def _result(self, simulation: Simulation, found: Sequence[PropertyResult], cut: StopReason | None) -> CheckResult:
+        result = unexplored(attrs.evolve(simulation.subject, incomplete=cut or NOTHING_FOUND))
+        steps, runs = simulation.steps, simulation.runs
+        coverage = Coverage(
+            seed=self.seed,
+            profile=self.search.profile,
+            examples=runs,
+            walks=runs,
+            steps=steps,
+            seconds=simulation.seconds,
+            seen=0,  # the simulator keeps no states
+            at_least=0,
+            new_share=0.0,
+        )
+        exploration = Exploration(
+            states=0,
+            transitions=steps,
+            stuttering=0,
+            depth=0,
+            seconds=simulation.seconds,
+            cut=cut or quoting("", PROVES_NOTHING),
+        )
+        properties = (*found, *result.properties)
+        return attrs.evolve(result, properties=properties, coverage=coverage, explorations=(exploration,))
+
+
+def _scenarios(simulation: Simulation) -> st.SearchStrategy[tuple[Scenario, int]]:
+    """A scenario, and the placement in which it begins. Its moves include the user's own faults and actions."""
+    player = simulation.player()
+    moves = st.builds(
+        Move,
+        action=st.sampled_from(player.disturbances),
+        target=st.integers(0, max(len(player.targets(each)) for each in player.disturbances)),
+        instants=st.sampled_from(INSTANTS),
+        is_repaired=st.sampled_from((True, False)),
+    )
+    scenarios = st.builds(Scenario, st.lists(moves, min_size=1, max_size=MAX_MOVES).map(tuple), st.integers(0, ORDERS))
+    return st.tuples(scenarios, st.integers(0, len(simulation.subject.system.initial_states) - 1))
+
+
+def _events_in(found: Counterexample, group: WorkloadGroup, simulation: Simulation) -> list[str]:
+    names = {each: dashed(each.name) for each in simulation.player().disturbances}
+    names |= {action_of(each): each.event for each in group.questions}
+    return [names[step.action] for step, _ in found.path.steps if step.action in names]
+
+
+@define(eq=False, kw_only=True)
+class ScenarioTrials:
+    """Tries fixes by the same scenarios, on the changed manifests."""
+
+    first: CheckResult
+    subject: Subject
+    search: OneSearch
+    progress: ProgressLine
+    until: float
+    """The end of all trials, by `time.monotonic`."""
+
+    def of(self, traces: Sequence[Trace]) -> Trial:
+        """Try the fixes of a finding."""
+        first = attrs.evolve(self.first, properties=tuple(one for one in self.first.properties if one.traces))
+        needs_one_event = all(len(each.events) <= 1 for each in traces)
+        return trial_of(traces, first, lambda changes: self._explored(changes, needs_one_event=needs_one_event))
+
+    def _explored(self, changes: Sequence[SuggestedChange], *, needs_one_event: bool) -> CheckResult:
+        assert self.subject.prepare_changed is not None
+        if time.monotonic() > self.until:
+            raise NotTried(NO_TIME)
+        search = attrs.evolve(self.search.until(self.until), database=None, stop_at_first=False)
+        try:
+            changed = self.subject.prepare_changed(changes, Preparation(separate_groups=True))
+            return explore_events(changed, search, self.progress, draws=not needs_one_event)
+        except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
+            raise NotTried(message_and_code(error)[0]) from None

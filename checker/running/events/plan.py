@@ -1,0 +1,200 @@
+"""Turns the events of a request into ordinary requests, for each independent group of workloads."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+from typing import Self
+
+import attrs
+
+from clusterproof.checker.drill.model.events import CHECKED_EVENTS, EVENTS, Event
+from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
+from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, upgrades_of
+from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
+from clusterproof.checker.inputs.clusters.patching import patched_inputs
+from clusterproof.checker.inputs.targets import builtins
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.request import (
+    ALL_EVENTS,
+    RECOVERY,
+    UPGRADES,
+    ActionChoice,
+    FaultChoice,
+    Request,
+)
+from clusterproof.checker.inputs.targets.resolving import is_cluster, resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.initial.groups import names_in
+from clusterproof.models.kubernetes.setup.workloads import full_name, waits_for_deletion
+from clusterproof.properties.control_plane_loss import SURVIVE
+from clusterproof.properties.excuses import excuses
+from clusterproof.properties.nodes import drain_is_not_blocked
+from clusterproof.properties.workloads import CONVERGE
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.system import Bounds
+from clusterproof.wording import dashed, listed
+
+ROLLOUT, DRAIN, LOSS, OUTAGE = "rollout", "drain", "crash-node", "stop-control-plane"
+"""The faults and commands among `Event.starts` that need more than a budget."""
+
+
+@frozen
+class Question:
+    """One way in which an event happens."""
+
+    event: str
+    start: str
+    """The fault or the command."""
+    workload: str = ""
+    """The workload of a rollout."""
+
+
+@frozen
+class WorkloadGroup:
+    """Workloads that no others can influence."""
+
+    workloads: tuple[str, ...]
+    objects: tuple[str, ...]
+    """As `Request.group`: empty for the whole cluster."""
+    questions: tuple[Question, ...]
+
+
+def events_of(request: Request) -> list[Event]:
+    """The events that a request names, in the order of the columns. Raises UsageError."""
+    place = request.place("events") or "--event"
+    if not is_cluster(request):
+        raise UsageError.at(place, f"only a cluster has events, and {request.target} is none; name its faults instead")
+    names = [*map(dashed, request.events)]
+    for name in names:
+        if name not in CHECKED_EVENTS and any(each.name == name for each in EVENTS):
+            raise UsageError.at(place, f"only a drill has {name}; write one of {', '.join(CHECKED_EVENTS)}, or all")
+        if name not in (ALL_EVENTS, *CHECKED_EVENTS):
+            raise unknown("event", name, (ALL_EVENTS, *CHECKED_EVENTS), place)
+    return [each for each in CHECKED_EVENTS.values() if each.name in names or ALL_EVENTS in names]
+
+
+def _questions(request: Request, manifests: api.Manifests) -> Iterator[Question]:
+    running = (each for each in manifests.deployments if not each.paused)  # kubectl refuses to restart a paused one
+    sets = (each for each in (*manifests.stateful_sets, *manifests.daemon_sets) if not waits_for_deletion(each))
+    rolled = [*map(full_name, running), *map(full_name, sets)]
+    for event in events_of(request):
+        for start in event.starts:
+            yield from (Question(event.name, start, each) for each in (rolled if start == ROLLOUT else [""]))
+
+
+def with_questions(request: Request, questions: Sequence[Question], times: int = 1) -> Request:
+    """The ordinary request in which these events may happen, beside what the user has named.
+
+    times: how often each fault and drain may happen.
+    """
+    faults, actions, settings = {**request.faults}, [*request.actions], {**request.settings, RECOVERY: "on"}
+    for question in questions:
+        if question.start == ROLLOUT:
+            actions.append(ActionChoice(action=ROLLOUT, object_name=question.workload))
+        elif question.start == DRAIN:
+            settings[UPGRADES] = str(upgrades_of(request) + times)
+        else:
+            named = faults.get(question.start, FaultChoice(budget=0))
+            if named.budget != "unbounded":
+                faults[question.start] = attrs.evolve(named, budget=named.budget + times)
+    recovery = [CONVERGE]
+    if UPGRADES in settings or any(each.action == DRAIN for each in actions):
+        recovery.append(drain_is_not_blocked.name)
+    if OUTAGE in faults and faults[OUTAGE].budget:
+        recovery.append(SURVIVE)
+    properties = request.properties or tuple(recovery)
+    return attrs.evolve(
+        request, events=(), faults=faults, actions=tuple(actions), settings=settings, properties=properties
+    )
+
+
+def events_subject(title: str, request: Request, preparation: Preparation) -> Subject:
+    """The subject of a request with events. Its system has all of them, and only provides information."""
+    names = ", ".join(each.name for each in events_of(request))
+    if request.ranges:
+        raise UsageError.at(request.place_of_setting(request.ranges[0]), "events take no range; write one value")
+    without = with_questions(request, ())
+    inputs = preparation.inputs or read_inputs(builtins.with_manifests(without))
+    questions = [*_questions(request, inputs.applied[0])]
+    unstarted = Preparation(bounds=Bounds(states=0), separate_groups=preparation.separate_groups, inputs=inputs)
+    subject = resolve(with_questions(request, questions), unstarted, title=title)
+    assert subject.topology is not None
+    named = cluster_scope(without, attrs.evolve(inputs, topology=subject.topology))
+    scope = scope_line(subject.topology, named, events=names)
+    facts = [each for each in subject.facts if each[0] not in ("", "faults", "actions", "start")]
+    excused = tuple(_excused(subject))
+    return attrs.evolve(
+        subject,
+        request=attrs.evolve(request, target=subject.request.target),
+        named=subject.named if request.properties else (),
+        incomplete="",
+        unstarted=False,
+        scope=scope,
+        facts=(*facts, ("scope", scope), *(("excused", each) for each in excused)),
+        excused=excused,
+        prepare_changed=partial(_changed_subject, title, request, inputs),
+    )
+
+
+def _changed_subject(
+    title: str, request: Request, inputs: Inputs, changes: Sequence[SuggestedChange], preparation: Preparation
+) -> Subject:
+    patched = patched_inputs(inputs, builtins.with_manifests(request), changes)
+    return events_subject(title, request, attrs.evolve(preparation, inputs=patched))
+
+
+def _excused(subject: Subject) -> Iterator[str]:
+    """The workloads that need not recover, with the reasons."""
+    scope = subject.system.initial_states[0].scope
+    if all(each.name != CONVERGE for each in subject.system.properties):
+        return
+    bare = [f"Pod/{p}" for p in scope.bare_pods]
+    workers = [n for n in scope.nodes if n not in scope.control_planes and scope.excuses_lost_workers]
+    found = {name: excuse for n in workers for name, excuse in excuses(scope, n).items() if name not in bare}
+    for excuse, names in grouped((excuse, name) for name, excuse in found.items()).items():
+        yield f"{', '.join(names)} may wait until a lost worker returns ({excuse.value})"
+    if bare:
+        yield f"{listed(bare)}: nothing replaces a pod without a controller"
+
+
+@frozen(kw_only=True)
+class EventPlan:
+    """The questions of a subject with events. It can be sent to another process."""
+
+    title: str
+    request: Request
+    inputs: Inputs
+    groups: tuple[WorkloadGroup, ...]
+    """The smallest first."""
+
+    @classmethod
+    def of(cls, subject: Subject) -> Self:
+        """The plan for a subject from `events_subject`. Groups that share the resources of nodes stay together."""
+        assert subject.inputs is not None
+        questions = [*_questions(subject.request, subject.applied[0])]
+        divided = [each.request.group for each in sorted(subject.groups, key=lambda each: each.size)]
+        if not divided or subject.is_crowded or any(each.prepare_independence for each in subject.groups):
+            divided = [subject.request.group]
+        groups = []
+        for objects in divided:
+            names = sorted(objects or names_in(subject.applied))
+            workloads = tuple(name for name in names if Ref.named(name).kind in WORKLOAD_KINDS)
+            if own := tuple(each for each in questions if each.workload in ("", *workloads)):
+                groups.append(WorkloadGroup(workloads, objects, own))
+        request = attrs.evolve(subject.request, properties=subject.named)
+        return cls(title=subject.title, request=request, inputs=subject.inputs, groups=tuple(groups))
+
+    def request_for(self, group: WorkloadGroup, questions: Sequence[Question], times: int = 1) -> Request:
+        """The ordinary request for some questions about a group. times: as in `with_questions`."""
+        return attrs.evolve(with_questions(self.request, questions, times), group=group.objects)
+
+    def subject_for(self, request: Request, preparation: Preparation) -> Subject:
+        """The subject of such a request. No property counts as named, because it may be about another group."""
+        preparation.inputs = self.inputs
+        return attrs.evolve(resolve(request, preparation, title=self.title), named=())

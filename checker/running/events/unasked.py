@@ -1,0 +1,71 @@
+"""Plays the events for a command that names nothing to try, so that no plain yes stands beside a rollout that hangs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+import attrs
+
+from clusterproof.checker.drill.model.events import CHECKED_EVENTS
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.events.alone import played_alone, simulation_of
+from clusterproof.checker.running.events.cells import owners_in, workloads_behind
+from clusterproof.checker.running.events.plan import EventPlan, events_subject
+from clusterproof.checker.running.simulation import Simulation
+from clusterproof.limits import Limit, LimitKind
+from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
+from clusterproof.models.kubernetes.manifests import ManifestError
+from clusterproof.properties.workloads import CONVERGE
+from clusterproof.system import Bounds
+
+MAX_STEPS = 6_000
+"""The allowance of all runs together. A Deployment of one pod takes about 150."""
+MAX_INSTANCES = 10_000
+"""A group with more instances of actions takes too long to deploy."""
+UNTRIED = tuple(name for name, each in CHECKED_EVENTS.items() if not DEFAULT_FAULTS.keys() >= set(each.starts))
+"""The events that the default faults leave out."""
+
+
+def with_unasked_events(result: CheckResult, subject: Subject, request: Request) -> CheckResult:
+    """The result with what never recovers from an event. That limits proofs, and changes no verdict.
+
+    request: the expanded request, without what the preparation of the subject has assumed.
+    """
+    refuted = {one.key for one in result.properties if one.verdict is Verdict.REFUTED}
+    found, limits = [], dict[str, list[Limit]]()
+    with suppress(UsageError, ManifestError, KeyboardInterrupt):  # with events, the cluster may be too large
+        for event, one, workloads in _unrecovered(subject, request):
+            if one.verdict is Verdict.REFUTED and one.key not in refuted:
+                found.append(one)
+                for name in workloads:
+                    limits.setdefault(name, []).append(Limit(LimitKind.UNSEARCHED_EVENT, name, event))
+    properties = (
+        limited(one, limits[one.object_name]) if one.name == CONVERGE and one.object_name in limits else one
+        for one in result.properties
+    )
+    return attrs.evolve(result, properties=tuple(properties), unrecovered=tuple(found))
+
+
+def _unrecovered(subject: Subject, request: Request) -> Iterator[tuple[str, PropertyResult, list[str]]]:
+    """Each event that fails, with its verdict and its workloads."""
+    whole = Preparation(separate_groups=True, inputs=subject.inputs)
+    plan = EventPlan.of(events_subject(subject.title, attrs.evolve(request, events=UNTRIED, reductions=True), whole))
+    simulations: list[Simulation] = []
+
+    def may_go_on() -> bool:
+        return sum(each.steps for each in simulations) < MAX_STEPS
+
+    for group in plan.groups:
+        if not may_go_on():
+            return
+        preparation = Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)
+        simulations.append(simulation_of(plan, group, preparation))
+        for question, one in played_alone(plan, group, simulations[-1], may_go_on):
+            if question is not None:
+                workloads = workloads_behind(one, owners_in(simulations[-1].subject))
+                yield question.event, one, sorted(workloads or group.workloads)

@@ -1,0 +1,192 @@
+"""Plays faults and commands on the system of a check, at its real size.
+
+The simulator only points at runs that look wrong. Their steps are then taken on rows, and judged as those of a random
+walk, so a counterexample rests on nothing that is in this file.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof import Action, Map, System
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.simulator import Simulator
+from clusterproof.checker.search.simulator.tasks import draw
+from clusterproof.checker.search.simulator.traces import Rows
+from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.fair_suffix import liveness_violations
+from clusterproof.claims import RESPONSES, Property
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.components import scheduler
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+
+MIN_INSTANTS, INSTANTS_PER_POD = 40, 8
+"""A cluster that still changes after this many instants is probably in a loop. A rollout takes up to 4 for each pod."""
+ROUNDS = 3
+"""How often a cluster that does not come to rest gets that many instants, and its repairs."""
+MIN_STEPS, STEPS_PER_POD = 2_000, 500
+"""The limit of one instant."""
+
+
+@frozen
+class Move:
+    """A fault or a command, and what happens before the next one."""
+
+    action: Action[Any]
+    target: int = 0
+    """A position among the targets of the action. If that one is impossible, the next ones are tried."""
+    instants: int | None = None
+    """The number of instants that pass afterwards. With 0 no controller acts, and None waits until nothing changes."""
+    is_repaired: bool = True
+    """Whether machines return and drained workers are uncordoned after these instants. At the end, all do."""
+
+
+@frozen
+class Scenario:
+    """Some moves, one after the other."""
+
+    moves: tuple[Move, ...] = ()
+    order: int = 0
+    """The seed of the order of steps, and of their choices. With 0, components act in turn, and pods spread out."""
+
+
+class ScenarioPlayer(Simulator[Cluster]):
+    """Plays scenarios from one initial state of a timed system."""
+
+    def __init__(self, system: System[Cluster], placement: int = 0) -> None:
+        assert system.is_timed
+        first = system.initial_states[placement]
+        actions = [each for component in system.components for each in component.actions]
+        self._keys: dict[Action[Any], tuple[int]] = {}
+        orders = {each: lambda *_, action=each: self._keys.get(action, ()) for each in actions}
+        maps = (each.name for each in attrs.fields(Cluster) if isinstance(getattr(first, each.name), Map))
+        super().__init__(attrs.evolve(system, initial=first), orders=orders, constants=["scope", *maps])
+        possible = [each for each in actions if not each.urgent and system.budgets.get(each) != 0]
+        self.disturbances = [each for each in possible if each.fairness is None]
+        """The faults and commands that may happen."""
+        self.steps_played = 0
+        """The number of steps of all scenarios."""
+        self._repairs = [each for each in possible if each.fairness is not None]
+        self._patience = MIN_INSTANTS + INSTANTS_PER_POD * len(first.pods)
+        self.max_steps = MIN_STEPS + STEPS_PER_POD * len(first.pods)
+        self.prefer = self._emptiest_node
+        self.recording = True
+        self.settle()
+        self._start = self.mark()
+
+    def targets(self, action: Action[Any]) -> list[tuple[Any, ...]]:
+        """The first arguments of an action. Nodes are listed by their pods, so that a position keeps its victim."""
+        hint = next(iter(action.parameters.values()), None)
+        if hint is None:
+            return [()]
+        pods = self.state.pods
+        if hint is PodId:
+            return [(p,) for p in pods]
+        used = [pod.node for pod in pods.values() if pod.node and hint is NodeId]
+        return [(each,) for each in (*used, *self._domains(action)[0])]
+
+    def rewind(self) -> None:
+        """Return to the initial state."""
+        self.undo(self._start)
+
+    def play(self, scenario: Scenario) -> bool:
+        """Play a scenario to its end. Return whether a liveness property looks broken there. Raises LimitError."""
+        self.seed = scenario.order
+        self._keys = {each: (draw(self.seed, str(each)),) for each in self._actions if scenario.order}
+        self.rewind()
+        try:
+            for move in scenario.moves:
+                self._make(move)
+            return self._ends_badly()
+        finally:
+            self.steps_played += self.steps
+
+    def _make(self, move: Move) -> None:
+        targets = self.targets(move.action)
+        first = move.target % max(len(targets), 1)
+        if any(self.do(move.action, *each) for each in dict.fromkeys(targets[first:] + targets[:first])):
+            self._wait(self._patience if move.instants is None else move.instants)
+            if move.is_repaired:
+                self._repair()
+
+    def _wait(self, instants: int) -> bool:
+        """Let some instants pass. Return whether the cluster has come to rest."""
+        for number in range(instants):
+            if number and not self.advance():
+                return True
+            self.settle()
+        return False
+
+    def _repair(self) -> bool:
+        """Take the fair steps for which time does not wait. Return whether there was one."""
+        before = self.steps
+        for action in self._repairs:
+            for arguments in itertools.product(*self._domains(action)):
+                self.do(action, *arguments)
+        return self.steps > before
+
+    def _ends_badly(self) -> bool:
+        restless = 0
+        for _ in range(self._patience):
+            is_at_rest = self._wait(self._patience)
+            if not self._repair() and is_at_rest:
+                return self._looks_broken()
+            restless += not is_at_rest
+            if restless == ROUNDS:
+                break
+        return True  # only rows show whether it is a loop, and what holds there
+
+    def _looks_broken(self) -> bool:
+        properties = (each for each in self.system.properties if each.kind in LIVENESS)
+        return any(self._is_false(each, ids) for each in properties for ids in itertools.product(*self._domains(each)))
+
+    def _is_false(self, prop: Property[Any], arguments: tuple[Any, ...]) -> bool:
+        found: Any = prop.function(self.state, *arguments)
+        if prop.kind in RESPONSES:
+            return bool(found.given and not found.then)
+        return not all(each.holds for each in found)
+
+    def _emptiest_node(self, action: Action[Any], _: tuple[Any, ...], options: Sequence[Any]) -> Any:
+        if self.seed or action is not scheduler.bind:
+            return None
+        pods = Counter(pod.node for pod in self.state.pods.values())
+        return min(options, key=pods.__getitem__)
+
+    def counterexamples(self, compiled: Compiled, instances: Sequence[PropertyInstance]) -> list[Counterexample]:
+        """What the last scenario breaks of some properties. Raises ReplayError for a step that a check cannot take."""
+        rows = Rows(compiled)
+        rows.rows = compiled.rows_of(self.system.initial_states)
+        rows.follow(self.history, self.now)
+        path, context = rows.path(), WalkContext(compiled, instances, lambda: None)
+        start = Path(steps=(), rows=path.rows[:1])
+        return [*_safety_violations(context, path, instances), *liveness_violations(context, start, path)]
+
+
+def _safety_violations(
+    context: WalkContext, path: Path, instances: Sequence[PropertyInstance]
+) -> Iterator[Counterexample]:
+    """For each invariant and each property of steps, the path up to its first false claim."""
+    for instance in (each for each in instances if each.prop.kind in ("always", "step")):
+        for number, row in enumerate(path.rows):
+            if instance.prop.kind == "always":
+                judgement = context.memo.judge(instance, row)
+            elif number and (step := context.step_named(path.rows[number - 1], path.steps[number - 1])):
+                info = step.instance.info if instance.prop.wants_step else None
+                judgement = context.memo.judge(instance, path.rows[number - 1], step.raw, info)
+            else:
+                continue
+            if not judgement.holds:
+                says = next(made.says for made, _ in judgement.claims if not made.holds)
+                before = Path(steps=path.steps[:number], rows=path.rows[: number + 1])
+                yield Counterexample(instance=instance, says=says, path=before, shortest=False)
+                break
