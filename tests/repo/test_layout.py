@@ -45,6 +45,7 @@ ABOUT_CLUSTERS = (
     "checker/cli/commands/listing.py",
     "checker/reports/cluster_run.py",
     "checker/reports/starter_file.py",
+    "checker/running/events/",
     "checker/search/cluster_simulator/",
     "checker/search/outages/",
     "checker/drill/",

@@ -54,7 +54,7 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
         applied = tuple(without_labels(each, shunned) for each in applied)
     lines = [SpecificAssumption(f"nodes: unknown without --nodes, so they have {series(assumed)}")] if assumed else []
     topology = with_unlimited_capacity(topology, manifests, keep=sizes)
-    return attrs.evolve(inputs, applied=applied, topology=topology, assumed=(*inputs.assumed, *lines))
+    return attrs.evolve(inputs, applied=applied, topology=topology, assumed=(*lines, *inputs.assumed))
 
 
 def _candidates(inputs: Inputs, request: Request, manifests: api.Manifests) -> Iterator[api.Topology]:
@@ -116,5 +116,5 @@ def _with_storage(inputs: Inputs) -> Inputs:
         lines.append(f"{listed(map(str, missing))}: in no manifest, so any number of nodes can mount it")
     if any(assumed_disks(each, manifests, topology) for each in workloads_of(manifests)):
         lines.append("volumes: a claim of an unknown class gets a network disk, which can move to another node")
-    assumed = (*inputs.assumed, *map(SpecificAssumption, lines))
+    assumed = (*map(SpecificAssumption, lines), *inputs.assumed)
     return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)

@@ -222,7 +222,10 @@ class _Cluster:
             targets=targets_of_check(self.whole, self.request),
             limits=partial(limits_of_check, self.whole, self.request, self.scope, names_in(self.inputs.applied)),
         )
-        system = attrs.evolve(system, assumptions=(*system.assumptions, *self.inputs.assumed))
+        assumptions = (*system.assumptions, *self.inputs.assumed)
+        if self.scope.asks_for_recovery:  # the first screen has only the first ones
+            assumptions = (*self.inputs.assumed, *system.assumptions)
+        system = attrs.evolve(system, assumptions=assumptions)
         if found is None:
             return self._subject_of(system, start_text(self.scope.start, len(system.initial_states)))
         start = start_text(self.scope.start, len(found.states), complete=found.complete)

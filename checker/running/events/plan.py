@@ -54,6 +54,11 @@ class Question:
     workload: str = ""
     """The workload of a rollout."""
 
+    @property
+    def column(self) -> tuple[str, str]:
+        """A value that is equal for the questions which decide the same cells."""
+        return self.event, self.workload
+
 
 @frozen
 class WorkloadGroup:

@@ -102,7 +102,7 @@ def _simulated(plan: EventPlan, check: OneCheck, limit: TimeLeft, progress: Prog
                 limit.note(refuted=True, resumed=False)
                 report_refuted([one], progress.on_refuted or progress.note_refuted)
         for question in group.questions:
-            refuted = tuple(one for by, one in found if by in (None, question))
+            refuted = tuple(one for by, one in found if by is None or by.column == question.column)
             searches.append(_Search(group, question, refuted))
     return searches
 
