@@ -142,6 +142,9 @@ class LastInProofs:
 RunToQuiescence = Callable[["System[S]"], "S | None"]
 """A function that takes random steps until none is left. It returns the last state, or None if it gives up."""
 
+RandomRun = Callable[["System[S]", int, Callable[[], object]], "S | None"]
+"""The same with a seed for the order of steps, and a function to call after each step."""
+
 
 class Representatives(list[S]):
     """Initial states that stand for all states in which a preparation, such as a deployment, may end.
@@ -149,11 +152,18 @@ class Representatives(list[S]):
     draw: returns a random one of all those states, or None. The systems that it passes to its argument differ only in
         their initial state.
     missing: the reason why some states have no representative, so that nothing is proved; empty if all have one.
+    run: a faster way to run these systems at random, if they are timed.
     """
 
-    def __init__(self, states: Iterable[S], draw: Callable[[RunToQuiescence[S]], S | None], missing: str = "") -> None:
+    def __init__(
+        self,
+        states: Iterable[S],
+        draw: Callable[[RunToQuiescence[S]], S | None],
+        missing: str = "",
+        run: RandomRun[S] | None = None,
+    ) -> None:
         super().__init__(states)
-        self.draw, self.missing = draw, missing
+        self.draw, self.missing, self.run = draw, missing, run
 
 
 @define(eq=False)

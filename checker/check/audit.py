@@ -41,6 +41,9 @@ MIN_STEPS = 2_000
 STEPS_PER_CALL = 2
 """An uncached call of a function takes as long as this many steps."""
 
+CALLS_PER_SIMULATED_STEP = 3
+"""The simulator caches nothing, and a step of it takes as long as this many calls."""
+
 MIN_LENGTH = 300
 """A run may take this many steps, or twice the depth of the proof if that is more."""
 
@@ -146,12 +149,14 @@ class _Runs:
     @property
     def steps(self) -> int:
         """The number of steps so far."""
-        return sum(each.steps for each in self._contexts)
+        return self.starts.simulated_steps + sum(each.steps for each in self._contexts)
 
     def _cost(self) -> int:
         """The work so far, in steps. The first call of each action is free, or short audits would end after one run."""
         calls = sum(max(each.memo.calls - len(each.instances), 0) for each in self._contexts)
-        return self.count + self.steps + STEPS_PER_CALL * calls
+        return (
+            self.count + self.steps + STEPS_PER_CALL * (calls + CALLS_PER_SIMULATED_STEP * self.starts.simulated_steps)
+        )
 
     def take(self, steps: int) -> tuple[list[PropertyResult], str]:
         """Take runs until one breaks a property or they have cost `steps`.

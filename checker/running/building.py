@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 import time
 import traceback
@@ -21,7 +22,7 @@ from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Prepar
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.preparing import preparation_for, prepared
-from clusterproof.checker.search.symmetry.exchanged import with_every_place_of
+from clusterproof.checker.search.symmetry.exchanged import MAX_STATES, with_every_place_of
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds, Representatives, System
 
@@ -62,19 +63,20 @@ class Source:
         request = attrs.evolve(self.request, settings={**self.request.settings, **settings})
         return attrs.evolve(self, request=request)
 
-    def whole(self, *, is_pinned: bool = False) -> System[Any]:
+    def whole(self, *, is_pinned: bool = False, simulated: bool = False) -> System[Any]:
         """The system with all objects. If its initial states are too many, it has a sample, and proves nothing.
 
         is_pinned: it has only the workers that the test names, and raises UsageError instead of taking a sample.
+        simulated: see `Request`. Tests refer to initial states by number, so they get these only if they ask.
         """
         if self.request.events:
             raise UsageError("each event is a system of its own; give this to check or explore, or name faults instead")
         preparation = self.preparation()
         preparation.separate_groups = False
         preparation.enough_workers &= not is_pinned
-        subject = self.subject(preparation)
+        subject = attrs.evolve(self, request=attrs.evolve(self.request, simulated=simulated)).subject(preparation)
         if preparation.cut and not (is_pinned or subject.is_sampled):
-            return self.with_settings(start="sampled").whole()
+            return self.with_settings(start="sampled").whole(simulated=simulated)
         initial = subject.system.initial
         if subject.incomplete:
             if subject.unstarted or preparation.cut or not isinstance(initial, Representatives):
@@ -158,25 +160,31 @@ def build_system(asked: Request, seconds: float) -> System[Any]:
     return system
 
 
-def as_pinned(system: System[Any], steps: Sequence[str] = ()) -> System[Any]:
+def as_pinned(system: System[Any], steps: Sequence[str] = (), *, simulated: bool = False) -> System[Any]:
     """The system for a pinned test of some steps.
 
     Without a startup time, containers listen as soon as they are ready. The pods of the steps have every placement.
+    Two or three equal workers, which only the simulator counts once, are exchanged again.
     """
-    from clusterproof.models.kubernetes.state.names import PodId
+    from clusterproof.models.kubernetes.setup.initial.equal_nodes import MIN_EQUAL_NODES
+    from clusterproof.models.kubernetes.state.names import NodeId, PodId
 
     if source := source_of(system):
-        system = attrs.evolve(source, request=with_startup(source.request, WHEN_READY)).whole(is_pinned=True)
-    return with_every_place_of(system, PodId, (word for step in steps for word in re.findall(r"[^\s(),]+", step)))
+        source = attrs.evolve(source, request=with_startup(source.request, WHEN_READY))
+        system = source.whole(is_pinned=True, simulated=simulated)
+    named = [word for step in steps for word in re.findall(r"[^\s(),]+", step)]
+    few = [n for nodes in system.exchanged.get(NodeId, ()) if len(nodes) < MIN_EQUAL_NODES for n in nodes]
+    limit = MAX_STATES if simulated else math.inf
+    return with_every_place_of(with_every_place_of(system, NodeId, few, limit), PodId, named, limit)
 
 
-def as_searched(system: System[Any], group: Sequence[str], *, sampled: bool) -> System[Any]:
+def as_searched(system: System[Any], group: Sequence[str], *, sampled: bool, simulated: bool) -> System[Any]:
     """The system in which a counterexample was found: a group of a cluster, or a sample of its placements."""
     source = source_of(system)
-    if source is None or not (group or sampled):
+    if source is None or not (group or sampled or simulated):
         return system
     source = attrs.evolve(source, request=attrs.evolve(source.request, group=tuple(group)))
-    return (source.with_settings(start="sampled") if sampled else source).whole()
+    return (source.with_settings(start="sampled") if sampled else source).whole(simulated=simulated)
 
 
 class InOneLine(AbstractContextManager[None, None]):

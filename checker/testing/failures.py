@@ -150,4 +150,6 @@ def replay_line(trace: Trace) -> str:
         start += f", group={list(request['group'])!r}"
     if request.get("settings", {}).get("start") == "sampled":
         start += ", sampled=True"
+    if request.get("simulated") and "manifests" in trace.run:
+        start += ", simulated=True"
     return f"from clusterproof.testing import replay; replay(system, {steps!r}{start})"

@@ -29,6 +29,7 @@ def assert_fixed(
     says: str = "",
     loop_from: int | None = None,
     sliced: bool = False,
+    simulated: bool = False,
 ) -> None:
     """Fail if steps that once broke a property still do. `clusterproof pin` writes this call.
 
@@ -42,6 +43,7 @@ def assert_fixed(
         says: the text of the claim.
         loop_from: for a liveness property, the number of steps before the loop that the last step closes.
         sliced: whether the steps are those of a slice, as earlier releases pinned them. The missing steps are added.
+        simulated: whether the steps begin in a placement that the simulator has found, as those of a check do.
 
     Raises:
         PropertyFailed: with the steps. Also if the system no longer has one of the actions, the object or the property,
@@ -49,7 +51,7 @@ def assert_fixed(
     """
     __tracebackhide__ = True
     steps = list(steps)  # an iterator would be empty after its first use
-    whole = Compiled(as_pinned(system, steps))
+    whole = Compiled(as_pinned(system, steps, simulated=simulated))
     try:
         property_instances = properties_named(whole, property_name, object_name)
         for instance in property_instances:
@@ -68,6 +70,7 @@ def replay(
     start_seed: int | None = None,
     group: Sequence[str] = (),
     sampled: bool = False,
+    simulated: bool = False,
 ) -> list[Any]:
     """Take the steps, and return the states that they lead through, beginning with the initial one.
 
@@ -78,11 +81,12 @@ def replay(
         start_seed: instead of `start`, the seed with which the audit drew the initial state.
         group: for a cluster from `system_from`, the only objects that take part.
         sampled: whether `start` counts the sampled placements of such a cluster.
+        simulated: whether it counts them as the simulator finds them for a check, and not as the system lists them.
 
     Raises:
         ReplayError: if a step is not possible.
     """
-    system = as_searched(system, group, sampled=sampled)
+    system = as_searched(system, group, sampled=sampled, simulated=simulated)
     compiled = Compiled(with_exchanged_states(system) if start_seed is None else system)
     first = start_of(compiled, {"initial": start, START_SEED: start_seed})
     taken = replay_steps(compiled, first, steps_written(compiled, steps))

@@ -62,10 +62,9 @@ from clusterproof.models.kubernetes.setup.initial.applying import (
     without_assumed_needs,
 )
 from clusterproof.models.kubernetes.setup.initial.deployed import (
+    Searches,
     StableStates,
-    deployed_states,
     first_deployed_state,
-    sampled_states,
 )
 from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
 from clusterproof.models.kubernetes.setup.initial.equal_ids import alike_ids
@@ -151,6 +150,7 @@ def cluster_system(
     budgets: Mapping[Action[...], Budget] | None = None,
     limits: Callable[[], Iterable[ObjectLimit]] = tuple,
     targets: Targets = no_targets,
+    searches: Searches | None = None,
 ) -> tuple[System[Cluster], StableStates | None]:
     """The system to check, and how its initial states were found (None if it starts from apply).
 
@@ -162,7 +162,7 @@ def cluster_system(
     limits: finds further limits of proofs.
     targets: what the fixes for counterexamples need to know.
     """
-    further = budgets or {}
+    further, searches = budgets or {}, searches or Searches()
     constants = _adjusted_for_check(constants_of(applied, topology, scope, custom), applied, scope, properties)
     start = empty_cluster(constants)
     kills_processes = scope.fault_budgets()["kill-process"].budget != 0
@@ -181,10 +181,10 @@ def cluster_system(
         start = without_assumed_needs(start)
         initial: Sequence[Cluster] = [about_to_apply(start, document_count(applied[0])) if applied else start]
     else:
-        every = deployed_states if scope.start == "deployed" else sampled_states
+        every = searches.every if scope.start == "deployed" else searches.sampled
         at_once = first_only and scope.start == "deployed"  # the first sample stays the same, so its traces replay
-        search = first_deployed_state if at_once else partial(sampled_states, samples=1) if first_only else every
         never = (*FAULTS.values(), *USER_ACTIONS.values(), kubectl.return_node, *further)
+        search = first_deployed_state if at_once else partial(searches.sampled, samples=1) if first_only else every
 
         def without_faults(states: Sequence[Cluster]) -> System[Cluster]:
             return System(states, budgets=dict.fromkeys(never, 0), **common)
@@ -197,12 +197,12 @@ def cluster_system(
             initial = [counted_as_reachable(c) for c in initial]
         if (scope.start == "sampled" or scope.reductions) and found is not None and not first_only:
             draw = partial(any_state_after_apply, start, applied[: scope.deployed], without_faults)
-            initial = Representatives(initial, draw)
+            initial = Representatives(initial, draw, run=searches.at_random)
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
     budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=bool(constants.needed)), **further}
-    also_small = found is not None and found.has_small_pools
-    common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, also_small=also_small)
-    exchanged = _exchanged(constants, initial, also_small=also_small) if scope.start == "deployed" else {}
+    small = {} if found is None else {"also_small": found.has_small_pools, "few_nodes": found.has_few_nodes}
+    common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, **small)
+    exchanged = _exchanged(constants, initial, **small) if scope.start == "deployed" and found else {}
     return System(initial, budgets=budgets, properties=properties, exchanged=exchanged, **common), found
 
 
@@ -223,13 +223,14 @@ def _adjusted_for_check(
 
 
 def _exchanged(
-    scope: ClusterScope, initial: Sequence[Cluster], *, also_small: bool
+    scope: ClusterScope, initial: Sequence[Cluster], *, also_small: bool, few_nodes: bool
 ) -> dict[Any, Sequence[Sequence[Any]]]:
     """The groups of interchangeable workers and pods. Placements that only permute them are checked once."""
     pools = equal_pods(scope, also_small=also_small)
     existing = (tuple(p for p in pool if any(p in c.pods for c in initial)) for pool in pools)
     pods = [pool for pool in existing if len(pool) > 1]
-    found: dict[Any, Sequence[Sequence[Any]]] = {NodeId: reducible_node_classes(scope), PodId: pods}
+    nodes = reducible_node_classes(scope, also_small=few_nodes)
+    found: dict[Any, Sequence[Sequence[Any]]] = {NodeId: nodes, PodId: pods}
     return {hint: groups for hint, groups in found.items() if groups}
 
 

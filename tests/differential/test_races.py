@@ -31,13 +31,14 @@ from support.kubernetes.clusters import (
 from clusterproof import System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.checker.testing import system_from
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.setup.initial import deployed
-from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
+from clusterproof.models.kubernetes.setup.initial.deployed import Searches, StableStates
 from clusterproof.models.kubernetes.state import Cluster
 
 NAMED = "nodeName: kind-worker"
@@ -65,10 +66,14 @@ def user_of(name: str) -> tuple[str, str]:
     return claim("storageClassName: fast", name=name), pod(USED.replace("Name: data", f"Name: {name}"), name=name)
 
 
-def deploy(*documents: str, reductions: bool = True, **nodes: Any) -> tuple[System[Cluster], StableStates]:
+def deploy(
+    *documents: str, reductions: bool = True, searches: Searches | None = None, **nodes: Any
+) -> tuple[System[Cluster], StableStates]:
     """Return a system without faults, and what the search for its initial states found."""
     scope = Scope(default_faults=False, reductions=reductions)
-    system, found = cluster_system([manifests(*documents)], topology(mapped=False, **nodes), scope, remember=remember)
+    system, found = cluster_system(
+        [manifests(*documents)], topology(mapped=False, **nodes), scope, remember=remember, searches=searches
+    )
     assert found is not None
     assert found.complete
     return system, found
@@ -132,6 +137,7 @@ def test_the_same_states_as_without_reductions(documents: tuple[str, ...], nodes
     found = starts(*documents, **nodes)
 
     assert found == starts(*documents, reductions=False, **nodes)
+    assert found == starts(*documents, searches=SIMULATED, **nodes)
     assert len(found) >= least
 
 
@@ -168,4 +174,7 @@ def test_random_clusters_have_the_same_states_as_without_reductions(seed: int) -
     chance.shuffle(documents)
     pods = chance.randint(1, 2)
 
-    assert starts(*documents, pods=pods) == starts(*documents, reductions=False, pods=pods)
+    expected = starts(*documents, reductions=False, pods=pods)
+
+    assert starts(*documents, pods=pods) == expected
+    assert starts(*documents, searches=SIMULATED, pods=pods) == expected

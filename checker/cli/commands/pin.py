@@ -60,6 +60,7 @@ def pinned_test(done: Reexecuted, directory: Path) -> str:
         "object_name": done.trace.object_name,
         "says": done.trace.says,
         "loop_from": run["loop_from"],
+        "simulated": done.subject.is_cluster and done.subject.request.simulated,
     }
     steps = [step_text(name, label) for name, label in run["steps"]]
     _require_failing(done, steps, arguments)

@@ -27,6 +27,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import quoting
+from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
@@ -218,6 +219,7 @@ class _Cluster:
             first_only=preparation.first_only,
             keep_going=preparation.keep_going,
             remember=begin,
+            searches=SIMULATED if self.request.simulated else None,
             name=self.title,
             targets=targets_of_check(self.whole, self.request),
             limits=partial(limits_of_check, self.whole, self.request, self.scope, names_in(self.inputs.applied)),

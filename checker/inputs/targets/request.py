@@ -175,6 +175,8 @@ class Request:
     needs: tuple[DeclaredNeed, ...] = ()
     older: bool = False
     """Whether it comes from a trace of an earlier release, and so needs the cluster that was assumed then."""
+    simulated: bool = True
+    """Whether the simulator finds the placements. Traces and tests that do not say so count those found on rows."""
     places: Mapping[str, str] = Factory(dict)
     """Where a check file has each key, for messages: {"faults.crash-node": "check.yaml:4: faults.crash-node"}."""
 
@@ -271,6 +273,7 @@ class Request:
             allow_undetermined=top.flag("allow_undetermined"),
             needs=() if top.get("needs") is None else tuple(each.record(DeclaredNeed) for each in top.inners("needs")),
             older=top.get("older") is None or top.flag("older"),
+            simulated=top.get("simulated") is not None and top.flag("simulated"),
         )
 
 

@@ -39,6 +39,10 @@ from clusterproof.system import System
 from clusterproof.values import Serial, fresh
 
 S = TypeVar("S")
+T = TypeVar("T")
+
+Picks = tuple[int, ...]
+"""The index of the option that each choice of a step takes."""
 
 MAX_STEPS = 100_000
 """The default limit of one `settle` or `run`."""
@@ -99,6 +103,7 @@ class Simulator(Generic[S]):
     only through `do`. The system is trusted: mistakes in its functions are reported by a check, not here.
 
     eager: further actions that act as soon as they can.
+    by_hand: actions that never act by themselves.
     orders: see `Order`.
     constants: the fields of the state that no action assigns to. The entries of such a collection may change.
     """
@@ -108,6 +113,7 @@ class Simulator(Generic[S]):
         system: System[S],
         *,
         eager: Collection[Action[Any]] = (),
+        by_hand: Collection[Action[Any]] = (),
         orders: Mapping[Action[Any], Order] | None = None,
         constants: Collection[str] = (),
     ) -> None:
@@ -117,6 +123,8 @@ class Simulator(Generic[S]):
         """A draw depends only on this, the action, its arguments and the time, so changes elsewhere leave it alone."""
         self.prefer: Callable[[Action[Any], tuple[Any, ...], Sequence[Any]], Any] | None = None
         """Given an action, its arguments and its options, returns the option to try first, or None to draw it."""
+        self.on_step: Callable[[Action[Any], tuple[Any, ...]], None] | None = None
+        """Is called after each step, with its action and arguments. After an exception, go on only with `undo`."""
         self.max_steps = MAX_STEPS
         self.steps = 0
         self._is_recording = False
@@ -144,7 +152,7 @@ class Simulator(Generic[S]):
         self._ids |= {hint: tuple(values) for hint, values in system.domains.items()}
         self._actions = [action for component in system.components for action in component.actions]
         for number, action in enumerate(self._actions):
-            if action.urgent or action.within_seconds is not None or action in eager:
+            if (action.urgent or action.within_seconds is not None or action in eager) and action not in by_hand:
                 self._add(action, number)
 
     @property
@@ -264,14 +272,44 @@ class Simulator(Generic[S]):
         """
         found = self.action_named(action) if isinstance(action, str) else action
         for rest in itertools.product(*self._domains(found)[len(arguments) :]):
-            task = ActionTask(found, (*arguments, *rest), (0, 0), self._gate(found, (*arguments, *rest)))
-            task.woken = True  # so it never runs again
-            self._settle(self.steps, stage=FOLLOWERS)
+            task = self._single_task(found, (*arguments, *rest))
             with self._running():
                 if self._attempt(task):
                     return True
         self._require_ids()
         return False
+
+    def outcomes(self, action: Action[Any], arguments: tuple[Any, ...], look: Callable[[Picks, str], T]) -> list[T]:
+        """Call `look` with the choices of each outcome of an action, while the state shows it. No step is taken."""
+        found: list[T] = []
+
+        def note(_task: ActionTask, _returned: object) -> bool:
+            if self._memory.differs(self._memory.changed_cells()):
+                found.append(look(tuple(self._choices.picks), ", ".join(self._choices.labels)))
+            return False
+
+        self._attempt_from((), self._single_task(action, arguments), note)
+        return found
+
+    def take(self, action: Action[Any], arguments: tuple[Any, ...], picks: Picks) -> None:
+        """Take one of the `outcomes` as a step."""
+        is_taken = self._attempt_from(picks, self._single_task(action, arguments), self._take)
+        assert is_taken
+
+    def _attempt_from(self, picks: Picks, task: ActionTask, take: Callable[[ActionTask, object], bool]) -> bool:
+        """Try the options in the order in which the action lists them."""
+        self._choices.picks, self._choices.first = list(picks), lambda *_: 0
+        try:
+            with self._running():
+                return self._attempt(task, take)
+        finally:
+            self._choices.first = self._first_option
+
+    def _single_task(self, action: Action[Any], arguments: tuple[Any, ...]) -> ActionTask:
+        task = ActionTask(action, arguments, (0, 0), self._gate(action, arguments))
+        task.woken = True  # so it never runs again
+        self._settle(self.steps, stage=FOLLOWERS)
+        return task
 
     def action_named(self, name: str) -> Action[Any]:
         """The action with a name; of several, the one that is not urgent. Raises SpecError if this is not clear."""
@@ -398,7 +436,7 @@ class Simulator(Generic[S]):
                     group.members[first] = ActionTask(action, arguments, turn, self._gate(action, arguments))
                 self._agenda.wake((group.members[first],))
 
-    def _attempt(self, task: ActionTask) -> bool:
+    def _attempt(self, task: ActionTask, take: Callable[[ActionTask, object], bool] | None = None) -> bool:
         """Take a step of an instance, if it has one."""
         memory, choices, action = self._memory, self._choices, task.action
         if (gate := task.gate) is not None:
@@ -411,7 +449,7 @@ class Simulator(Generic[S]):
         while True:
             try:
                 returned = action.function(self.state, *task.arguments)
-                if memory.written and self._take(task, returned):
+                if memory.written and (take or self._take)(task, returned):
                     return True
             except Disabled:
                 pass
@@ -450,6 +488,8 @@ class Simulator(Generic[S]):
         choices.clear()
         choices.marks.clear()
         choices.picks, choices.comparisons.assigned = [], None
+        if self.on_step is not None:
+            self.on_step(action, task.arguments)
         return True
 
     def _commit(self, changed: list[Cell]) -> None:

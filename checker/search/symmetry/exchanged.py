@@ -6,6 +6,7 @@ models. Nothing is known about a user's function, so a system that has one gets 
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
@@ -58,10 +59,12 @@ def with_exchanged_states(system: System[Any], *, always: bool = False) -> Syste
     return attrs.evolve(_starting_from(compiled, rows), exchanged={})
 
 
-def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str]) -> System[Any]:
+def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str], limit: float = math.inf) -> System[Any]:
     """The system plus the initial states in which each named id is swapped with each equal one.
 
     Recorded steps may start in a state that the system now represents under other names.
+
+    limit: an id keeps its places if the states could become more than this.
     """
     system, wanted = with_exchanged_states(system), set(names)
     groups = [ids for ids in system.exchanged.get(hint, ()) if not wanted.isdisjoint(ids)]
@@ -71,6 +74,8 @@ def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str]) ->
     rows = dict.fromkeys(compiled.initial_rows())
     for ids in groups:
         for one in (identity for identity in ids if identity in wanted):
+            if len(rows) * len(ids) > limit:
+                break
             exchanges = [Renamer(compiled, {hint: {one: other, other: one}}) for other in ids if other != one]
             rows |= dict.fromkeys([exchange.row(row) for row in rows for exchange in exchanges])
     return _starting_from(compiled, rows)
@@ -87,5 +92,6 @@ def _generators(hint: Any, ids: Sequence[Any]) -> tuple[Renaming, Renaming]:
 
 def _starting_from(compiled: Compiled, rows: Iterable[str]) -> System[Any]:
     given, states = compiled.system.initial, [compiled.schema.state(row) for row in rows]
-    initial = Representatives(states, given.draw, given.missing) if isinstance(given, Representatives) else states
-    return attrs.evolve(compiled.system, initial=initial)
+    if isinstance(given, Representatives):
+        states = Representatives(states, given.draw, given.missing, given.run)
+    return attrs.evolve(compiled.system, initial=states)

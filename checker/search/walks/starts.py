@@ -29,14 +29,23 @@ class Starts:
     """A callback before each step, which may raise an exception to end the walk."""
     context: WalkContext | None = field(init=False, default=None)
     """The context of the preparation, once it has run."""
+    simulated_steps: int = field(init=False, default=0)
+    """The steps of the preparations that have a way of their own to run."""
 
     def drawn(self, seed: int) -> str | None:
         """An initial row; None if the preparation did not end."""
         rng, initial = random.Random(seed), self.compiled.system.initial  # noqa: S311  (a sample, not a secret)
         if not isinstance(initial, Representatives):
             return rng.choice(self.compiled.initial_rows())
-        state = initial.draw(partial(self._at_rest, rng))
+        if (run := initial.run) and self.compiled.system.is_timed:
+            state = initial.draw(lambda system: run(system, seed, self._count))
+        else:
+            state = initial.draw(partial(self._at_rest, rng))
         return None if state is None else self.compiled.rows_of([state])[0]
+
+    def _count(self) -> None:
+        self.simulated_steps += 1
+        self.poll()
 
     def _at_rest(self, rng: random.Random, system: System[Any]) -> Any:
         """The state in which a random run of the system ends, or None."""

@@ -53,12 +53,18 @@ HIGHEST_SCORE = (
 
 
 def assumptions(
-    scope: ClusterScope, applied: Sequence[Manifests], start: str, deployed: int = 1, *, also_small: bool = False
+    scope: ClusterScope,
+    applied: Sequence[Manifests],
+    start: str,
+    deployed: int = 1,
+    *,
+    also_small: bool = False,
+    few_nodes: bool = False,
 ) -> tuple[str, ...]:
     """The assumptions of a check: first the general ones, then those about these manifests.
 
     deployed: how many of the manifests are applied before the check begins.
-    also_small: see `equal_pods`.
+    also_small, few_nodes: see `StableStates`.
     """
     any_node, *first, last = ALWAYS
     scores_decide = scope.scheduler == "highest-score"
@@ -68,7 +74,7 @@ def assumptions(
         lines.append("the check begins when all pods run, in the placements that were found for kubectl apply")
         lines += [
             f"{len(nodes)} workers ({nodes[0]}, ...) are equal, so placements that only exchange them are checked once"
-            for nodes in reducible_node_classes(scope)
+            for nodes in reducible_node_classes(scope, also_small=few_nodes)
         ]
         lines += [
             f"the pods {pods[0]}, {pods[1]}, ... are equal, so placements that only exchange them are checked once"

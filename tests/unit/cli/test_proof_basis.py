@@ -17,7 +17,8 @@ def test_the_first_screen_names_reductions_audit_and_limits(command, here):
     (here / "app.yaml").write_text("---".join([workload("a"), service("a"), workload("b")]))
     said = " ".join(command("check", "-f", "app.yaml", *NO_FAULTS, "--cores", "1").out.split())
 
-    assert "complete up to reductions rests on arguments (deployment order, compositional verification) audit" in said
+    assert "complete up to reductions rests on arguments" in said
+    assert "arguments (deployment order, placement symmetry, compositional verification) audit" in said
     assert "random runs without reductions broke no proof" in said
     assert "service-available holds while one pod answers" in said
     assert "searched all" not in said

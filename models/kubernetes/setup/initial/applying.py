@@ -48,8 +48,8 @@ def states_after_apply(
         earlier, late = late, 0 if first_only else len(late_documents(manifests))
         ready = [about_to_apply(c, earlier + document_count(manifests) - late) for c in states]
         before, found = found, _after_every_document(ready, find)
-        if before is not None and before.has_small_pools:
-            found = attrs.evolve(found, has_small_pools=True)
+        if before is not None:
+            found = _with_symmetry_of(before, found)
         states = found.states or ready
         if not found.states:
             break
@@ -80,9 +80,18 @@ def _after_every_document(initial: Sequence[Cluster], find: FindStable) -> Stabl
     while any(kubectl.next_document(c) for c in found.states):
         more = find([_after_waiting_document(c) for c in found.states])
         complete, endless = found.complete and more.complete, found.endless or more.endless
-        has_small_pools = found.has_small_pools or more.has_small_pools
-        found = StableStates(more.states, found.visited + more.visited, complete, endless, has_small_pools)
+        more = attrs.evolve(more, visited=found.visited + more.visited, complete=complete, endless=endless)
+        found = _with_symmetry_of(found, more)
     return found
+
+
+def _with_symmetry_of(earlier: StableStates, later: StableStates) -> StableStates:
+    """The result of a search that began in the states of another, and so lacks what that one has left out."""
+    return attrs.evolve(
+        later,
+        has_small_pools=earlier.has_small_pools or later.has_small_pools,
+        has_few_nodes=earlier.has_few_nodes or later.has_few_nodes,
+    )
 
 
 def _after_waiting_document(c: Cluster) -> Cluster:

@@ -26,6 +26,7 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.runtime.instances import Instance, Step
 from clusterproof.runtime.schema import differing_slots
+from clusterproof.system import RandomRun
 
 SAMPLES = 12
 """How many placements `start: sampled` uses."""
@@ -50,6 +51,8 @@ class StableStates:
     """Whether some runs reach no stable state."""
     has_small_pools: bool = False
     """Whether placements also count once if they only exchange the pods of a small workload."""
+    has_few_nodes: bool = False
+    """The same for two or three equal workers."""
 
 
 def deployed_states(
@@ -201,6 +204,16 @@ def sampled_states(
                 return StableStates([compiled.schema.state(row) for row in quiescent], visited, complete=False)
         quiescent[run.row] = None
     return StableStates([compiled.schema.state(row) for row in quiescent], visited)
+
+
+@frozen(kw_only=True)
+class Searches:
+    """A way to find stable states. The default works on rows; the checker has a faster one, in another order."""
+
+    every: Callable[..., StableStates] = deployed_states
+    sampled: Callable[..., StableStates] = sampled_states
+    at_random: RandomRun[Cluster] | None = None
+    """See `Representatives`."""
 
 
 def _is_scheduling(instance: Instance) -> bool:

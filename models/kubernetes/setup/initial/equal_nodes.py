@@ -21,15 +21,15 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Step
 
 MIN_EQUAL_NODES = 4
-"""The smallest class that is reduced. With up to three equal workers, every placement is checked."""
+"""The smallest class that the search on rows reduces. The numbers of its placements depend on this."""
 
 _NODE_FIELDS = ("nodes", "control_planes", "zone_of", "processes")
 """The fields of the scope that follow from the nodes alone."""
 
 
-def reducible_node_classes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:
+def reducible_node_classes(scope: ClusterScope, *, also_small: bool = False) -> list[tuple[NodeId, ...]]:
     """The classes of equal workers that are large enough for the reduction; none if reductions are off."""
-    return [nodes for nodes in equal_nodes(scope) if len(nodes) >= MIN_EQUAL_NODES and scope.reductions]
+    return [nodes for nodes in equal_nodes(scope) if (also_small or len(nodes) >= MIN_EQUAL_NODES) and scope.reductions]
 
 
 def equal_nodes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:

@@ -17,9 +17,9 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.records import parts_of
 
 MIN_POOL_SIZE = 10
-"""The smallest pool that is reduced. With up to four replicas, or eight names, every placement is checked."""
+"""The smallest pool that the search on rows reduces: five replicas. The numbers of its placements depend on this."""
 MIN_SMALL_POOL_SIZE = 4
-"""The same if the deployment has to be searched in all orders, which are too many otherwise."""
+"""The same for the simulator, and if the deployment has to be searched in all orders."""
 
 
 def equal_pods(scope: ClusterScope, *, also_small: bool = False) -> list[tuple[PodId, ...]]:

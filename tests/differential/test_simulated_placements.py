@@ -1,0 +1,150 @@
+"""The simulator finds the placements that the search on rows finds."""
+
+from __future__ import annotations
+
+import random
+
+import attrs
+import pytest
+from support.harness.effort import scaled
+from support.kubernetes.clusters import (
+    CLAIMED,
+    CPU,
+    EARLY,
+    USED,
+    autoscaler,
+    claim,
+    daemon_set,
+    deployment,
+    manifests,
+    pod,
+    replica_set,
+    service,
+    stateful_set,
+    topology,
+)
+from support.kubernetes.variety import ANTI_AFFINITY, PROBE
+
+from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
+from clusterproof.checker.search.shared.memo import remember
+from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
+from clusterproof.checker.search.walks.starts import Starts
+from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.cluster import cluster_system
+from clusterproof.models.kubernetes.setup.initial import deployed
+from clusterproof.models.kubernetes.setup.initial.applying import counted_as_reachable
+from clusterproof.runtime.compiled import Compiled
+
+ZONE = "topology.kubernetes.io/zone"
+SPREAD = (
+    f"topologySpreadConstraints: [{{maxSkew: 1, topologyKey: {ZONE}, whenUnsatisfiable: DoNotSchedule, "
+    "labelSelector: {matchLabels: {app: web}}}]"
+)
+BESIDE_DB = ANTI_AFFINITY.replace("podAntiAffinity", "podAffinity").replace("app: web", "app: db")
+RULES = (
+    "",
+    SPREAD,
+    ANTI_AFFINITY,
+    BESIDE_DB,
+    BESIDE_DB.replace("kubernetes.io/hostname", ZONE),
+    "overhead: {cpu: 3}",
+    USED,
+)
+
+
+def in_zones(workers, zones, **nodes):
+    """Return workers that take turns in some zones."""
+    plain = topology(workers, mapped=False, **nodes)
+    labelled = (attrs.evolve(each, labels={**each.labels, ZONE: f"z{n % zones}"}) for n, each in enumerate(plain.nodes))
+    return attrs.evolve(plain, nodes=tuple(labelled))
+
+
+def deploy(documents, nodes, searches=SIMULATED, keep_going=lambda _: True, **scope):
+    """Return the system of some documents."""
+    options = {"remember": remember, "searches": searches, "keep_going": keep_going}
+    return cluster_system([manifests(*documents)], nodes, Scope(default_faults=False, **scope), **options)[0]
+
+
+def comparable(states):
+    """Return states without their constants."""
+    return [attrs.evolve(counted_as_reachable(c), scope=None) for c in states]
+
+
+def all_starts(system):
+    """Return the initial states with those that only exchange ids."""
+    whole = with_exchanged_states(system, always=True)
+    assert not whole.exchanged
+    return set(comparable(whole.initial_states))
+
+
+def random_cluster(chance):
+    """Return the documents of two workloads with random rules and claims, and some workers."""
+    rules = chance.choices(RULES, k=3)
+    most = 1 if USED in rules else 2  # pods that compete for a disk are searched in all orders, which is slow
+    policy = chance.choice(["", CLAIMED, "podManagementPolicy: Parallel", "minReadySeconds: 5"])
+    workloads = [
+        [deployment(chance.randint(1, most + 1), spec=rules[0], container=chance.choice(["", PROBE])), service()],
+        [stateful_set(chance.randint(1, most), pod=rules[1], spec=policy)],
+        chance.choice([[daemon_set()], [pod(rules[2])], [replica_set(1)]]),
+    ]
+    disk = chance.choice([[claim()], [claim(modes="ReadWriteMany")], [EARLY, claim("storageClassName: fast")]])
+    documents = [each for workload in chance.sample(workloads, 2) for each in workload]
+    return [*disk, *documents], in_zones(
+        chance.randint(2, 2 * most), chance.randint(1, 2), pods=chance.choice([1, 2, 110])
+    )
+
+
+@pytest.mark.parametrize("seed", range(scaled(25)))
+def test_random_clusters_have_the_same_placements(seed):
+    """With claims, scores and rules between workloads, no state is missing, and none is added."""
+    chance = random.Random(seed)
+    documents, nodes = random_cluster(chance)
+    scheduler = chance.choice(["any-feasible-node", "any-feasible-node", "highest-score"])
+
+    found, expected = (all_starts(deploy(documents, nodes, each, scheduler=scheduler)) for each in (SIMULATED, None))
+
+    assert found == expected
+
+
+@pytest.mark.parametrize(
+    ("documents", "count"),
+    [
+        ([deployment(5, spec=SPREAD)], 8),
+        ([deployment(5, spec=ANTI_AFFINITY)], 1),
+        ([stateful_set(2, spec=CLAIMED)], 16),
+        ([deployment(container=CPU), autoscaler(2, 3)], 5),
+        ([EARLY, claim("storageClassName: fast"), pod(USED)], 4),
+    ],
+    ids=["spread", "one too many", "claims", "an autoscaler", "an early volume"],
+)
+def test_ordinary_clusters_need_no_rows(documents, count, monkeypatch):
+    """The simulator alone finds each placement on two pairs of equal workers, and only once."""
+    monkeypatch.setattr(deployed, "deployed_states", lambda *_, **__: pytest.fail("rows were searched"))
+
+    assert len(deploy(documents, in_zones(4, 2)).initial_states) == count
+
+
+@pytest.mark.parametrize("limit", [30, 60, 120])
+def test_a_bound_changes_no_number(limit):
+    """A stopped search has found the first states of a whole one, also if that goes on with rows."""
+    cluster = [claim(), deployment(2, spec=USED)], in_zones(3, 1)
+    some = comparable(deploy(*cluster, keep_going=lambda steps: steps < limit).initial_states)
+
+    assert some == comparable(deploy(*cluster).initial_states)[: len(some)]
+
+
+@pytest.mark.parametrize("seed", range(scaled(5)))
+def test_drawn_placements_are_possible_and_repeatable(seed):
+    """The samples of `explore` and the starts of the audit are among all placements, and the same each time."""
+    cluster = random_cluster(random.Random(seed))
+
+    def drawn():
+        compiled = Compiled(deploy(*cluster, start="sampled"))
+        return comparable(
+            map(compiled.schema.state, [*compiled.initial_rows(), *map(Starts(compiled).drawn, range(3))])
+        )
+
+    found = drawn()
+
+    assert found == drawn()
+    assert all_starts(deploy(*cluster)).issuperset(found)
