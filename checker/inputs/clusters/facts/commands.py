@@ -30,9 +30,10 @@ class Command:
 
 
 CHECK = Command(
-    honours={FactKind.PROGRAM}, excepts={FactKind.AUTOSCALER, FactKind.NEED_OF_REQUESTS, FactKind.NEED_OF_PODS}
+    honours={FactKind.UNDECLARED_PORT, FactKind.PROGRAM},
+    excepts={FactKind.AUTOSCALER, FactKind.NEED_OF_REQUESTS, FactKind.NEED_OF_PODS},
 )
-"""`check`, `explore` and pytest. The model names programs itself, because custom controllers need that, too."""
+"""`check`, `explore` and pytest. In the model, nothing listens on an undeclared port, and it names programs itself."""
 
 OVERLAPS = Command(
     honours={FactKind.QUORUM, FactKind.LEADER, FactKind.AUTOSCALER, FactKind.SCALED_OBJECT, FactKind.SIDECAR_PROBE}

@@ -80,7 +80,7 @@ def _blocked(
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({counts})"
     if budget.desired_healthy < budget.expected_pods:
         if missing and missing.change and all(c.pods[p].ready for p in pods):
-            return Diagnosis(happened=(happened, *missing.happened), change=missing.change)
+            return Diagnosis(happened=(happened, *missing.happened), change=missing.change, about=tuple(pods))
         words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
         text: str = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)
     else:

@@ -1,0 +1,256 @@
+"""All commands get the same manifests, nodes and event. If one shows a failure, no other gives a plain yes.
+
+The question is whether Service/web keeps answering while the event runs to its end. Random walks and the drain of one
+real placement cannot say yes to it, but their failures count.
+"""
+
+from __future__ import annotations
+
+import io
+import json
+import random
+import re
+from collections.abc import Sequence
+from contextlib import redirect_stdout
+from enum import Enum, auto
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.harness.effort import scaled
+from support.kubernetes.builder import (
+    NO_PROBE,
+    READY,
+    RECREATE,
+    Object,
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    default_class,
+    disk,
+    mounts,
+    node,
+    ports,
+    probe,
+    quota,
+    read,
+    requests,
+    said,
+    scaled_object,
+    service,
+    spread,
+    thing,
+    with_metadata,
+    workload,
+)
+from support.kubernetes.drills import drill_cells
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.facts.finding import facts_in
+from clusterproof.checker.inputs.clusters.facts.record import FactKind
+from clusterproof.checker.inputs.targets.request import Request
+
+pytestmark = pytest.mark.slow
+
+Objects = Sequence[Object | str]
+"""The first is the workload `web`."""
+
+NODES = [node(name, size={"cpu": 4, "memory": "8Gi", "pods": 20}) for name in ("n1", "n2", "n3")]
+CRASH, ROLLOUT, DRAIN, LOSS = EVENTS = "container-crash", "rollout", "upgrade", "worker-lost"
+
+
+class Answer(Enum):
+    """What a command says."""
+
+    YES = auto()
+    NO = auto()
+    STUCK = auto()
+    """The event does not end well. Overlaps ask only about outages."""
+    LIMITED = auto()
+    """A yes that names what it leaves out."""
+    NONE = auto()
+
+
+def web(container: Object | None = None, pod: Object | None = None, **fields: Any) -> Object:
+    """Return two pods on different nodes, which outlast every event unless a fact says otherwise."""
+    return workload("web", container, pod=apart() | (pod or {}), replicas=2, **fields)
+
+
+SIDECAR = {"containers": [{"name": "web", "image": "web:1"}, {"name": "proxy", "image": "envoy:1", **READY}]}
+OTHER_SCALER = thing("Scaler", "web", "example.com/v1", spec={"scaleTargetRef": {"name": "web"}})
+
+EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
+    FactKind.QUORUM: (DRAIN, [web(kind="StatefulSet", marks=said(quorum="2")), service()], Answer.NONE),
+    FactKind.LEADER: (CRASH, [web(kind="StatefulSet"), service(marks=said(leader="true"))], Answer.NONE),
+    FactKind.AUTOSCALER: (CRASH, [web(requests(cpu="100m")), service(), autoscaler(1, 2)], Answer.LIMITED),
+    FactKind.SCALED_OBJECT: (CRASH, [web(), service(), scaled_object(minReplicaCount=1)], Answer.NONE),
+    FactKind.OPEN_COUNT: (CRASH, [web(), service(), OTHER_SCALER], Answer.LIMITED),
+    FactKind.UNDECLARED_PORT: (CRASH, [web(ports(8080) | probe("readiness", "true")), service()], Answer.NO),
+    FactKind.SIDECAR_PROBE: (ROLLOUT, [web(pod=SIDECAR), service()], Answer.LIMITED),
+    FactKind.HOOK: (ROLLOUT, [web(marks={"helm.sh/hook": "pre-upgrade"}), service()], Answer.LIMITED),
+    FactKind.NEED_OF_REQUESTS: (CRASH, [web(marks=said(needs="cart")), service(), app("cart")], Answer.LIMITED),
+    FactKind.NEED_OF_PODS: (
+        LOSS,
+        [web(probe("readiness", "curl", "http://cart")), service(), app("cart")],
+        Answer.LIMITED,
+    ),
+    FactKind.PROGRAM: (CRASH, [web(pod={"schedulerName": "other"}), service()], Answer.LIMITED),
+}
+"""For each kind, an event for which it matters, manifests, and the answer of `check`."""
+
+
+@pytest.fixture(autouse=True)
+def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def run(command: str, objects: Objects, keys: Object) -> tuple[Any, str]:
+    """Return the JSON and the screen of a command. keys: those of its check file."""
+    Path("app.yaml").write_text(as_text(*objects))
+    Path("nodes.yaml").write_text(as_text(*NODES))
+    Path("check.yaml").write_text(json.dumps({"manifests": ["app.yaml"], "nodes": "nodes.yaml", **keys}))
+    name, *options = command.split()
+    with redirect_stdout(io.StringIO()) as screen:
+        assert main([name, "check.yaml", *options, "--cores=1", "--json=out.json"]) in (0, 1, 3)
+    return json.loads(Path("out.json").read_text()), " ".join(screen.getvalue().split())
+
+
+def searched(command: str, objects: Objects, event: str) -> Answer:
+    """Return the answer of `check` or `explore`."""
+    faults = {"stop-control-plane": 0, "crash-container": int(event == CRASH), "crash-node": int(event == LOSS)}
+    actions = {ROLLOUT: [{"rollout": f"{objects[0]['kind'].lower()}/web"}], DRAIN: [{"drain": "n1"}]}
+    ends = {ROLLOUT: ["replicas-converge"], DRAIN: ["drain-is-not-blocked"]}
+    keys = {
+        "faults": faults,
+        "actions": actions.get(event, []),
+        "properties": ["service-available", *ends.get(event, [])],
+    }
+    data, _ = run(f"{command} --try-fixes=off", objects, keys)
+    own = [each for each in data["properties"] if not each["object"].endswith("/cart")]
+    verdicts = {each["verdict"] for each in own}
+    if verdicts == {"PROVED"}:
+        return Answer.LIMITED if any("limits" in each for each in own) else Answer.YES
+    if any(each["verdict"] == "REFUTED" and each["name"] == "service-available" for each in own):
+        return Answer.NO
+    return Answer.STUCK if "REFUTED" in verdicts else Answer.NONE
+
+
+def drilled(objects: Objects, event: str) -> Answer:
+    """Return the answer of the drill."""
+    found = drill_cells(event, *objects, nodes=NODES)
+    if found.rows["web"]["broken"] or found.cell()["outcome"] in ("down", "never"):
+        return Answer.NO
+    if found.cell()["stuck"]:
+        return Answer.STUCK
+    if found.cell()["outcome"] not in ("ok", "some"):
+        return Answer.NONE
+    asks = any(each["severity"] == "question" for each in found.data["warnings"])
+    return Answer.LIMITED if asks or found.rows["web"]["lacks"] else Answer.YES
+
+
+def drained(objects: Objects) -> Answer:
+    """Return the answer of `drill --drain`, with one pod on each of the first nodes."""
+    spec, is_set = objects[0]["spec"], objects[0]["kind"] == "StatefulSet"
+    owner = {"kind": "StatefulSet", "name": "web"} if is_set else {"kind": "ReplicaSet", "name": "web-abc"}
+    owners = [{"apiVersion": "apps/v1", "uid": "1", "controller": True, **owner}]
+    ready = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+    pods = (
+        thing("Pod", f"web-{n}", spec=spec["template"]["spec"] | {"nodeName": f"n{n + 1}"}, status=ready)
+        for n in range(spec["replicas"])
+    )
+    owned = (
+        with_metadata(each, labels={"app": "web", "pod-template-hash": "abc"}, ownerReferences=owners) for each in pods
+    )
+    data, _ = run("drill --drain=n1", [*objects, *owned], {})
+    return Answer.STUCK if data["exit_code"] == 1 else Answer.NONE
+
+
+def overlapped(objects: Objects) -> Answer:
+    """Return the answer of `explore --overlaps`. What survives every pair of events survives each one."""
+    options = "--try-fixes=off --examples=1 --seed=1 --database=none --bound seconds=600"
+    data, screen = run(f"explore --overlaps {options}", objects, {})
+    if not re.search(r"(?i)survived:? (Service/)?web", screen):
+        return Answer.NONE
+    return Answer.LIMITED if data["overlaps"].get("limits") else Answer.YES
+
+
+def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
+    """Return the answer of each command, and fail if they contradict each other."""
+    answers = {
+        "check": searched("check", objects, event),
+        "explore": searched("explore --examples=5 --seed=1 --database=none", objects, event),
+        "drill": drilled(objects, event),
+        "drain": drained(objects) if event == DRAIN else Answer.NONE,
+    }
+    if Answer.NO in answers.values():
+        answers["overlaps"] = overlapped(objects)
+    if {Answer.NO, Answer.STUCK}.intersection(answers.values()):
+        assert Answer.YES not in answers.values(), f"{event}: {answers}\n{as_text(*objects)}"
+    return answers
+
+
+@pytest.mark.parametrize("kind", FactKind, ids=lambda kind: kind.name)
+def test_every_kind_of_fact_reaches_every_command(kind: FactKind) -> None:
+    """Each kind has an example, on which the commands agree, and which limits or decides the check."""
+    event, objects, expected = EXAMPLES[kind]
+    manifests = read(*objects)
+
+    assert kind in {each.kind for each in facts_in(manifests, find_dependencies(manifests, Request()))}
+    assert agreeing_answers(objects, event)["check"] is expected
+
+
+@pytest.mark.parametrize("event", EVENTS)
+def test_without_facts_the_yes_is_plain(event: str) -> None:
+    """The workload of the examples passes by itself, so it is the facts that make the difference."""
+    answers = agreeing_answers([web(), service(), budget()], event)
+
+    assert (answers["check"], answers["drill"]) == (Answer.YES, Answer.YES)
+
+
+def test_overlaps_can_say_yes() -> None:
+    """Three pods that keep apart survive, so this file still understands that report."""
+    in_place = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+
+    assert overlapped([workload(replicas=3, pod=apart(), strategy=in_place), service(), budget()]) is Answer.YES
+
+
+@pytest.mark.parametrize(
+    ("objects", "expected"),
+    [
+        ([workload(kind="StatefulSet", replicas=3, marks=said(quorum="2")), service()], Answer.LIMITED),
+        ([workload(kind="StatefulSet", replicas=3, marks=said(quorum="3")), service()], Answer.NONE),
+        ([web({"image": "etcd:3"}, kind="StatefulSet"), service()], Answer.LIMITED),
+        ([web(kind="StatefulSet"), service(), service("cart", {"app": "web"}, said(leader="true"))], Answer.YES),
+        ([workload(), service(), scaled_object(minReplicaCount=2)], Answer.YES),
+    ],
+    ids=["a spare member", "no spare member", "a guess", "another Service", "enough pods"],
+)
+def test_only_a_declared_fact_that_matters_voids_a_proof(objects: Objects, expected: Answer) -> None:
+    """A proof for one crash stands if the fact is guessed, leaves a pod to spare, or is about another object."""
+    assert searched("check", objects, CRASH) is expected
+
+
+def random_objects(draw: random.Random) -> Objects:
+    """Return a workload with some of the fields and neighbours that decide whether it outlasts an event."""
+    fields = draw.choice(
+        [{}, {}, {"strategy": RECREATE}, {"kind": "StatefulSet"}, {"kind": "StatefulSet", "marks": said(quorum="2")}]
+    )
+    container = draw.choice([{}, {}, NO_PROBE, requests(cpu=3), ports(80, hostPort=80)])
+    pod = draw.choice(
+        [{}, apart(), apart(), spread(), mounts("data"), {"nodeSelector": {"kubernetes.io/hostname": "n1"}}]
+    )
+    others = draw.choice([[], [budget()], [budget(minAvailable=2)], [quota({"pods": 2})], [scaled_object()]])
+    marks = draw.choice([{}, {}, {}, said(leader="true")])
+    first = workload("web", container, pod=pod, replicas=draw.choice([1, 2, 2, 2]), **fields)
+    return [first, service(marks=marks), disk(), default_class(), *others]
+
+
+@pytest.mark.parametrize("seed", range(scaled(12)))
+def test_commands_agree_on_random_manifests(seed: int) -> None:
+    """No command says yes beside another's no, and some command has an answer."""
+    answers = agreeing_answers(random_objects(random.Random(seed)), EVENTS[seed % len(EVENTS)])
+
+    assert set(answers.values()) != {Answer.NONE}
