@@ -78,6 +78,8 @@ class Action(_Named, Generic[P]):
     fairness: Fairness | None = None
     urgent: bool = True
     """Whether the clock waits for the step while it is enabled."""
+    is_urgent_by_default: bool = False
+    """Whether it is urgent only because nobody has written its timing."""
     within_seconds: int | None = None
     """The longest time for which the step may stay enabled without being taken."""
     writes: tuple[str, ...] | None = None
@@ -188,8 +190,8 @@ class Component(_Named):
     """A function of the state, which may also take the id of `each`. No action is possible while it is False."""
     fair: Fairness | None = field(default=None, kw_only=True)
     """The default of `fair` for its actions."""
-    urgent: bool = field(default=True, kw_only=True)
-    """The default of `urgent` for its actions."""
+    urgent: bool | None = field(default=None, kw_only=True)
+    """The default of `urgent` for its actions; True unless it is given."""
     within_seconds: int | None = field(default=None, kw_only=True)
     """The default of `within_seconds` for its actions."""
     writes: Iterable[str] | None = field(default=None, kw_only=True)
@@ -197,8 +199,11 @@ class Component(_Named):
     ids: tuple[Any, ...] | None = field(default=None, init=False)
     """The ids of the lanes of a process. Other components have a lane for every id of the type `each`."""
     actions: list[Action[Any]] = field(default=Factory(list), init=False)
+    _is_urgent_by_default: bool = field(default=False, init=False)
 
     def __attrs_post_init__(self) -> None:
+        if self.urgent is None:
+            self.urgent = self._is_urgent_by_default = True
         _refuse_unknown_fairness(f"Component({self.name!r})", self.fair)
         counts = (1,) if self.each is None else (1, 2)
         if self.runs_when is not None and not any(accepts(self.runs_when, count) for count in counts):
@@ -265,6 +270,7 @@ class Component(_Named):
                 writes,
                 fairness=fair or self.fair,
                 urgent=hurry,
+                is_urgent_by_default=hurry and urgent is None and self._is_urgent_by_default and not last,
                 within_seconds=within,
                 recomputes=recomputes,
                 last=last,

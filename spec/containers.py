@@ -11,6 +11,7 @@ from clusterproof.errors import SpecError
 from clusterproof.runtime.ordered_sets import ordered
 from clusterproof.runtime.recorder import current_recorder, refuse_comparison
 from clusterproof.runtime.set_algebra import SetAlgebra, refuse_in_place
+from clusterproof.set_methods import SetMethods
 from clusterproof.state_class import is_state_class
 
 K = TypeVar("K")
@@ -149,13 +150,13 @@ class Table(Map[K, V]):
         _refuse_assignment()
 
 
-class SetOf(SetAlgebra[K], Countable[K], AbstractSet[K]):
+class SetOf(SetAlgebra[K], SetMethods[K], Countable[K], AbstractSet[K]):
     """A subset of a fixed set of ids. Declare the field as `SetOf[Id]`.
 
         present: SetOf[Person] = SetOf(PEOPLE, [ANN])
 
     It can be compared and combined with Python's sets; `&`, `|`, `-` and `^` return a frozenset. An action changes it
-    with `add`, `discard` and operators such as `|=`, or assigns any set of its ids.
+    with the methods of a `set` and operators such as `|=`, or assigns any set of its ids.
 
     Args:
         universe: every id that may be a member. This is also the order of iteration.
@@ -221,21 +222,6 @@ class SetOf(SetAlgebra[K], Countable[K], AbstractSet[K]):
         __iand__ = __ior__ = __isub__ = __ixor__ = refuse_in_place
 
         def __getattr__(self, name: str) -> NoReturn:
-            if name in _INSTEAD_OF_METHOD:
-                raise SpecError(f"a SetOf has no {name}().\n  write {_INSTEAD_OF_METHOD[name]}")
+            if name == "pop":
+                raise SpecError("a SetOf has no pop().\n  write x = choose(...) to try each member, and then remove(x)")
             raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
-
-
-_INSTEAD_OF_METHOD = {
-    "remove": "discard(x), after `require(x in ...)` if it must be a member",
-    "pop": "x = choose(...) to try each member, and then discard(x)",
-    "clear": "s.members = set()",
-    "update": "s.members |= {a, b}",
-    "union": "s.members | {a, b}",
-    "intersection": "s.members & {a, b}",
-    "difference": "s.members - {a, b}",
-    "symmetric_difference": "s.members ^ {a, b}",
-    "issubset": "s.members <= {a, b}",
-    "issuperset": "s.members >= {a, b}",
-}
-"""Methods of Python's sets, and what to write instead."""

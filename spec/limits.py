@@ -23,6 +23,10 @@ class LimitKind(Enum):
         "steps were tried only when a timer was due ({detail}). --timing ticks tries every second",
     )
     STOPPED_CLOCK = Effect.WEAKENS, "time never passes while a timer runs: {detail}. Give a step urgent=False"
+    INSTANT_STEP = (
+        Effect.IS_NAMED,
+        "only if {about} takes no time. Write within_seconds=N, or urgent=True if that is meant",
+    )
     NETWORK_ENTRIES = Effect.WEAKENS, "{about} reads {detail}, and not messages. Write network.waiting(s)"
     UNKNOWN_LABEL = Effect.VOIDS, "{about} names no label of the process. Write one of {detail}"
     UNMODELLED_INPUT = Effect.VOIDS, "{about}: the model leaves out {detail}"

@@ -95,14 +95,16 @@ def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
 
 @pytest.fixture
 def only_jumps(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Repeat no proof between two timers: random walks do not go there, and checkpoints do not cover it."""
+    """Take no proof and no walk between two timers: walks in machine code and checkpoints do not go there."""
     monkeypatch.setattr("clusterproof.checker.check.run.has_early_steps", lambda _: False)
+    monkeypatch.setattr("clusterproof.checker.explore.rounds.has_early_steps", lambda _: False)
 
 
 @pytest.fixture
 def as_in_clusters(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let the clock always jump, and keep no order among Serials: partial-order reduction has more to get wrong."""
     monkeypatch.setattr("clusterproof.checker.check.run.has_early_steps", lambda _: False)
+    monkeypatch.setattr("clusterproof.checker.explore.rounds.has_early_steps", lambda _: False)
     monkeypatch.setattr("clusterproof.runtime.schema.Schema._note_time_read", lambda _: None)
     monkeypatch.setattr("clusterproof.checker.check.complete.needs_kernel", lambda *_: False)
     monkeypatch.setattr("clusterproof.runtime.schema.Schema._keep_order_of_serials", lambda _: None)

@@ -11,6 +11,7 @@ import attrs
 
 from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
 from clusterproof.checker.check.constraint import constraint_assumptions
+from clusterproof.checker.check.late_steps import with_late_steps
 from clusterproof.checker.check.mistakes import equal_values, likely_mistakes
 from clusterproof.checker.check.obligations import unchecked_warnings
 from clusterproof.checker.check.run import Run
@@ -111,7 +112,10 @@ def _checked(run: Run, system: System[Any], verify: int, *, audit: bool) -> Chec
     """Search, and test the verdicts. If a function reads the time left on a timer, do it all again with ticks."""
     try:
         result = _result_of(run, run.check(), verify)
-        result = _tested(result, run, system) if audit else result
+        if audit:
+            result = _tested(result, run, system)
+        if audit and not _was_interrupted(result):
+            result = with_late_steps(result, run.whole, [*run.answers])
         return attrs.evolve(result, properties=with_error_traces(run.whole, result.properties))
     except TimeIsRead:
         run.begin(ticks=True)

@@ -11,8 +11,9 @@ import random
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from attrs import field
+from attrs import evolve, field
 
+from clusterproof.checker.check.finer_clocks import has_early_steps
 from clusterproof.checker.explore.configs import drawn_configs
 from clusterproof.checker.explore.focus import Focus, Round, planned_rounds
 from clusterproof.checker.explore.profiles import Profile
@@ -23,10 +24,13 @@ from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.events import all_events
 from clusterproof.checker.search.walks.starvation import StarvationSearch
-from clusterproof.checker.search.walks.summaries import Walks
+from clusterproof.checker.search.walks.summaries import PythonWalks, Walks
 from clusterproof.checker.search.walks.swarm import SwarmConfig
 from clusterproof.data_classes import define
 from clusterproof.errors import impure
+
+ROUNDS_PER_DRAWN_WAITS = 3
+"""One of so many rounds tries the seconds between timers. The others jump, which machine code does much faster."""
 
 WALKS_PER_EXAMPLE = 8
 """The number of full-length walks for each configuration. If walks are shorter, it gets more."""
@@ -115,7 +119,7 @@ class WalkReport(NamedTuple):
     error: str
     """The exception of an action, with the steps before it."""
     is_partial: bool = False
-    """Whether its round leaves events out."""
+    """Whether its round leaves out events, or the seconds between timers."""
 
 
 @define(eq=False)
@@ -141,11 +145,16 @@ class Rounds:
         plan = self.planned[number]
         drawn = drawn_configs([names] * len(self.contexts.scopes), plan.size, self.seed << 20 | number)
         for example, config in enumerate(drawn):
+            context = self.contexts.of(config.scope)
+            has_waits = has_early_steps(context.compiled)
+            draws_waits = has_waits and number % ROUNDS_PER_DRAWN_WAITS == 1
             if config.scope not in scopes:
-                scopes[config.scope] = _Reports(self.contexts.walks_of(config.scope), self.profile.steps, self.shows)
+                walks = PythonWalks(context) if draws_waits else self.contexts.walks_of(config.scope)
+                scopes[config.scope] = _Reports(walks, self.profile.steps, self.shows)
             rng = random.Random(f"{self.seed} {number} {example} {config.seed}")  # noqa: S311  (a sample, not a secret)
-            reports = scopes[config.scope].take(plan.applied_to(config), rng)
-            yield from (report._replace(is_partial=True) for report in reports) if plan.off else reports
+            reports = scopes[config.scope].take(evolve(plan.applied_to(config), draws_waits=draws_waits), rng)
+            is_partial = plan.off or (has_waits and not draws_waits)
+            yield from (report._replace(is_partial=True) for report in reports) if is_partial else reports
 
 
 @define(eq=False)

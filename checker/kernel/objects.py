@@ -16,6 +16,7 @@ from typing import Any, Literal, NamedTuple, Protocol
 import attrs
 
 from clusterproof.containers import Map, SetOf, Table
+from clusterproof.set_methods import SetMethods
 from clusterproof.state_class import is_state_class
 from clusterproof.values import HeldSerial, Serial
 
@@ -226,7 +227,7 @@ class Entries(_Counting, Mapping[Any, Any]):
                 self[key] = value
 
 
-class Members(_Counting, AbstractSet[Any]):
+class Members(_Counting, SetMethods[Any], AbstractSet[Any]):
     """A SetOf: a set in the order of its universe."""
 
     def __init__(self, owner: Owner, universe: tuple[Any, ...], members: Iterable[Any]) -> None:

@@ -29,6 +29,7 @@ S = TypeVar("S")
 Id = TypeVar("Id")
 Me = TypeVarTuple("Me")
 Run = Coroutine[Any, Any, None]
+RunsWhen = Callable[..., bool] | None
 
 
 class Process(Component, Generic[S, *Me]):
@@ -37,10 +38,12 @@ class Process(Component, Generic[S, *Me]):
     CALLS_NO_STEPS = True
     """Tells the tracer that `at` and `restart` run none of the user's functions."""
 
-    def __init__(self, function: Any, ids: Iterable[Any] | None, options: dict[str, Any]) -> None:
+    def __init__(
+        self, function: Any, ids: Iterable[Any] | None, options: dict[str, Any], runs_when: RunsWhen = None
+    ) -> None:
         source = self._source = Source(function)
         program = self.program = Program(source)
-        super().__init__(source.name, each=next(iter(list(program.parameters.values())[1:]), None))
+        super().__init__(source.name, each=next(iter(list(program.parameters.values())[1:]), None), runs_when=runs_when)
         self.ids = _listed(ids, program)
         variables = Variables(program)
         writer = StepWriter(program, variables)
@@ -166,11 +169,20 @@ def _listed(ids: Iterable[Any] | None, program: Program) -> tuple[Any, ...] | No
 def process(function: Callable[[S], Run], /) -> Process[S]: ...
 @overload
 def process(
-    *, fair: Fairness | None = None, urgent: bool = True, within_seconds: int | None = None
+    *,
+    fair: Fairness | None = None,
+    urgent: bool | None = None,
+    within_seconds: int | None = None,
+    runs_when: RunsWhen = None,
 ) -> Callable[[Callable[[S], Run]], Process[S]]: ...
 @overload
 def process(
-    *, ids: Iterable[Id], fair: Fairness | None = None, urgent: bool = True, within_seconds: int | None = None
+    *,
+    ids: Iterable[Id],
+    fair: Fairness | None = None,
+    urgent: bool | None = None,
+    within_seconds: int | None = None,
+    runs_when: RunsWhen = None,
 ) -> Callable[[Callable[[S, Id], Run]], Process[S, Id]]: ...
 def process(
     function: Any = None,
@@ -178,8 +190,9 @@ def process(
     *,
     ids: Iterable[Any] | None = None,
     fair: Fairness | None = None,
-    urgent: bool = True,
+    urgent: bool | None = None,
     within_seconds: int | None = None,
+    runs_when: RunsWhen = None,
 ) -> Any:
     """Make a component of an `async def`. The code from one label to the next is one atomic step.
 
@@ -194,11 +207,12 @@ def process(
         function: the `async def`, if there are no options.
         ids: there is one process for each. Without ids there is one, and the function takes only the state.
         fair: `weak` or `strong`, for each step. Without fairness, the process may stop at any label.
-        urgent: whether the clock waits while a step is enabled.
+        urgent: whether the clock waits while a step is enabled. By default it does.
         within_seconds: lets time pass while a step is enabled, but at most this much.
+        runs_when: a function of the state, which may also take the id. The process pauses while it is False.
     """
 
     def make(given: Any) -> Any:
-        return Process(given, ids, {"fair": fair, "urgent": urgent, "within_seconds": within_seconds})
+        return Process(given, ids, {"fair": fair, "urgent": urgent, "within_seconds": within_seconds}, runs_when)
 
     return make if function is None else make(function)

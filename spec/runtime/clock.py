@@ -6,8 +6,10 @@ also stops that often, and one second before such a moment. Only with `TICKS` do
 
 from __future__ import annotations
 
+import re
 import sys
 from collections.abc import Iterable
+from random import Random
 from typing import Any
 
 from clusterproof.interpreter import INTERPRETER
@@ -31,6 +33,17 @@ def step_length(stride: int | None, wait: int) -> int:
     if stride is None or wait <= 1:
         return wait
     return min(stride, wait - 1)
+
+
+def drawn_wait(wait: int, rng: Random) -> int:
+    """The seconds that pass in a random run: all until something is due, all but one, or any part of them."""
+    return rng.choice((wait, max(wait - 1, 1), rng.randint(1, wait)))
+
+
+def seconds_of(label: str) -> int:
+    """The length of a step of the clock with a label such as "+13s"; 0 for any other text."""
+    written = re.fullmatch(r"\+([1-9]\d{0,17})s", label)
+    return int(written[1]) if written else 0
 
 
 def seconds_left(value: Timer | int | None) -> int:

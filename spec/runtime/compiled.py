@@ -261,10 +261,8 @@ class Compiled:
         """The row with its timers as an untimed system stores them."""
         if self.evaluator.timed:
             return row
-        schema = self.schema
-        return patch(
-            row, tuple((s, schema.encode(s, schema.untimed(schema.value_at(row, s)))) for s in self.timer_slots)
-        )
+        timers = ((slot, self.schema.untimed(self.schema.value_at(row, slot))) for slot in self.timer_slots)
+        return patch(row, tuple((slot, self.schema.encode(slot, timer)) for slot, timer in timers))
 
     def with_timers_due(self, row: str) -> str:
         """The row after all running timers have run out."""
@@ -438,6 +436,10 @@ class Compiled:
         later = patch(row, tuple((slot, self.schema.encode(slot, Timer(left - 1))) for slot, left in running.items()))
         again = evaluate(later, instance)
         return again.reads == evaluation.reads and self._changes(later, instance, again)  # engines know these reads
+
+    def seconds_until_due(self, row: str) -> int:
+        """The time until the next timer or deadline is due; 0 if none is running."""
+        return min(filter(None, (seconds_left(self.schema.value_at(row, s)) for s in self.clock_slots)), default=0)
 
     def advance_clock(self, row: str, at_most: int | None = None) -> tuple[str, str] | None:
         """Go to the next instant at which a timer or deadline is due, or as far as the clock's stride allows.

@@ -70,6 +70,7 @@ class _Types:
         self._module, self._function, self._followed = module, function, set[str]()
         records = (each for each in types_in(state_class) if is_state_class(each) or is_named_tuple(each))
         self._fields = [pair for record in records for pair in hints_of_fields(record).items()]
+        self._fields.append(("armed", bool))  # of a Timer
 
     def of(self, node: ast.AST | None) -> Iterator[Any]:
         if isinstance(node, ast.Attribute):  # of every field with this name
@@ -83,8 +84,23 @@ class _Types:
             yield from self._of_name(node.id)
         elif isinstance(node, ast.Call):
             yield from self._of_call(node)
+        elif isinstance(node, ast.BoolOp):
+            yield from self._of_operands(node)
+        elif isinstance(node, ast.Compare) or isinstance(getattr(node, "op", None), ast.Not):
+            yield bool
         else:
             yield Any
+
+    def _of_operands(self, node: ast.BoolOp) -> Iterator[Any]:
+        """Only a false result matters: that of `or` is its last operand, and that of `and` may be any.
+
+        An optional operand stays ambiguous. Alone its 0 would hold, but `and` would then skip the other conditions.
+        """
+        followed = self._followed
+        for operand in node.values if isinstance(node.op, ast.And) else node.values[-1:]:
+            self._followed = set(followed)
+            answers = {_allows_none([*alternatives(hint)]) for hint in self.of(operand)}
+            yield tuple if answers == {False} else Any
 
     def _declarations(self, name: str) -> Iterator[ast.AST | None]:
         """The annotations of an attribute in any class of the file, because its object may be no part of the state."""
@@ -119,7 +135,7 @@ class _Types:
             may_miss = _written(defaults[-1]) is None if defaults else name == "get"
             yield None if may_miss else tuple if defaults and isinstance(defaults[-1], _NEVER_NONE) else Any
         else:
-            yield tuple if name in (*_COLLECTIONS, "sorted", "keys", "values", "items") else Any
+            yield tuple if name in (*_COLLECTIONS, "sorted", "keys", "values", "items", "all", "any", "due") else Any
 
 
 def _entry(hint: Any) -> Any:
@@ -129,9 +145,9 @@ def _entry(hint: Any) -> Any:
 
 
 def _written(node: ast.AST | None) -> Any:
-    """None for an annotation or a default that allows None, `tuple` for a collection, else Any."""
+    """None for an annotation or a default that allows None, `tuple` for a collection or a bool, else Any."""
     if isinstance(node, ast.BinOp):
         return None if None in (_written(node.left), _written(node.right)) else Any
     text = "" if node is None else ast.unparse(node)
     name = text.removeprefix("typing.").partition("[")[0]
-    return None if name in ("None", "Optional") else tuple if name in _COLLECTIONS else Any
+    return None if name in ("None", "Optional") else tuple if name in (*_COLLECTIONS, "bool") else Any

@@ -173,7 +173,7 @@ MISUSES: dict[str, Callable[[], object]] = {
     "a field that does not exist": acting(lambda c: setattr(c.hall, "colour", 1)),
     "reading a field that does not exist": acting(lambda c: c.hall.colour),
     "appending to a tuple": acting(lambda c: ().append(c.door)),  # type: ignore[attr-defined]
-    "removing from a SetOf": acting(lambda c: c.lit.remove(A)),
+    "removing from a SetOf": acting(lambda c: c.lit.pop()),
     "removing from a Map": acting(lambda c: c.rooms.pop(A)),
     "an id that no SetOf has": acting(lambda c: setattr(c, "lit", {"zz"})),
     "a list in a slot": acting(lambda c: setattr(c, "notes", [1])),

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping, Sequence
 from itertools import zip_longest
 from typing import Any
 
 from clusterproof.checker.search.shared.breadth_first import StepName
-from clusterproof.runtime.clock import seconds_left
+from clusterproof.runtime.clock import seconds_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
 from clusterproof.wording import listed
@@ -97,12 +96,10 @@ def clock_steps(compiled: Compiled, row: str, label: str) -> list[Step]:
     In a user's specification it may end at any second until something is due, because searches have different clocks.
     """
     offered = [step for step in compiled.steps(row).steps if step.instance is compiled.clock]
-    written = re.fullmatch(r"\+([1-9]\d{0,17})s", label)
-    if not (offered and written and compiled.schema.is_own):
+    seconds = seconds_of(label)
+    if not (offered and seconds and compiled.schema.is_own):
         return [step for step in offered if step.label == label]
-    seconds = int(written[1])
-    waits = (seconds_left(compiled.schema.value_at(row, slot)) for slot in compiled.clock_slots)
-    if seconds > min(filter(None, waits)):
+    if seconds > compiled.seconds_until_due(row):
         return []
     while seconds:
         later = compiled.advance_clock(row, seconds)

@@ -141,8 +141,8 @@ def try_ending(context: WalkContext, example: Counterexample, path: Path) -> Cou
     if instance.prop is NO_DEADLOCK:
         return attrs.evolve(example, path=path) if context.is_stuck(path.rows[-1]) else None
     rows, steps = [path.rows[-1]], list[StepName]()
-    for step_name in example.path.steps[len(stem_of(example)) :]:
-        step = context.step_named(rows[-1], step_name)
+    for taken, label in example.path.steps[len(stem_of(example)) :]:
+        step = context.step_named(rows[-1], (taken, "" if taken is context.compiled.clock else label))  # loops jump
         if step is not None and step.row != rows[-1]:
             steps.append((step.instance, step.label))
             rows.append(step.row)

@@ -18,6 +18,7 @@ from clusterproof.checker.search.walks.schedule import Schedule
 from clusterproof.checker.search.walks.visited import VisitedStates
 from clusterproof.data_classes import define
 from clusterproof.fairness import Fairness
+from clusterproof.runtime.clock import drawn_wait, seconds_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.runtime.outcomes import ActionOutcome
@@ -95,11 +96,14 @@ class WalkContext:
         """The candidates in the first row of a walk."""
         return Enabled(self.disabled, row, {self.compiled.clock.number} if self.timed else set())
 
-    def step_of(self, enabled: Enabled, number: int, rng: random.Random) -> tuple[Step, list[int]] | None:
+    def step_of(
+        self, enabled: Enabled, number: int, rng: random.Random, *, draws_wait: bool = False
+    ) -> tuple[Step, list[int]] | None:
         """A step of an instance or the clock that changes something, and the slots in which the rows may differ."""
         row = enabled.row
         if number == self.compiled.clock.number:
-            return self.clock_step(row, enabled.among(self.urgent))
+            wait = self.compiled.seconds_until_due(row) if draws_wait else 0
+            return self.clock_step(row, enabled.among(self.urgent), drawn_wait(wait, rng) if wait else None)
         possible = enabled.possible(number)
         if possible is None:
             return None
@@ -127,8 +131,10 @@ class WalkContext:
             changed += [slot for slot in self.compiled.derived_slots if row[slot] != after[slot]]
         return changed
 
-    def clock_step(self, row: str, possible: Iterable[Possible]) -> tuple[Step, list[int]] | None:
-        """The step of the clock, unless an urgent step is possible or no timer runs."""
+    def clock_step(
+        self, row: str, possible: Iterable[Possible], at_most: int | None = None
+    ) -> tuple[Step, list[int]] | None:
+        """The step of the clock, unless an urgent step is possible or no timer runs. at_most: its seconds."""
         if not self.timed:
             return None
         compiled = self.compiled
@@ -140,6 +146,8 @@ class WalkContext:
         if jump is None or self._is_awaited(row, possible):
             return None
         label, writes = jump
+        if at_most is not None and at_most < seconds_of(label) and (early := compiled.advance_clock(row, at_most)):
+            return Step(compiled.clock, *early, early[1]), [*differing_slots(row, early[1])]
         after = patch(row, writes)
         return Step(compiled.clock, label, after, after), [slot for slot, _ in writes]
 
@@ -174,7 +182,10 @@ class WalkContext:
                 places.clear()
 
     def step_named(self, row: str, step_name: StepName) -> Step | None:
-        """The step with this name, if it is possible and changes something. For the clock, the duration is ignored."""
+        """The step with this name, if it is possible and changes something.
+
+        The clock goes on until something is due. In a user's specification, it stops after the seconds of its label.
+        """
         key = row, step_name
         if key not in self._named:
             if len(self._named) >= MAX_NAMED:
@@ -187,7 +198,8 @@ class WalkContext:
         if self.compiled.is_beyond(row):
             return None
         if instance is self.compiled.clock:
-            found = self.clock_step(row, self.memo.enabled(row))
+            seconds = seconds_of(label) if self.compiled.schema.is_own else 0
+            found = self.clock_step(row, self.memo.enabled(row), seconds or None)
             return None if found is None else found[0]
         if self._has_to_wait(row, instance):
             return None
@@ -198,12 +210,14 @@ class WalkContext:
                     return step
         return None
 
-    def next_step(self, enabled: Enabled, schedule: Schedule) -> tuple[Step, list[int]] | None:
+    def next_step(
+        self, enabled: Enabled, schedule: Schedule, *, draws_wait: bool = False
+    ) -> tuple[Step, list[int]] | None:
         """The step that a schedule takes next; None if there is none, or the run has left the constraint."""
         if self.compiled.is_beyond(enabled.row):
             return None
         for number in schedule.order(enabled.candidates):
-            found = self.step_of(enabled, number, schedule.rng)
+            found = self.step_of(enabled, number, schedule.rng, draws_wait=draws_wait)
             if found is not None:
                 return found
         return None

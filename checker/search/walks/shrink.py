@@ -22,6 +22,7 @@ from clusterproof.checker.search.walks.other_objects import renamed_examples
 from clusterproof.checker.search.walks.shorten import shortened
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.clock import seconds_of
 from clusterproof.runtime.instances import PropertyInstance
 
 DETOURS = (2, 3, 4)
@@ -112,6 +113,7 @@ class _Shrinking:
         while before != size_of(self.best) and self._time_is_left():
             before = size_of(self.best)
             self.fewer_steps()
+            self._fewer_waits()
             self._fewer_faults()
             self._fewer_changes_of_lane()
             self._earlier_objects()
@@ -176,6 +178,18 @@ class _Shrinking:
                     return
             else:
                 pieces = min(pieces * 2, len(stem))
+
+    def _fewer_waits(self) -> None:
+        """Join two steps of the clock, which may have stopped between two timers for no reason."""
+        clock = self.context.compiled.clock
+        stem = stem_of(self.best) if self.context.compiled.schema.is_own else ()
+        waits = [at for at, (instance, _) in enumerate(stem) if instance is clock]
+        for first, second in pairwise(waits):
+            both = clock, f"+{seconds_of(stem[first][1]) + seconds_of(stem[second][1])}s"
+            between = stem[first + 1 : second]
+            for joined in (both, *between), (*between, both), (*between, (clock, "")):
+                if not self._time_is_left() or self._try((*stem[:first], *joined, *stem[second + 1 :])):
+                    return
 
     def _with_other_choices(self, remove: Callable[[], None]) -> None:
         """Remove steps, and let later steps change their choices: a message may now have another number."""

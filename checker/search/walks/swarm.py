@@ -36,5 +36,7 @@ class SwarmConfig:
     """The probability that a walk begins in a rarely visited state instead of an initial one."""
     brief: bool = False
     """Whether most walks are much shorter than the limit."""
+    draws_waits: bool = False
+    """Whether the clock may stop before anything is due. Only the walks in Python do that."""
     seed: int = 0
     """The seed for the choices during the walks."""

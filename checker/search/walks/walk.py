@@ -99,7 +99,7 @@ class Walker:
         enabled = context.enabled_at(row)
         monitor.begin_walk()
         for _ in range(schedule.length):
-            found = context.next_step(enabled, schedule)
+            found = context.next_step(enabled, schedule, draws_wait=schedule.weights.config.draws_waits)
             if found is None or found[0].instance.fault:
                 walk.note(context.deadlocks(row))
             if found is None:

@@ -356,8 +356,8 @@ def test_a_set_of_ids_can_be_assigned():
     assert footprint(act).writes == {"lit[a]": False, "lit[c]": True}
     with pytest.raises(SpecError, match=r"lit: 'zz' is not in its universe \(a, b, c\)"):
         footprint(lambda c: setattr(c, "lit", {A, "zz"}))
-    with pytest.raises(SpecError, match=r"a SetOf has no remove\(\).\n  write discard"):
-        footprint(lambda c: c.lit.remove(A))
+    with pytest.raises(SpecError, match=r"a SetOf has no pop\(\).\n  write x = choose"):
+        footprint(lambda c: c.lit.pop())
 
 
 @pytest.mark.slow

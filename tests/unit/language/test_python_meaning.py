@@ -94,7 +94,7 @@ class Disks:
 
 def a_refusal_is_caught(c: House) -> None:
     with suppress(Exception):
-        c.lit.remove(A)  # here
+        c.lit.pop()  # here
 
 
 def a_change_of_a_value_is_caught(c: House) -> None:
@@ -181,9 +181,9 @@ def test_a_property_cannot_catch_a_refusal():
     @always
     def subset(c: Any) -> Claims:
         with suppress(Exception):
-            yield claim(c.lit.issubset({A}), "only a is lit")
+            yield claim(c.lit.pop() == A, "only a is lit")
 
-    with pytest.raises(SpecError, match="a SetOf has no issubset"):
+    with pytest.raises(SpecError, match="a SetOf has no pop"):
         judged(subset, HOUSE)
 
 

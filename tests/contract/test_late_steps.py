@@ -1,0 +1,96 @@
+"""Random runs try the seconds between timers, and the delays of steps that are urgent only by default."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from clusterproof import Claims, Component, System, Timer, always, claim, label, process, require, state
+from clusterproof.limits import LimitKind
+from clusterproof.testing import Verdict, check_system, explore_system
+
+pytestmark = pytest.mark.slow
+
+
+@state
+class Store:
+    """A store with a lease."""
+
+    lease: Timer = Timer(15)
+    is_stale: bool = False
+    lamp: bool = False
+
+
+@always
+def writes_in_time(s: Store) -> Claims:
+    """Fails for a write after the lease."""
+    yield claim(not s.is_stale, "no write comes after the lease")
+
+
+def leased(trusted_for: int) -> System[Store]:
+    """Return a client that tests its lease, and then writes within two seconds."""
+
+    @process
+    async def client(s: Store) -> None:
+        trusted: Timer = Timer(trusted_for)
+        await label("test", urgent=False)
+        require(not trusted.due())
+        await label("write", within_seconds=2)
+        s.is_stale = s.lease.due()
+
+    return System(Store(), components=[client], properties=[writes_in_time])
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_explore_draws_its_waits(seed: int) -> None:
+    """It finds the one second that breaks the lease, joins the waits before it, and accepts the mended margin."""
+    (trace,) = explore_system(leased(14), seed=seed, examples=300).traces
+
+    assert [choice for _, choice in trace.run["steps"]] == ["+13s", "", "+2s", ""]
+    assert not explore_system(leased(13), seed=seed, examples=12).traces
+
+
+def hasty(*, blinks: bool = False, timing: Any = "timed", **options: Any) -> System[Store]:
+    """Return a client that writes after a second, beside a lamp that then goes on, or blinks forever."""
+
+    @process(**options)
+    async def client(s: Store) -> None:
+        boot: Timer = Timer(1)
+        await label("boot", urgent=True)
+        require(boot.due())
+        await label("write")
+        s.is_stale = s.lease.due()
+
+    lamp = Component("lamp")
+
+    @lamp.action
+    def switch(s: Store) -> None:
+        require(client.at(s) == "write" and (blinks or not s.lamp))
+        s.lamp = not s.lamp
+
+    return System(Store(), components=[client, lamp], properties=[writes_in_time], timing=timing)
+
+
+@pytest.mark.parametrize("timing", ["timed", "ticks"])
+def test_a_late_step_limits_the_proof(timing: str) -> None:
+    """The limit names the step that matters, and not the lamp."""
+    result = check_system(hasty(timing=timing))
+
+    assert result.verdict is Verdict.PROVED
+    assert [(each.kind, each.about) for each in result.caveats] == [(LimitKind.INSTANT_STEP, "client.write")]
+
+
+@pytest.mark.parametrize("options", [{"urgent": True}, {"within_seconds": 13}])
+def test_written_timing_is_believed(options: dict[str, Any]) -> None:
+    """Both of the limit's remedies remove it."""
+    result = check_system(hasty(**options))
+
+    assert (result.verdict, result.caveats) == (Verdict.PROVED, {})
+
+
+def test_a_loop_is_a_stopped_clock() -> None:
+    """The lamp keeps a slow write from being late, although the loop has an exit."""
+    (limit,) = check_system(hasty(blinks=True, within_seconds=20)).caveats
+
+    assert (limit.kind, limit.detail) == (LimitKind.STOPPED_CLOCK, "lamp.switch repeats in no time")
