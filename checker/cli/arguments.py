@@ -357,7 +357,7 @@ def request_of(options: argparse.Namespace) -> Request:
         **inputs,
         actions=tuple(ActionChoice(action="drain", object_name=n, place=DRAIN) for n in getattr(options, "drain", ())),
         accept=tuple(getattr(options, "accept", ())),
-        events=tuple(getattr(options, "event", ())),
+        events=tuple(options.event) if options.command in ("check", "explore") else (),
         faults=requests.parse_faults(options.fault),
         settings=settings,
         properties=tuple(options.property),

@@ -42,6 +42,7 @@ class ProgressLine:
     _visible: bool = field(init=False, default=False)
     _refuted: dict[tuple[str, str], PropertyResult] = field(init=False, factory=dict)
     _unreported: dict[str, None] = field(init=False, factory=dict)
+    _reported: set[str] = field(init=False, factory=set)
     _lines_above: int = field(init=False, default=0)
     _stage: str = field(init=False, default="reading")
     _activity: str = field(init=False, default="searching whether the other properties hold")
@@ -78,6 +79,7 @@ class ProgressLine:
         """Report the progress of the search."""
         if self._unreported and time.monotonic() - self.started > PATIENCE_SECONDS:
             self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
+            self._reported.update(self._unreported)
             self._unreported = {}
         if self._lines_above:
             self._show(self._text_after_refutation())
@@ -92,7 +94,8 @@ class ProgressLine:
 
     def note_refuted(self, properties: Sequence[PropertyResult]) -> None:
         """Name refuted properties in a line of their own, if the search goes on for long."""
-        self._unreported |= dict.fromkeys(one.name for one in properties if self.shows_findings)
+        if self.shows_findings:
+            self._unreported |= dict.fromkeys(one.name for one in properties if one.name not in self._reported)
 
     def _show_refuted(self, properties: Sequence[PropertyResult]) -> None:
         from clusterproof.checker.reports.findings import finding_sections, findings

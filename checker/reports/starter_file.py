@@ -18,7 +18,7 @@ MAX_QUOTE = 600
 WIDTH = 116
 
 _HEAD = """\
-# What this repository deploys. `clusterproof drill` reads this file, and then guesses nothing.
+# What this repository deploys. Every command reads this file, and then guesses nothing.
 # `clusterproof init` guessed its content, so correct it. Paths are relative to this file, and may contain *.
 #
 # A source is one of these:
@@ -35,6 +35,7 @@ _HEAD = """\
 _ANSWERS = """\
 # Your answers. They can also stand in an environment.
 # exclude: [k8s/debug.yaml, Job/migrate]  # files and objects of the sources that are not deployed
+events: all                             # check, explore and pytest ask whether everything recovers from each event
 drill:
   fail_on: breakage                     # an outage that needs a fault is only reported; with `outages` it fails, too
   # twice: [Deployment/web]             # may get a second pod
