@@ -8,7 +8,8 @@ from typing import NewType
 import pytest
 
 from clusterproof import Component, Map, SpecError, System, Table, Timer, choose, require, state
-from clusterproof.checker.search.simulator.simulator import Change, OutOfIdsError, Simulator, StepLimitError
+from clusterproof.checker.search.simulator.records import Change, OutOfIdsError, StepLimitError
+from clusterproof.checker.search.simulator.simulator import Simulator
 
 Oven = NewType("Oven", str)
 Cake = NewType("Cake", str)

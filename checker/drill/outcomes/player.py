@@ -23,7 +23,7 @@ from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.facts.applications import Application
-from clusterproof.checker.search.simulator.simulator import LimitError, OutOfIdsError
+from clusterproof.checker.search.simulator.records import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
 

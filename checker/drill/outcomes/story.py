@@ -10,7 +10,7 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import Span
 from clusterproof.checker.drill.simulate.world import Run, World
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
-from clusterproof.checker.search.simulator.simulator import Taken
+from clusterproof.checker.search.simulator.records import Taken
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref

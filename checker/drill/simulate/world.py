@@ -18,6 +18,7 @@ from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_ma
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
 from clusterproof.checker.drill.simulate.first_state import RealState
+from clusterproof.checker.drill.simulate.loops import Loop
 from clusterproof.checker.drill.simulate.needs import NeededServices
 from clusterproof.checker.drill.simulate.obstacles import why_drain_waits
 from clusterproof.checker.drill.simulate.part import part_of
@@ -28,7 +29,7 @@ from clusterproof.checker.drill.simulate.versions import delete_missing
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.simulator.simulator import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
+from clusterproof.checker.search.simulator.records import LimitError, Mark, OutOfIdsError, StepLimitError, Taken
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import application, kubectl
@@ -40,10 +41,6 @@ from clusterproof.runtime.compiled import Compiled
 
 STEPS_PER_POD, MIN_STEPS = 2_000, 100_000
 """A run that takes more steps gets no answer. A rollout takes about 30 for each pod."""
-
-LOOP_SECONDS = 1800
-"""The interval at which a busy run is tested for a crash loop. It ends if the pods are where they were at a test."""
-LOOP_INSTANTS = 3
 
 
 def why_unanswered(error: LimitError) -> Reason:
@@ -284,14 +281,14 @@ class World:
         """Take each step as soon as it is due, and go on until nothing new happens. Raises LimitError."""
         sim = self.sim
         began = since = sim.now
-        limit, loop = sim.steps + sim.max_steps, _Loop(sim)
+        limit, loop = sim.steps + sim.max_steps, Loop(sim)
         while sim.steps <= limit:
             sim.settle()
             step = todo[0] if todo else None
             due = since + step.after_seconds if step else sim.now
             if step and due <= sim.now and self._take(step):
                 todo.popleft()
-                since, loop = sim.now, _Loop(sim)
+                since, loop = sim.now, Loop(sim)
                 continue
             if step and step.limit_seconds is not None and (due := since + step.limit_seconds) <= sim.now:
                 unblock(step)
@@ -305,7 +302,7 @@ class World:
                 todo[0] = attrs.evolve(step, when_quiet=False)
             elif not step or not unblock(step):
                 return
-            loop = _Loop(sim)
+            loop = Loop(sim)
         raise StepLimitError
 
     def _take(self, step: EventStep) -> bool:
@@ -328,22 +325,3 @@ class World:
                 run.stuck[name] = Blockage(self.sim.now - run.began, why_drain_waits(self.part([name]), name))
         deleted = [self.sim.do(kubectl.delete_pod, p) for p in pods if not self.state.pods[p].deleting]
         return any(deleted)
-
-
-class _Loop:
-    """Detects a cluster that keeps taking steps without progress, such as a crash loop."""
-
-    def __init__(self, sim: SimulatedCluster) -> None:
-        self._sim, self._since, self._instants = sim, sim.now, 0
-        self._seen: set[object] = set()
-
-    def is_closed(self) -> bool:
-        """Count an instant, and return whether the pods are where they were at an earlier test."""
-        self._instants += 1
-        if self._sim.now < self._since + LOOP_SECONDS or self._instants < LOOP_INSTANTS:
-            return False
-        self._since, self._instants = self._sim.now, 0
-        pods = frozenset((p, pod.owner, pod.node) for p, pod in self._sim.state.pods.items())
-        is_known = pods in self._seen
-        self._seen.add(pods)
-        return is_known

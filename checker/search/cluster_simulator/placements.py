@@ -16,7 +16,7 @@ import attrs
 
 from clusterproof import Action, System
 from clusterproof.checker.search.simulator import LimitError, Simulator
-from clusterproof.checker.search.simulator.simulator import Mark, Picks
+from clusterproof.checker.search.simulator.records import Mark, Picks
 from clusterproof.checker.search.simulator.tasks import draw
 from clusterproof.models.kubernetes.components import autoscaler_controller, scheduler, volume_controllers
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import can_score

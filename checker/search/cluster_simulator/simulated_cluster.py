@@ -20,8 +20,12 @@ from clusterproof.models.kubernetes.cluster import COMPONENTS, Scope, constants_
 from clusterproof.models.kubernetes.components import (
     application,
     daemonset_controller,
+    deployment_status_controller,
+    endpointslice_controller,
+    eviction_manager,
     kube_proxy,
     kubectl,
+    load_balancers,
     node_lifecycle,
     pod_gc,
     quota_controller,
@@ -102,6 +106,8 @@ class SimulatedCluster(Simulator[Cluster]):
         counting = (
             kubectl.finish_drain,
             pod_gc.quarantine,
+            pod_gc.end_quarantine,
+            eviction_manager.notice_shortage,
             quota_controller.count_lost_pods,
             daemonset_controller.delete_old_pod,
             daemonset_controller.create_new_pod,
@@ -112,6 +118,11 @@ class SimulatedCluster(Simulator[Cluster]):
             node_lifecycle.taint_no_execute: lambda n: (0, *self._sorted_by(self.taint_order, n)),
             **dict.fromkeys(scheduler.scheduler.actions, self._queue_key),
             **dict.fromkeys(counting, lambda _: (2,)),
+            # Reports are written once, after the pods of an instant have changed.
+            endpointslice_controller.sync: lambda _: (3,),
+            kube_proxy.program_rules: lambda *_: (3,),
+            load_balancers.sync_targets: lambda _: (3,),
+            deployment_status_controller.update_status: lambda _: (3,),
             # kubectl waits for the first sync. Only a sync sets `observed`, so the key of a waiting one stays right.
             quota_controller.sync: lambda q: (2,) if self.state.quotas[q].observed else (),
         }

@@ -15,6 +15,8 @@ class Choices(Recorder):
 
     first: Callable[[Sequence[Any], int], int]
     """Returns the index of the option to try first, given the options and the number of earlier choices."""
+    share: Callable[[Callable[[Any, Any], Any], Any, Any], Any]
+    """Implements `shared`."""
     _options: Sequence[Any] = ()
 
     def list_options(self, options: Iterable[T]) -> tuple[T, ...]:

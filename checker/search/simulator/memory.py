@@ -194,6 +194,11 @@ class Memory:
             heapq.heappop(self.timers)
         return None
 
+    def seconds_left(self) -> tuple[int, ...]:
+        """The time until each running timer runs out, in order."""
+        running = {cell for due, _, cell in self.timers if cell.value == due and self.is_in_state(cell)}
+        return tuple(sorted(cell.value - self.now for cell in running))
+
     def go_to(self, time: int) -> list[Cell]:
         """Set the clock, and return the cells that read differently now."""
         self.now, changed = time, [self.clock]

@@ -10,11 +10,12 @@ import heapq
 import itertools
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, Generic, TypeVar
 
 from clusterproof.checker.search.simulator.choices import Choices
 from clusterproof.checker.search.simulator.live import live_state
 from clusterproof.checker.search.simulator.memory import Cell, Memory, SummaryCell, frozen_value
+from clusterproof.checker.search.simulator.records import Change, Mark, OutOfIdsError, Picks, StepLimitError, Taken
 from clusterproof.checker.search.simulator.tasks import (
     FOLLOWERS,
     WATCHERS,
@@ -30,7 +31,6 @@ from clusterproof.checker.search.simulator.tasks import (
 )
 from clusterproof.checker.search.simulator.unknown import IdNeeded, UnknownId
 from clusterproof.components import Action, unbounded
-from clusterproof.data_classes import frozen
 from clusterproof.declared_action import gate_arguments
 from clusterproof.errors import SpecError
 from clusterproof.runtime.action_results import result_of
@@ -41,59 +41,10 @@ from clusterproof.values import Serial, fresh
 S = TypeVar("S")
 T = TypeVar("T")
 
-Picks = tuple[int, ...]
-"""The index of the option that each choice of a step takes."""
-
 MAX_STEPS = 100_000
 """The default limit of one `settle` or `run`."""
 
 _NOT_YET = object()
-
-
-class LimitError(Exception):
-    """The simulator cannot tell how the run goes on. `undo` makes it usable again."""
-
-
-class StepLimitError(LimitError):
-    """The system has taken as many steps as it may, and still changes."""
-
-
-class OutOfIdsError(LimitError):
-    """An action found no free id in a pool. The real system would go on, so the run must not count as finished."""
-
-
-class Change(NamedTuple):
-    """A watched function has a new value."""
-
-    time: int
-    key: Any
-    value: Any
-
-
-class Taken(NamedTuple):
-    """A step that was taken."""
-
-    time: int
-    action: Action[Any] | None
-    """None for an edit of the state."""
-    arguments: tuple[Any, ...]
-    label: str
-    """The choices of the step, as in a trace."""
-
-
-@frozen(kw_only=True, eq=False)
-class Mark:
-    """A snapshot that `undo` can return to."""
-
-    now: int
-    steps: int
-    lengths: tuple[int, int, int, int, int]
-    """The lengths of the log, the changes, the history, the exhausted pools and the derived values."""
-    timers: tuple[tuple[int, int, Cell], ...]
-    woken: Sequence[Task]
-    history: list[Taken]
-    began: tuple[int, Any]
-    is_recording: bool
 
 
 class Simulator(Generic[S]):
@@ -138,6 +89,8 @@ class Simulator(Generic[S]):
         """The present state. It changes with every step."""
         self._choices = Choices(timed=self._memory.timed, state_class=type(first), may_write=True)
         self._choices.writes, self._choices.first = self._memory.written, self._first_option  # type: ignore[assignment]
+        self._choices.share = self._share
+        self._shared: dict[tuple[object, Hashable], Derived] = {}
         self._agenda = Agenda(dict(orders or {}))
         self._log: list[tuple[Cell, Any, set[Task]]] = []
         self._is_marked = self._is_undoing = False
@@ -170,6 +123,10 @@ class Simulator(Generic[S]):
         if wanted and not self._is_recording:
             self.history, self.began = [], (self.now, self.frozen())
         self._is_recording = wanted
+
+    def seconds_left(self) -> tuple[int, ...]:
+        """The time until each running timer runs out, in order."""
+        return self._memory.seconds_left()
 
     def frozen(self) -> S:
         """The present state as a plain value."""
@@ -208,6 +165,14 @@ class Simulator(Generic[S]):
         self._derived.append(task)
         self._agenda.wake((task,))
         return task
+
+    def _share(self, function: Callable[[S, Any], Any], state: S, key: Hashable) -> Any:
+        """The value is derived from its first use on. It is stale until then, and after the caller has written."""
+        if (function, key) not in self._shared:
+            self._shared[function, key] = self._derive(FOLLOWERS, lambda s: function(s, key), lambda _: None)
+        task = self._shared[function, key]
+        is_stale = task.woken or self._memory.written or state is not self.state
+        return function(state, key) if is_stale else self.read(task.cell)
 
     # ---------------------------------------------------------------- watchers
     def watch(self, key: Hashable, function: Callable[[S], Any]) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 from clusterproof.checker.search.replay.replay import ReplayError, step_text
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo
-from clusterproof.checker.search.simulator.simulator import Taken
+from clusterproof.checker.search.simulator.records import Taken
 from clusterproof.components import Action
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step

@@ -68,7 +68,7 @@ def notice_shortage(c: Cluster, n: MonitoredNodeId) -> None:
 @manager.action(writes=EVICTING)
 def evict_pod(c: Cluster, n: MonitoredNodeId, p: PodId) -> None:
     """The node is short of memory: kill the pod that ranks first, without a grace period. Source: synchronize"""
-    require(require(c.containers.get(p)).node == n and c.memory[n].next_look.armed)
+    require(require(c.containers.get(p)).node == n and c.memory[n].next_look.due())
     require(c.memory[n].next_look.due(cause=can_act(c, n) and _is_short(c, n)))
     require(any(each.name == p for each in decisions.pods_to_evict(running_pods(c, n)[0])))
     evict(c, n, p)

@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.decisions.statefulset import StatefulPod, St
 from clusterproof.models.kubernetes.state import Cluster, Pod, StatefulSet
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, Ordinal, PodId, StatefulSetId
 from clusterproof.models.kubernetes.state.pods import is_available
+from clusterproof.runtime.sharing import shared
 
 controller = Component("statefulset-controller", runs_when=controllers_run, fair=weak)
 
@@ -87,7 +88,9 @@ def _has_revision(c: Cluster, s: StatefulSetId) -> StatefulSet:
 
 def writes(c: Cluster, s: StatefulSetId) -> tuple[Write, ...]:
     """The writes that a sync would make now. With policy Parallel, they may come in any order."""
-    _has_revision(c, s)
+    stateful_set = c.stateful_sets.get(s)
+    if stateful_set is None or stateful_set.template not in c.controller_revisions:
+        return ()
     return decisions.update_stateful_set(view(c, s), _views(c, s))
 
 
@@ -98,7 +101,7 @@ def writes(c: Cluster, s: StatefulSetId) -> tuple[Write, ...]:
 def create_pod(c: Cluster, s: StatefulSetId, ordinal: Ordinal) -> None:
     """Create the pod of an ordinal whose name is free. Source: processReplica, newVersionedStatefulSetPod."""
     require(ordinal in c.scope.stateful_sets[s].pods)
-    write = require(next((w for w in writes(c, s) if (w.verb, w.ordinal) == ("create", ordinal)), None))
+    write = require(next((w for w in shared(writes, c, s) if (w.verb, w.ordinal) == ("create", ordinal)), None))
     pool = c.scope.stateful_sets[s].pods[ordinal]
     require(not any(p in c.pods for p in pool))  # 409 AlreadyExists: another pod has the name
     apiserver.create_pod(c, ControllerRevisionId(write.revision), pool)
@@ -111,7 +114,7 @@ def delete_pod(c: Cluster, s: StatefulSetId, ordinal: Ordinal) -> None:
     Source: stateful_set_control.go (processReplica, processCondemned, updateStatefulSet)
     """
     require(ordinal in c.scope.stateful_sets[s].pods)
-    require(Write("delete", ordinal) in writes(c, s))
+    require(Write("delete", ordinal) in shared(writes, c, s))
     held = require(pod_of(c, s, ordinal))
     apiserver.delete_pod(c, held[0])
 
