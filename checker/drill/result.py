@@ -41,6 +41,8 @@ class DrillResult:
     fixes: Sequence[ProposedFix] = ()
     questions: Sequence[ProposedFix] = ()
     """Fixes that help but may do harm, so the user has to decide."""
+    are_fixes_tried_alone: bool = False
+    """Whether no drill of the whole cluster has confirmed the fixes."""
     fixed_rows: Mapping[str, ServiceResult] = Factory(dict)
     """The simulated rows with all `fixes`, by name."""
     sources: Mapping[str, Source] = Factory(dict)

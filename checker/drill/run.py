@@ -10,7 +10,12 @@ import attrs
 
 from clusterproof.checker.drill.draining import drains_asked_about
 from clusterproof.checker.drill.fixes.causes import blaming_settings, with_true_count
-from clusterproof.checker.drill.fixes.confirmation import confirmed, with_memory_requests
+from clusterproof.checker.drill.fixes.confirmation import (
+    MAX_PODS_FOR_SCREEN,
+    confirmed,
+    with_memory_requests,
+    with_shared_quotas,
+)
 from clusterproof.checker.drill.fixes.cures import cures_of
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import ApplicationFixes, JointTrials, tried_fixes
@@ -112,7 +117,8 @@ class DrillPlan:
 
         has_scenes: add pictures.
         has_fixes: search for fixes.
-        is_brief: leave out the remedies that the first screen does not show.
+        is_brief: leave out the remedies that the first screen does not show. In a large cluster, try each fix only
+            on its application.
         before_fixes: a callback that gets the answers before this search begins. It may return the only workloads
             that need fixes.
         """
@@ -149,7 +155,9 @@ class DrillPlan:
         tried = with_memory_requests(
             self.cluster, tried_fixes(player, unfixed.by_name, drill, wanted), found.evictions, drill
         )
-        fixed = self._with_fixes(unfixed, confirmed(self.cluster, tried, drill))
+        is_alone = is_brief and self.cluster.pods > MAX_PODS_FOR_SCREEN
+        kept = with_shared_quotas(self.cluster, tried) if is_alone else confirmed(self.cluster, tried, drill)
+        fixed = attrs.evolve(self._with_fixes(unfixed, kept), are_fixes_tried_alone=is_alone)
         cures = cures_of(harms, fixed.proposals, JointTrials(player, unfixed.by_name, drill.seed), runner)
         return answered(attrs.evolve(fixed, cures=cures))
 

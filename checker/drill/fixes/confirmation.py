@@ -26,6 +26,8 @@ from clusterproof.models.kubernetes.setup.workloads import full_name
 
 MAX_ROUNDS = 5
 """The limit on drills of the whole cluster. If they do not confirm the fixes, all of them become questions."""
+MAX_PODS_FOR_SCREEN = 100
+"""With more pods, the first screen does not wait for these drills, which take as long as all the rest."""
 TAINT_SECONDS = 30
 """The outage after a lost zone varies by this much with the order in which its nodes are tainted."""
 
@@ -67,11 +69,15 @@ def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationFixes], dril
 
     A fix that may have made something worse becomes a question. After Ctrl-C, all fixes become questions.
     """
-    found = _confirmed(cluster, list(results), drill)
-    if cluster.rest.resource_quotas:
-        quotas = _with_all_fixes(cluster, found).manifests.resource_quotas
-        found = [attrs.evolve(one, fixes=tuple(_with_quotas(each, quotas) for each in one.fixes)) for one in found]
-    return found
+    return with_shared_quotas(cluster, _confirmed(cluster, list(results), drill))
+
+
+def with_shared_quotas(cluster: DrilledCluster, results: Sequence[ApplicationFixes]) -> list[ApplicationFixes]:
+    """Let each fix that raises a quota ask for the amount that all fixes need together."""
+    if not cluster.rest.resource_quotas:
+        return list(results)
+    quotas = _with_all_fixes(cluster, results).manifests.resource_quotas
+    return [attrs.evolve(one, fixes=tuple(_with_quotas(each, quotas) for each in one.fixes)) for one in results]
 
 
 def _with_all_fixes(cluster: DrilledCluster, results: Sequence[ApplicationFixes]) -> DrilledCluster:
@@ -82,7 +88,7 @@ def _with_all_fixes(cluster: DrilledCluster, results: Sequence[ApplicationFixes]
 
 
 def _with_quotas(fix: ProposedFix, quotas: Sequence[ResourceQuota]) -> ProposedFix:
-    """A patch sets the whole amount of a quota, so it gets the amount with which all fixes were confirmed."""
+    """A patch sets the whole amount of a quota, so it gets the amount after all fixes."""
 
     def raised(patch: Yaml) -> Yaml:
         same = (

@@ -177,6 +177,8 @@ class Describer:
             yield from (detail for fix in cure.fixes for detail in self._conditions(fix))
             if cure.tried_with:
                 yield "tried with", f"its fix for {', '.join(cure.tried_with)}"
+            if self._result.are_fixes_tried_alone and not all(fix.question for fix in cure.fixes):
+                yield "not tried", "what the fix does to other applications (-v tries that)"
             yield from self._names("still fails with", self._still_needed(finding), is_full=False)
         elif cause.code == "unhealthy-pods":
             yield "help", CODES[cause.code].remedy

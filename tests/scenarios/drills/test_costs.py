@@ -3,8 +3,13 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.builder import app, node
 from support.kubernetes.clusters import manifests, stateful_set, topology
+from support.kubernetes.drills import drill_cells
 
+from clusterproof.checker.cli import main
+from clusterproof.checker.drill import run
+from clusterproof.checker.drill.simulate.loops import Loop
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components import statefulset_controller
@@ -38,3 +43,46 @@ def test_a_stateful_set_lists_its_pods_once_for_all(monkeypatch):
     assert steps == expected
     assert sum(each.action is statefulset_controller.delete_pod for each in steps) == 10
     assert few < many / 5
+
+
+def test_a_loop_of_evictions_ends_at_its_first_repetition(monkeypatch):
+    """The cell is the same as after hours of it."""
+    instants, is_closed = [], Loop.is_closed
+    monkeypatch.setattr(Loop, "is_closed", lambda loop: instants.append(1) or is_closed(loop))
+    nodes = [node(name, size={"cpu": "4", "memory": "8Gi", "pods": "9"}) for name in ("n1", "n2")]
+
+    def drilled():
+        instants.clear()
+        found = drill_cells("worker-lost", app(replicas=2), nodes=nodes, options="--set deployment/web.memory=5Gi")
+        assert "evicts web again and again" in found.said
+        return found.outage(), len(instants)
+
+    cell, few = drilled()
+    monkeypatch.setattr(Loop, "_repeats", lambda _: False)
+    expected, many = drilled()
+
+    assert cell == expected
+    assert few < many / 2
+
+
+@pytest.mark.parametrize(
+    ("limit", "words", "is_confirmed"),
+    [(0, [], False), (100, [], True), (0, ["--explain=web"], True), (0, ["--json=out.json"], True)],
+)
+def test_only_the_screen_of_a_large_cluster_leaves_fixes_unconfirmed(
+    limit, words, is_confirmed, tmp_path, monkeypatch, capsys
+):
+    """It shows the fix all the same, and says what was not tried."""
+    drills, confirmed = [], run.confirmed
+    monkeypatch.setattr(run, "confirmed", lambda *given: drills.append(1) or confirmed(*given))
+    monkeypatch.setattr(run, "MAX_PODS_FOR_SCREEN", limit)
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "web.yaml").write_text(
+        app(container={"readinessProbe": None, "ports": [{"containerPort": 80}]}, replicas=2)
+    )
+
+    main(["drill", "-f", "web.yaml", "--event=rollout", "--cores=1", "--placements=0", *words])
+
+    said = " ".join(capsys.readouterr().out.split())
+    assert "with fix" in said
+    assert (bool(drills), "not tried what the fix does" not in said) == (is_confirmed, is_confirmed)
