@@ -198,6 +198,8 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
 def extent(outcome: ReportData) -> str:
     """How much was searched, and why not more."""
     result = outcome.result
+    if outcome.subject.is_decided:
+        return f"{counted(result.transitions, 'simulated step')} at the real size, until every property was refuted"
     if result.coverage is not None and outcome.subject.request.events:
         runs, steps = counted(result.coverage.walks, "scenario"), counted(result.coverage.steps, "step")
         return f"{runs}, {steps} in {result.seconds:.1f} s; --seed {result.coverage.seed} repeats them"

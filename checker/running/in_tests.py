@@ -19,7 +19,7 @@ from clusterproof.checker.running.building import Source
 from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.exploring import MIN_PREPARATION_SECONDS, explore_subject
 from clusterproof.checker.running.joined_searches import found_nothing
-from clusterproof.checker.running.one_check import OneCheck, with_time_left
+from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed
@@ -55,6 +55,7 @@ def named_but_untested(result: CheckResult, subject: Subject) -> list[PropertyRe
 
 def _subject(source: Source, preparation: Preparation, properties: Iterable[str] | None) -> Subject:
     """The subject with the properties that the test names. Raises SpecError for an unknown one."""
+    preparation.play_first = play_first
     if properties is None:
         return source.subject(preparation)
     wanted = list(properties)

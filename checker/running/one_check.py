@@ -15,14 +15,16 @@ from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.selection import OnRefuted, result_for
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.shared_traces import with_origin
-from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import INTERRUPTED, quoting
+from clusterproof.checker.results.reasons import joined_reasons, parts_of
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason, quoting
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
+from clusterproof.wording import counted
 
 
 @frozen(kw_only=True)
@@ -45,8 +47,10 @@ class OneCheck:
     ) -> CheckResult:
         """The result for a system. Its traces contain what is needed to run them again."""
         request = subject.request
+        if subject.is_decided:
+            return attrs.evolve(decided(subject), coverage=None)
         if subject.unstarted:
-            return unexplored(subject)
+            return with_first_runs(unexplored(subject), subject)
         how = attrs.evolve(self, audit=self.audit and not subject.incomplete)  # then nothing is PROVED
         result = check_system(
             subject.system,
@@ -63,7 +67,7 @@ class OneCheck:
         )
         if subject.incomplete:
             result = without_proofs(result, subject.incomplete)
-        return with_origin(result, request, subject)
+        return with_origin(with_first_runs(result, subject), request, subject)
 
 
 def with_time_left(subject: Subject, whole: Bounds, preparation: Preparation) -> Subject:
@@ -89,9 +93,46 @@ def without_proofs(result: CheckResult, why: str) -> CheckResult:
     )
 
 
-def unexplored(subject: Subject) -> CheckResult:
+def play_first(sample: Subject, preparation: Preparation) -> CheckResult:
+    """The value for `Preparation.play_first`."""
+    from clusterproof.checker.running.first_runs import first_runs  # loads the model
+
+    return first_runs(sample, preparation)
+
+
+def decided(subject: Subject) -> CheckResult:
+    """The result for a subject whose first runs have left nothing open. It may have lost properties since."""
+    runs, names = subject.first_runs, {each.name for each in subject.system.properties}
+    assert runs is not None
+    return attrs.evolve(runs, properties=tuple(one for one in runs.properties if one.name in names))
+
+
+def with_first_runs(result: CheckResult, subject: Subject) -> CheckResult:
+    """Add what only the first runs have refuted, and name these runs where nothing is decided."""
+    runs = subject.first_runs
+    if runs is None or runs.coverage is None or not runs.coverage.walks:
+        return result
+    found = {one.key: one for one in runs.properties if one.verdict is Verdict.REFUTED}
+    for one in (one for one in result.properties if one.verdict is Verdict.REFUTED):
+        found.pop(one.key, None)
+    tried = f"{counted(runs.coverage.walks, 'simulated run')} at the real size did not break it"
+
+    def completed(one: PropertyResult) -> PropertyResult:
+        if one.key in found:
+            return found.pop(one.key)
+        if one.verdict is not Verdict.UNDETERMINED or one.kind == "reachable" or result.coverage is not None:
+            return one
+        if isinstance(one.reason, StopReason):  # reports ask it for its kind
+            return attrs.evolve(one, reason=quoting("", one.reason, f"; {tried}", by=one.reason.by))
+        is_stopped = any(isinstance(part, StopReason) for part in parts_of(one.reason))
+        return attrs.evolve(one, reason=joined_reasons([one.reason, tried])) if is_stopped else one
+
+    return attrs.evolve(result, properties=tuple(map(completed, result.properties)))
+
+
+def unexplored(subject: Subject, compiled: Compiled | None = None) -> CheckResult:
     """The result if no initial state was found in time: every property in scope is UNDETERMINED."""
-    compiled = Compiled(subject.system)
+    compiled = compiled or Compiled(subject.system)
     obligations = Obligations.of(compiled, subject.named or None)
     results = obligations.results(lambda each: result_for(each, Verdict.UNDETERMINED, subject.incomplete))
     return CheckResult(

@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
 from clusterproof.checker.reports.shared_traces import with_origin
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.running.one_check import unexplored
+from clusterproof.checker.running.one_check import decided, play_first, unexplored, with_first_runs
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.data_classes import frozen
@@ -53,8 +53,10 @@ class OneSearch:
 
     def result(self, subject: Subject, focus: Focus | None, scopes: Sequence[ScopeChoice] = ()) -> CheckResult:
         """The result for a subject, or for several scopes of it. Its traces have what is needed to run them again."""
+        if subject.is_decided:
+            return decided(subject)
         if subject.unstarted:
-            return unexplored(subject)
+            return with_first_runs(unexplored(subject), subject)
         scopes = scopes or [ScopeChoice(make=lambda: subject.system)]
         options = attrs.asdict(self, recurse=False)
         result = explore_scopes(scopes, properties=subject.named or None, focus=focus, **options)
@@ -62,13 +64,15 @@ class OneSearch:
             from clusterproof.checker.inputs.clusters.outnumbered import with_outnumbered_pods  # loads the model
 
             result = with_outnumbered_pods(result, subject.applied)
-        return with_origin(result, subject.request, subject)
+        return with_origin(with_first_runs(result, subject), subject.request, subject)
 
     def result_of_part(self, prepare: Callable[[Preparation], Subject], request: Request, focus: Focus) -> CheckResult:
         """Prepare a group or the whole of a divided cluster, and search it in the rest of the time."""
         now = time.monotonic()
         seconds = max(focus.until - now, 0.0) * SHARE_OF_PLACEMENTS
-        preparation = Preparation(bounds=Bounds(seconds=seconds / SHARE_OF_SECONDS), for_walks=True)
+        preparation = Preparation(
+            bounds=Bounds(seconds=seconds / SHARE_OF_SECONDS), for_walks=True, play_first=play_first
+        )
         with deferred_interrupts() as preparation.interrupted:
             part = prepare(preparation)
         if preparation.interrupted:

@@ -9,7 +9,7 @@ from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.running.errors import UnbuiltSystemError
-from clusterproof.checker.running.one_check import with_time_left
+from clusterproof.checker.running.one_check import play_first, with_time_left
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.deadlines import Overdue, deadline
 from clusterproof.system import Bounds
@@ -39,6 +39,7 @@ def prepare_subject(asked: Request, request: Request, progress: ProgressLine) ->
     """The subject for a check, whose system has the time that is left."""
     preparation = preparation_for(asked, request, request.all_bounds(), progress.started)
     preparation.on_states = progress.initial_states
+    preparation.play_first = play_first
     with deadline(preparation.is_overdue):
         try:
             subject = prepared(asked, request, preparation)
@@ -63,5 +64,6 @@ def prepare_for_walks(
     preparation.on_states = progress.initial_states
     preparation.for_walks = True
     preparation.separate_groups &= by_groups
+    preparation.play_first = play_first if by_groups else None  # the others need a system that can be walked
     preparation.first_only = first_only and "start" not in request.settings
     return prepared(asked, request, preparation)

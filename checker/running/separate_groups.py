@@ -29,7 +29,7 @@ from clusterproof.checker.running.joined_groups import (
     stopped,
 )
 from clusterproof.checker.running.joined_properties import joined
-from clusterproof.checker.running.one_check import OneCheck, unexplored, with_time_left
+from clusterproof.checker.running.one_check import OneCheck, play_first, unexplored, with_time_left
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.parallel import ParallelSearches
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
@@ -92,7 +92,7 @@ def check_groups(
 
 def _checked(groups: Sequence[Group], check: OneCheck, share: Share, progress: ShowProgress) -> GroupResult:
     """Prepare a group and check it."""
-    group, preparation = groups[share.number], Preparation(bounds=share.bounds)
+    group, preparation = groups[share.number], Preparation(bounds=share.bounds, play_first=play_first)
     with deferred_interrupts() as preparation.interrupted:
         prepared = group.prepare(preparation)
     subject = attrs.evolve(with_time_left(prepared, share.bounds, preparation), request=group.request, named=())

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 
 import attrs
 from attrs import field
@@ -13,14 +13,18 @@ from clusterproof.checker.check.selection import with_traces
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.shared_traces import trace_with_request
-from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.coverage import Coverage
+from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
+from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.one_check import unexplored
 from clusterproof.checker.search.cluster_simulator.scenarios import Scenario, ScenarioPlayer
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 
 Key = tuple[str, str]
 """The name and the object of a property."""
@@ -51,6 +55,17 @@ class Simulation:
         """The number of steps so far."""
         return sum(each.steps_played for each in self._players.values())
 
+    @property
+    def compiled(self) -> Compiled:
+        """The system on rows, which only runs that are judged need."""
+        self._compiled = self._compiled or Compiled(self.subject.system)
+        return self._compiled
+
+    @property
+    def open_instances(self) -> Sequence[PropertyInstance]:
+        """The properties in scope, for each of their objects."""
+        return Obligations.of(self.compiled, None).open
+
     def player(self, placement: int = 0) -> ScenarioPlayer:
         """The simulator that begins in an initial state."""
         if placement not in self._players:
@@ -69,9 +84,8 @@ class Simulation:
         try:
             player = self.player(placement)
             if player.play(scenario) or judges_steps:
-                self._compiled = self._compiled or Compiled(self.subject.system)
-                instances = [each for each in Obligations.of(self._compiled, None).open if each.key not in known]
-                found = player.counterexamples(self._compiled, instances) if instances else []
+                instances = [each for each in self.open_instances if each.key not in known]
+                found = player.counterexamples(self.compiled, instances) if instances else []
         except (LimitError, ReplayError) as error:
             self.failure = f"a simulated run has no answer: {error}"
         else:
@@ -81,10 +95,37 @@ class Simulation:
 
     def result(self, found: Counterexample, events: Iterable[str] = ()) -> PropertyResult:
         """The verdict for a counterexample, with a trace that `replay` can run."""
-        assert self._compiled is not None
         answer = EngineAnswer(
             instance=found.instance, verdict=Verdict.REFUTED, reason=found.says, counterexamples=(found,)
         )
-        result = with_traces(self._compiled, answer, len(found.path.rows))
+        result = with_traces(self.compiled, answer, len(found.path.rows))
         traces = (trace_with_request(each, self.subject.request, self.subject) for each in result.traces)
         return attrs.evolve(result, traces=tuple(attrs.evolve(each, events=tuple(events)) for each in traces))
+
+    def summary(
+        self, found: Iterable[PropertyResult], why_open: str, cut: StopReason, seed: int = 0, profile: str = ""
+    ) -> CheckResult:
+        """The result of all scenarios: some verdicts, and UNDETERMINED for every property."""
+        result = unexplored(attrs.evolve(self.subject, incomplete=why_open), self._compiled)
+        steps, runs = self.steps, self.runs
+        coverage = Coverage(
+            seed=seed,
+            profile=profile,
+            examples=runs,
+            walks=runs,
+            steps=steps,
+            seconds=self.seconds,
+            seen=0,  # the simulator keeps no states
+            at_least=0,
+            new_share=0.0,
+        )
+        exploration = Exploration(
+            states=0,
+            transitions=steps,
+            stuttering=0,
+            depth=0,
+            seconds=self.seconds,
+            cut=cut,
+        )
+        properties = (*found, *result.properties)
+        return attrs.evolve(result, properties=properties, coverage=coverage, explorations=(exploration,))

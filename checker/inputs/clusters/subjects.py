@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -26,7 +26,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
-from clusterproof.checker.results.stop_reason import quoting
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, StoppedBy, quoting, stopped_by
 from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import frozen
@@ -59,7 +59,7 @@ if TYPE_CHECKING:
 MAX_NAMES = 3
 
 MAX_PLACEMENT_STATES = 3_000
-"""If the search for all placements needs more states, random walks begin in a sample."""
+"""If the search for all placements needs more states, a few runs come first, and random walks begin in a sample."""
 
 MAX_INSTANCES = 1_000
 """With more instances of actions, as with ten replicas on six workers, they take the sample at once."""
@@ -190,10 +190,35 @@ class _Cluster:
     def subject(self, preparation: Preparation) -> Subject:
         """The system with the initial states that are found within the bounds of the preparation."""
         if not preparation.for_walks or "start" in self.request.settings:
-            return self._started(preparation)
+            return self._in_all_placements(preparation)
         bounds = attrs.evolve(preparation.bounds, states=MAX_PLACEMENT_STATES)
         subject = self._started(attrs.evolve(preparation, bounds=bounds, max_instances=MAX_INSTANCES, first_only=False))
-        return self._sampled(preparation) if subject.incomplete else subject
+        return self._after_first_runs(self._sampled, preparation) if subject.incomplete else subject
+
+    def _in_all_placements(self, preparation: Preparation) -> Subject:
+        is_brief = preparation.bounds.states is not None and preparation.bounds.states <= MAX_PLACEMENT_STATES
+        if preparation.play_first is None or self.scope.start != "deployed" or is_brief:
+            return self._started(preparation)
+        at_once = attrs.evolve(preparation, bounds=attrs.evolve(preparation.bounds, states=MAX_PLACEMENT_STATES))
+        subject = self._started(at_once)
+        return subject if at_once.cut is None else self._after_first_runs(self._started, preparation)
+
+    def _after_first_runs(self, prepare: Callable[[Preparation], Subject], preparation: Preparation) -> Subject:
+        """Play a few runs from one placement, and prepare the subject unless they refute everything."""
+        if preparation.play_first is None or not self.properties:
+            return prepare(preparation)
+        sample = self._sampled(attrs.evolve(preparation, first_only=True))
+        if sample.unstarted or not sample.system.is_timed:
+            return prepare(preparation)
+        runs = preparation.play_first(sample, preparation)
+        sample = attrs.evolve(sample, request=self.request, first_runs=runs, incomplete=ALL_DECIDED)
+        if sample.is_decided:
+            return sample
+        if runs.traces:
+            preparation.note_refutation(self.request.more_seconds)
+        subject = prepare(preparation)
+        is_over = stopped_by(preparation.cut) is StoppedBy.REFUTATION
+        return attrs.evolve(subject, first_runs=runs, unstarted=subject.unstarted or is_over)
 
     def _whole(self, preparation: Preparation) -> Subject:
         """The subject with all groups. Their placements multiply, so random walks begin in a sample."""
@@ -327,7 +352,9 @@ def _refusal_warnings(system: System[Any]) -> list[str]:
 def _why_incomplete(found: StableStates, preparation: Preparation, *, sampled: bool) -> str:
     """Why not all initial states are known; empty if they are."""
     if not found.complete and not preparation.cut:  # no bound of the user would help
-        return f"the search for the initial states gave up after {found.visited:,} states; add --start apply"
+        return quoting(
+            "", f"the search for the initial states gave up after {found.visited:,} states; add --start apply"
+        )
     if not found.complete and (why := preparation.cut):
         return quoting("", why, ", reached during the search for the initial states", by=why.by)
     if not found.states or found.endless:

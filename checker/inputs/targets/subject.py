@@ -15,16 +15,19 @@ from clusterproof.checker.results.stop_reason import (
     INTERRUPTED,
     StoppedBy,
     StopReason,
+    more_seconds_over,
     quoting,
     seconds_bound,
     states_bound,
 )
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import define, frozen
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds, System
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.clusters.inputs import Inputs
+    from clusterproof.checker.results.result import CheckResult
     from clusterproof.models.kubernetes.api import Topology
 
 KUBERNETES = "clusterproof.models.kubernetes."
@@ -51,6 +54,8 @@ class Subject:
     """Why not all initial states are known; empty if they are."""
     unstarted: bool = False
     """Whether nothing is searched, because no initial state is known or Ctrl-C ended the search for them."""
+    first_runs: CheckResult | None = None
+    """The result of a few simulated runs, if its placements were not found at once."""
     file_warnings: tuple[str, ...] = ()
     """Warnings about the user's files."""
     warnings: tuple[str, ...] = ()
@@ -98,6 +103,12 @@ class Subject:
     def elsewhere(self) -> frozenset[str]:
         """The properties that other parts of the check are about, too."""
         return self.part.elsewhere if self.part else frozenset()
+
+    @property
+    def is_decided(self) -> bool:
+        """Whether the first runs have refuted every property."""
+        runs = self.first_runs
+        return runs is not None and {one.verdict for one in runs.properties} - {None} == {Verdict.REFUTED}
 
     @property
     def is_sampled(self) -> bool:
@@ -183,6 +194,9 @@ class Preparation:
     """The search does not begin in a system with more instances of actions."""
     inputs: Inputs | None = None
     """The manifests and nodes of a cluster, if they were read earlier."""
+    play_first: Callable[[Subject, Preparation], CheckResult] | None = None
+    """Plays a few runs from one placement, before a long search for the others."""
+    _after_refutation: tuple[float, float] | None = field(init=False, default=None)
     _looking_since: float = field(init=False, default=0.0)
 
     @property
@@ -199,6 +213,10 @@ class Preparation:
         if self.max_instances is not None and instances > self.max_instances:
             self.cut = states_bound(0)
 
+    def note_refutation(self, more_seconds: float) -> None:
+        """Let the search end this long from now."""
+        self._after_refutation = time.monotonic() + more_seconds, more_seconds
+
     def keep_going(self, states: int) -> bool:
         """Whether to continue the search for initial states."""
         self.on_states(states)
@@ -210,4 +228,6 @@ class Preparation:
             self.cut = states_bound(self.bounds.states)
         elif self.bounds.seconds is not None and now - self._looking_since > self.bounds.seconds * SHARE_OF_SECONDS:
             self.cut = quoting("its share of ", seconds_bound(self.bounds.seconds), by=StoppedBy.SECONDS)
+        elif self._after_refutation is not None and now > self._after_refutation[0]:
+            self.cut = more_seconds_over(self._after_refutation[1])
         return self.cut is None

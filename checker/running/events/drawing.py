@@ -13,9 +13,9 @@ from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.results.coverage import PROVES_NOTHING, Coverage
+from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import joined_reasons
-from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason, quoting, seconds_bound
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Trial
@@ -25,7 +25,6 @@ from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_searches import joined_searches
-from clusterproof.checker.running.one_check import unexplored
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.random_trials import NO_TIME
 from clusterproof.checker.running.simulation import Key, Simulation
@@ -126,29 +125,8 @@ class _Scenarios:
         return seconds_bound(self.search.seconds) if time.monotonic() > end else None
 
     def _result(self, simulation: Simulation, found: Sequence[PropertyResult], cut: StopReason | None) -> CheckResult:
-        result = unexplored(attrs.evolve(simulation.subject, incomplete=cut or NOTHING_FOUND))
-        steps, runs = simulation.steps, simulation.runs
-        coverage = Coverage(
-            seed=self.seed,
-            profile=self.search.profile,
-            examples=runs,
-            walks=runs,
-            steps=steps,
-            seconds=simulation.seconds,
-            seen=0,  # the simulator keeps no states
-            at_least=0,
-            new_share=0.0,
-        )
-        exploration = Exploration(
-            states=0,
-            transitions=steps,
-            stuttering=0,
-            depth=0,
-            seconds=simulation.seconds,
-            cut=cut or quoting("", PROVES_NOTHING),
-        )
-        properties = (*found, *result.properties)
-        return attrs.evolve(result, properties=properties, coverage=coverage, explorations=(exploration,))
+        end = cut or quoting("", PROVES_NOTHING)
+        return simulation.summary(found, cut or NOTHING_FOUND, end, self.seed, self.search.profile)
 
 
 def _scenarios(simulation: Simulation) -> st.SearchStrategy[tuple[Scenario, int]]:

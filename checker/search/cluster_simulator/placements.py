@@ -56,12 +56,10 @@ def all_placements(
 ) -> StableStates:
     """The states of `deployed_states`, in another order, and without more of those that only exchange equal objects."""
     on_rows = partial(deployed.deployed_states, fault_free, remember=remember)
-    if not keep_going(1):
-        return StableStates([], 1, complete=False)
     if not _can_branch(fault_free):
         return on_rows(keep_going=keep_going)
-    compiled = Compiled(fault_free)
-    remember(compiled)
+    if (compiled := _compiled(fault_free, keep_going, remember)) is None:
+        return StableStates([], 1, complete=False)
     races = Races(compiled)
     if races.widen(()):
         return on_rows(keep_going=keep_going)
@@ -79,6 +77,17 @@ def all_placements(
         return attrs.evolve(more, states=states, visited=search.steps + more.visited)
     states, small = _distinct(compiled, search.ends), search.also_small
     return StableStates(states, search.steps, complete=not is_stopped, has_small_pools=small, has_few_nodes=small)
+
+
+def _compiled(
+    fault_free: System[Cluster], keep_going: KeepGoing, remember: Callable[[Compiled], object]
+) -> Compiled | None:
+    """The system on rows; None if a bound allows no search, or none of this size."""
+    if not keep_going(1):
+        return None
+    compiled = Compiled(fault_free)
+    remember(compiled)
+    return compiled if keep_going(1) else None
 
 
 def _can_branch(fault_free: System[Cluster]) -> bool:
@@ -255,6 +264,8 @@ def some_placements(
     """Like `sampled_states`, with other samples."""
     if not fault_free.is_timed:
         return deployed.sampled_states(fault_free, samples=samples, keep_going=keep_going, remember=remember)
+    if (compiled := _compiled(fault_free, keep_going, remember)) is None:
+        return StableStates([], 1, complete=False)
     ends, steps, is_complete = list[Cluster](), 0, True
 
     def count() -> None:
@@ -264,7 +275,6 @@ def some_placements(
             raise _StoppedError
 
     try:
-        count()
         for seed in range(samples):
             first = fault_free.initial_states[seed % len(fault_free.initial_states)]
             if end := random_placement(attrs.evolve(fault_free, initial=first), seed, count, in_any_order=False):
@@ -273,7 +283,7 @@ def some_placements(
                 break
     except _StoppedError:
         is_complete = False
-    return StableStates(_distinct(Compiled(fault_free), ends) if ends else [], steps, is_complete)
+    return StableStates(_distinct(compiled, ends), steps, is_complete)
 
 
 def random_placement(

@@ -1,0 +1,72 @@
+"""If the placements of a cluster are not found at once, a few runs at its real size come first."""
+
+from __future__ import annotations
+
+import json
+import runpy
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import app
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.clusters import subjects
+from clusterproof.testing import PropertyFailed
+
+pytestmark = pytest.mark.slow
+
+LOSS = ("--workers=3", "--fault=crash-node=1", "--fault=stop-control-plane=0", "--fault=crash-container=0")
+DB, WEB = app("db", kind="StatefulSet", replicas=3), app(replicas=3)
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch, capsys):
+    """Return a function that runs a command in which no placements count as found at once."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(subjects, "MAX_PLACEMENT_STATES", 5)
+
+    def ran(command, manifests, *words):
+        Path("app.yaml").write_text(manifests)
+        usual = ("--property=replicas-converge", "--cores=1", "--try-fixes=off", "--out=out", "--json=result.json")
+        code = main([command, "-f", "app.yaml", *LOSS, *usual, *words])
+        return code, " ".join(capsys.readouterr().out.split())
+
+    return ran
+
+
+def verdicts():
+    """Return the verdict for each object."""
+    found = json.loads(Path("result.json").read_text())["properties"]
+    return {each["object"]: each["verdict"] for each in found if each["verdict"]}
+
+
+@pytest.mark.parametrize("command", ["check", "explore"])
+def test_a_failing_run_is_an_ordinary_counterexample(run, command):
+    """Nothing is searched after it, its trace replays, and its pinned test fails."""
+    code, said = run(command, DB)
+    (trace,) = map(str, Path("out").glob("replicas-converge*.json"))
+
+    assert (code, "simulated steps at the real size" in said) == (1, True)
+    assert main(["replay", trace]) == 0
+    assert main(["pin", trace, "pinned"]) == 0
+    (file,) = Path("pinned").glob("*.py")
+    (pinned,) = (each for name, each in runpy.run_path(str(file)).items() if name.startswith("test_"))
+    with pytest.raises(PropertyFailed, match="exactly the wanted pods"):
+        pinned()
+
+
+def test_the_rest_is_still_proved(run):
+    """A workload that the runs do not break gets its proof beside one that they refute."""
+    run("check", f"{DB}\n---\n{WEB}")
+    (trace,) = map(str, Path("out").glob("replicas-converge*.json"))
+
+    assert verdicts() == {"StatefulSet/db": "REFUTED", "Deployment/web": "PROVED"}
+    assert main(["replay", trace]) == 0
+
+
+def test_without_a_proof_the_runs_are_named(run):
+    """Their counterexample stays if the search does not reach it, and runs that break nothing prove nothing."""
+    _, said = run("check", f"{DB}\n---\n{WEB}", "--slicing=off", "--bound=states=200", "-v")
+
+    assert verdicts() == {"StatefulSet/db": "REFUTED", "Deployment/web": "UNDETERMINED"}
+    assert "4 simulated runs at the real size did not break it" in said
