@@ -20,3 +20,27 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
+  macos:  # This job has not run yet. No machine code is shipped for macOS, so numba compiles it here.
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
+      - name: The first check compiles, outside its time limit
+        run: |
+          python -m venv "$RUNNER_TEMP/first" && "$RUNNER_TEMP/first/bin/pip" install --quiet .
+          "$RUNNER_TEMP/first/bin/clusterproof" check two-phase-commit --engine learned --bound seconds=10 2> first.log
+          test "$(grep -c compiling first.log)" = 1
+      - name: A second environment finds the code
+        run: |
+          python -m venv "$RUNNER_TEMP/second" && "$RUNNER_TEMP/second/bin/pip" install --quiet .
+          "$RUNNER_TEMP/second/bin/clusterproof" check two-phase-commit --engine learned 2> second.log
+          test "$(grep -c compiling second.log)" = 0
+      - name: The engines agree
+        run: |
+          pip install --quiet --editable '.[test]'
+          python -m pytest -m '' tests/differential/test_engines.py tests/differential/test_native_walks.py

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import math
 import random
-import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected, with_traces
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.result import CheckResult, PropertyResult
@@ -64,7 +64,7 @@ def audited(result: CheckResult, system: System[Any], bounds: Bounds, parts: int
     bounds: only the seconds and the memory apply.
     parts: the number of audits in one check, which share the least number of steps.
     """
-    started = time.monotonic()
+    started = work_clock.now()
     with deferred_interrupts() as interrupted:
         watchdog = Watchdog(Options.after_check(bounds, result.seconds), interrupted)
         compiled = Compiled(system)
@@ -72,7 +72,7 @@ def audited(result: CheckResult, system: System[Any], bounds: Bounds, parts: int
         found, cut = runs.take(max(steps_for(result) - MIN_STEPS + MIN_STEPS // parts, 1))
     audit = Audit(runs=runs.count, steps=runs.steps, failed=bool(found), cut=cut)
     properties = _corrected(result.properties, found) if found else result.properties
-    return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + time.monotonic() - started)
+    return attrs.evolve(result, properties=properties, audit=audit, seconds=result.seconds + work_clock.now() - started)
 
 
 def random_findings(
@@ -216,7 +216,7 @@ class _Runs:
         if error is not None:
             return _error(found.instance, error, found.path)
         context.poll, context.starts = lambda: None, [row]
-        until = min(time.monotonic() + SHORTENING_SECONDS, self.watchdog.options.until)
+        until = min(work_clock.now() + SHORTENING_SECONDS, self.watchdog.options.until)
         found = shrunk(context, found, until, self.watchdog.interrupted, SHORTENING_STATES)
         drawn = {} if row in compiled.initial_rows() else {START_SEED: self.seeds[row]}
         compiled.starts = [row] if drawn else compiled.starts

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
 from clusterproof.checker.check.constraint import constraint_assumptions
 from clusterproof.checker.check.late_steps import with_late_steps
@@ -175,7 +175,7 @@ def _result_of(run: Run, results: list[PropertyResult], verify: int) -> CheckRes
         timing=run.system.timing,
         properties=(*results, *verification_results(verified)),
         verified=str(verified) if verified is not None and verified.succeeded else "",
-        seconds=time.monotonic() - run.time.started,
+        seconds=work_clock.now() - run.time.started,
         explorations=tuple(run.explorations),
         assumptions=tuple(dict.fromkeys(assumptions)),
         never_fired=run.never_fired(fault=False),

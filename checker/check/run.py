@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import math
-import time
 from collections.abc import Collection, Sequence
 from functools import partial
 from typing import Any
@@ -12,6 +11,7 @@ from typing import Any
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.constraint import (
     refuse_empty_constraint,
     with_leaving,
@@ -323,7 +323,7 @@ class Run:
 
         def search(part: Compiled, property_instances: Sequence[PropertyInstance], later: int) -> EngineRun:
             seconds = (self.time.left() or 0.0) / (later + 1)
-            own = attrs.evolve(self.options.bounded(seconds=seconds), until=time.monotonic() + seconds, postpones=False)
+            own = attrs.evolve(self.options.bounded(seconds=seconds), until=work_clock.now() + seconds, postpones=False)
             return self._engine(part, property_instances, own)
 
         decided, notes = self.single_faults.search(unknown, search)

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import groupby
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.conditions import constant_conditions
 from clusterproof.checker.check.finer_clocks import has_early_steps
 from clusterproof.checker.check.kernel_runs import refuted_by
@@ -65,7 +65,7 @@ def with_second_opinion(
     Raises TimeIsRead if the check has let the clock jump, but a function reads the time left, or a skipped renewal of
     a timer may change a verdict.
     """
-    started, options = time.monotonic(), Options.after_check(bounds, result.seconds)
+    started, options = work_clock.now(), Options.after_check(bounds, result.seconds)
     watched = [each for each, one in answers.items() if one.verdict is Verdict.PROVED or one.vacuous]
     opinion, summary, mistakes, constant = _Opinion(compiled, answers), None, list[str](), list[str]()
     try:
@@ -80,7 +80,7 @@ def with_second_opinion(
         second_opinion=summary,
         warnings=(*mistakes, *opinion.warnings.values(), *result.warnings),
         diagnostics=(*result.diagnostics, *constant),
-        seconds=result.seconds + time.monotonic() - started,
+        seconds=result.seconds + work_clock.now() - started,
     )
 
 

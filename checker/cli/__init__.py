@@ -10,10 +10,11 @@ import atexit
 import gc
 import os
 import sys
-import time
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
+
+from clusterproof.checker import work_clock
 
 
 def main(argv: Sequence[str] | None = None) -> int:
@@ -21,7 +22,7 @@ def main(argv: Sequence[str] | None = None) -> int:
 
     argv: the arguments after the program's name, default: those of the process.
     """
-    began, hook = time.monotonic(), sys.unraisablehook
+    began, hook = work_clock.now(), sys.unraisablehook
     sys.unraisablehook = partial(_keep_interrupts, hook)
     try:
         return _run(argv, began)

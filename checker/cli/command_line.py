@@ -22,7 +22,7 @@ BROKEN_PIPE = 141  # the exit code of a program that this signal ends: 128 + SIG
 def run(argv: Sequence[str] | None, began: float) -> int:
     """Parse the arguments, run the command, and turn exceptions into a line and an exit code.
 
-    began: the start by `time.monotonic`; time limits count from there.
+    began: the start by `work_clock.now`; time limits count from there.
     """
     with guarded_log(), standard_output() as output:
         try:

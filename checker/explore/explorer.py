@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 import attrs
 from hypothesis.database import ExampleDatabase, InMemoryExampleDatabase
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore import results
 from clusterproof.checker.explore.database import CounterexampleStore
 from clusterproof.checker.explore.earlier_runs import replay_stored
@@ -116,10 +116,10 @@ def _run(exploration: Exploration, database: ExampleDatabase) -> None:
     if has_work:
         exploration.prepare_walks()
     if exploration.focus is None:
-        stop.started = time.monotonic()  # the time to build a large system, or to compile the walk, does not count
+        stop.started = work_clock.now()  # the time to build a large system, or to compile the walk, does not count
     exploration.store = CounterexampleStore(database, first.compiled.system.name)
     with deferred_interrupts() as stop.interrupted:
-        walking = time.monotonic()
+        walking = work_clock.now()
         try:
             exploration.recalled = replay_stored(exploration)
             if has_work:
@@ -128,6 +128,6 @@ def _run(exploration: Exploration, database: ExampleDatabase) -> None:
             pass
         except KeyboardInterrupt:
             exploration.cut = INTERRUPTED
-        exploration.walking_seconds = time.monotonic() - walking
+        exploration.walking_seconds = work_clock.now() - walking
     with deferred_interrupts() as interrupted:
         shrink_findings(exploration, interrupted)

@@ -33,7 +33,7 @@ class Focus:
     skipped: Collection[tuple[str, str]] = ()
     """The properties that another search has refuted, each with its object."""
     until: float = math.inf
-    """The time, by `time.monotonic`, at which even the first walk is abandoned."""
+    """The time, by `work_clock.now`, at which even the first walk is abandoned."""
 
 
 class Round(NamedTuple):

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.assumptions import assumptions_of, declared_marks
 from clusterproof.checker.check.mistakes import likely_mistakes
 from clusterproof.checker.check.obligations import Obligations, unchecked_warnings
@@ -58,7 +58,7 @@ def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:
         marks=tuple(sorted(+marks)),
         warnings=(*_warnings([*exploration.warnings, *first.schema.types.warnings]), *dict.fromkeys(mistakes)),
         marks_missing=tuple(mark for mark, count in marks.items() if not count),
-        seconds=time.monotonic() - exploration.stop.started,
+        seconds=work_clock.now() - exploration.stop.started,
         peak_mib=peak_mib(),
         coverage=_coverage(exploration, profile_name, taken, faults, marks),
     )

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import contextlib
-import time
 from collections.abc import Sequence
 
 from attrs import evolve
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore.exploration import Exploration
 from clusterproof.checker.explore.findings import Finding, key_of
 from clusterproof.checker.search.shared.answers import Counterexample
@@ -32,20 +32,20 @@ def shrink_findings(exploration: Exploration, interrupted: Sequence[bool]) -> No
     interrupted: not empty after a second Ctrl-C.
     """
     seconds = exploration.profile.seconds
-    end = max(exploration.stop.started + seconds, time.monotonic() + seconds * EXTRA_SHARE)
+    end = max(exploration.stop.started + seconds, work_clock.now() + seconds * EXTRA_SHARE)
     if exploration.stop.interrupted:
-        end = min(end, time.monotonic() + SECONDS_AFTER_INTERRUPT)
+        end = min(end, work_clock.now() + SECONDS_AFTER_INTERRUPT)
     by_events = exploration.findings.by_events
     max_states = MAX_STATES_BY_EVENTS if by_events else MAX_STATES
     if not by_events:
         with contextlib.suppress(KeyboardInterrupt):
-            _for_other_objects(exploration, (time.monotonic() + end) / 2, interrupted)
+            _for_other_objects(exploration, (work_clock.now() + end) / 2, interrupted)
     _keep_minimal(exploration)
     found = sorted(exploration.findings.all(), key=_length)
     shortest = _shortest(exploration)
     for number, finding in enumerate(found):
-        left = (end - time.monotonic()) / (len(found) - number)
-        deadline = time.monotonic() + (0.0 if interrupted else left)
+        left = (end - work_clock.now()) / (len(found) - number)
+        deadline = work_clock.now() + (0.0 if interrupted else left)
         with contextlib.suppress(KeyboardInterrupt):
             finding.example = shrunk(
                 finding.context,
@@ -93,7 +93,7 @@ def _for_other_objects(exploration: Exploration, deadline: float, interrupted: S
 def _in_a_smaller_scope(exploration: Exploration, finding: Finding, deadline: float) -> None:
     """Show the same finding in an earlier scope if possible; scopes are ordered by size."""
     for scope in range(finding.scope):
-        if time.monotonic() > deadline:
+        if work_clock.now() > deadline:
             return
         context = exploration.context(scope)
         smaller = _translated(context, finding.example)

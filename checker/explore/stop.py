@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Sequence
 
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore.profiles import Profile
 from clusterproof.checker.results.stop_reason import (
     ALL_DECIDED,
@@ -60,7 +60,7 @@ class StopConditions:
     """The memory of the other processes."""
     expects_finding: bool = False
     """Whether a report that is still waiting for its turn has a counterexample, which needs time for shrinking."""
-    started: float = field(init=False, factory=time.monotonic)
+    started: float = field(init=False, factory=work_clock.now)
     """The time at which the walks began."""
     _found_at: float | None = field(init=False, default=None)
     _has_walked: bool = field(init=False, default=False)
@@ -78,21 +78,21 @@ class StopConditions:
 
     def poll(self) -> None:
         """Raise Overdue if a walk has to be abandoned. In a large system, a single one takes many seconds."""
-        now = time.monotonic()
+        now = work_clock.now()
         if now > self.until or (self._has_walked and now > self.started + self.profile.seconds):
             raise Overdue
 
     def note_found(self) -> None:
         """Record that something was refuted."""
         if self._found_at is None:
-            self._found_at = time.monotonic()
+            self._found_at = work_clock.now()
 
     def reason(self, seen: int, *, nothing_is_left: bool) -> StopReason | None:
         """The reason to end now; None if there is none.
 
         seen: the number of different states so far.
         """
-        now, seconds = time.monotonic(), self.profile.seconds
+        now, seconds = work_clock.now(), self.profile.seconds
         if self.interrupted:
             return INTERRUPTED
         if self._found_at is not None and self.stops_after_finding:

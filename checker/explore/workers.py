@@ -20,6 +20,7 @@ from typing import NoReturn
 
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore.rounds import Rounds, WalkReport
 from clusterproof.checker.search.processes.children import ignore_ctrl_c
 from clusterproof.checker.search.processes.tasks import processes_for, start_method
@@ -111,9 +112,9 @@ class Workers:
                 return
             if (numbered := next(own, None)) is not None:
                 self._queue(*numbered)
-            if numbered is None or time.monotonic() > due:
+            if numbered is None or work_clock.now() > due:
                 self._receive(EVERY_SECONDS if numbered is None else 0.0)
-                due = time.monotonic() + EVERY_SECONDS
+                due = work_clock.now() + EVERY_SECONDS
                 yield None
 
     def _queue(self, number: int, report: WalkReport | None) -> None:

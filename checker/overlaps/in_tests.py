@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.explore.profiles import Profile
 from clusterproof.checker.overlaps.report.files import write_traces
@@ -18,7 +18,7 @@ from clusterproof.checker.reports.report_files import Report
 def report_for_tests(plan: OverlapPlan, directory: Path | None, seconds: float | None = None, seed: int = 0) -> Report:
     """Search, and write traces and pictures into a folder. Ctrl-C ends the tests, and not only the search."""
     seconds = seconds or plan.facts.request.bounds.get("seconds", Profile().seconds) or float("inf")
-    result = plan.run(Effort(deadline=time.monotonic() + seconds, seed=seed, runner=Runner()))
+    result = plan.run(Effort(deadline=work_clock.now() + seconds, seed=seed, runner=Runner()))
     if result.effort.runner.interrupted:
         raise KeyboardInterrupt
     expected = ExpectedFindings(accepted=plan.facts.accepted, earlier={})

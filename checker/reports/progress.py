@@ -5,13 +5,13 @@ from __future__ import annotations
 import shutil
 import sys
 import threading
-import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from typing import TextIO
 
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import OnRefuted
 from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.reports.terminal import Terminal
@@ -27,7 +27,7 @@ PATIENCE_SECONDS = 10.0
 
 
 def _now() -> float:
-    return time.monotonic()
+    return work_clock.now()
 
 
 @define
@@ -77,7 +77,7 @@ class ProgressLine:
 
     def search(self, progress: Progress) -> None:
         """Report the progress of the search."""
-        if self._unreported and time.monotonic() - self.started > PATIENCE_SECONDS:
+        if self._unreported and work_clock.now() - self.started > PATIENCE_SECONDS:
             self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
             self._reported.update(self._unreported)
             self._unreported = {}
@@ -152,10 +152,10 @@ class ProgressLine:
             self._visible, self._lines_above = False, 0
 
     def _elapsed(self) -> str:
-        return f"{time.monotonic() - self.started:.0f} s"
+        return f"{work_clock.now() - self.started:.0f} s"
 
     def _show(self, text: str, *, at_once: bool = False) -> None:
-        now = time.monotonic()
+        now = work_clock.now()
         terminal = self.stream.isatty()
         if not at_once and now - self._shown < (TERMINAL_SECONDS if terminal else QUIET_SECONDS):
             return

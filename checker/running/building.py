@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 import re
-import time
 import traceback
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager, chdir
@@ -14,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 import attrs
 from attrs import Factory
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.request import Request, with_paths
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, with_startup
@@ -47,7 +47,7 @@ class Source:
     def preparation(self) -> Preparation:
         """The options with which `check` would build it."""
         bounds = Bounds(seconds=self.seconds / SHARE_OF_SECONDS)
-        return attrs.evolve(preparation_for(self.asked, self.request, bounds, time.monotonic()), inputs=self.inputs)
+        return attrs.evolve(preparation_for(self.asked, self.request, bounds, work_clock.now()), inputs=self.inputs)
 
     def subject(self, preparation: Preparation) -> Subject:
         """Build it. Raises UsageError with one line."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
@@ -12,6 +11,7 @@ from typing import Any
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
@@ -64,7 +64,7 @@ def with_confirmation(result: CheckResult, subject: Subject, until: float) -> Ch
 
 
 def _confirmed_traces(system: System[Any], traces: Sequence[Trace], until: float) -> set[int]:
-    """The `id` of each trace that the whole system repeats before a time, by `time.monotonic`, or before Ctrl-C."""
+    """The `id` of each trace that the whole system repeats before a time, by `work_clock.now`, or before Ctrl-C."""
     confirmed: set[int] = set()
     if not traces:
         return confirmed
@@ -143,5 +143,5 @@ class _WholeCluster:
         return steps < MAX_STEPS
 
     def _poll(self) -> None:
-        if time.monotonic() > self.until:
+        if work_clock.now() > self.until:
             raise Overdue

@@ -7,7 +7,6 @@ counterexamples on the whole cluster, trials of the fixes, and walks of the whol
 from __future__ import annotations
 
 import secrets
-import time
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
@@ -15,6 +14,7 @@ from typing import Any
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore import ScopeChoice
 from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.explore.profiles import profile_named
@@ -134,7 +134,7 @@ def explore_subject(
     if search.seed is None and profile_named(search.profile).seed is None:  # one seed repeats all phases
         search = attrs.evolve(search, seed=secrets.randbelow(2**32))
     search = attrs.evolve(search, progress=progress.walks)
-    now = time.monotonic()
+    now = work_clock.now()
     seconds = max(progress.started + search.seconds - now, search.seconds * MIN_SHARE)
     phases = _Phases(subject, search, expected or ExpectedFindings(earlier={}), progress, now, seconds, tries_fixes)
     if subject.request.events:
@@ -143,7 +143,7 @@ def explore_subject(
         result = phases.by_groups()
     else:
         result = phases.undivided(scopes)
-    return with_whole_bound(attrs.evolve(result, seconds=time.monotonic() - now), search.seconds)
+    return with_whole_bound(attrs.evolve(result, seconds=work_clock.now() - now), search.seconds)
 
 
 @define(eq=False)
@@ -196,7 +196,7 @@ class _Phases:
         groups = sorted(self.subject.groups, key=lambda group: group.size)
         results: list[CheckResult] = []
         for number, group in enumerate(groups):
-            now = time.monotonic()
+            now = work_clock.now()
             share = group.size / sum(each.size for each in groups[number:])
             end = now + share * (self._at(GROUPS_END) - now)
             if result := self._searched(group.prepare, group.request, end, Focus(until=self._at(LAST_WALK_END))):
@@ -214,7 +214,7 @@ class _Phases:
         prepare = subject.prepare_together
         if not (subject.is_crowded or untested):
             prepare = partial(_in_one_placement, prepare)
-            end = min(end, time.monotonic() + WHOLE_SHARE * self.seconds)
+            end = min(end, work_clock.now() + WHOLE_SHARE * self.seconds)
         focus = Focus(skipped=refuted, until=self._at(LAST_WALK_END))
         if result := self._searched(prepare, subject.request, end, focus):
             return result
@@ -227,7 +227,7 @@ class _Phases:
         self, prepare: Callable[[Preparation], Subject], request: Request, end: float, focus: Focus
     ) -> CheckResult | None:
         """The result of a group or of the whole cluster; None if its search ended before it could say anything."""
-        if self._cut or time.monotonic() > self._at(1):
+        if self._cut or work_clock.now() > self._at(1):
             return None
         try:
             result = self.search.until(end).result_of_part(prepare, request, focus)

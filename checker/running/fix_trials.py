@@ -6,13 +6,13 @@ If that gives a counterexample with a further fix, both are tried together. No v
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Protocol
 
 import attrs
 from attrs import Factory
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import is_expected
@@ -137,7 +137,7 @@ class Trials:
 
     def _check(self, changes: Sequence[SuggestedChange]) -> CheckResult:
         """Check the changed manifests, in the time that the first check has left."""
-        subject, bounds, now = self.subject, self.subject.system.bounds, time.monotonic()
+        subject, bounds, now = self.subject, self.subject.system.bounds, work_clock.now()
         assert subject.prepare_changed is not None
         seconds = subject.max_seconds and max(subject.max_seconds - (now - self.progress.started), 0.0)
         bounds = attrs.evolve(bounds, states=self._own_bound() or bounds.states, seconds=seconds)
@@ -151,7 +151,7 @@ class Trials:
         is_cure = any(one.verdict is Verdict.PROVED and key in refuted for key, one in _by_key(result).items())
         if changed.groups or not is_cure:  # groups have had their audit, and without a cure no proof is reported
             return result
-        left = bounds.seconds and max(bounds.seconds - (time.monotonic() - now), 0.0)
+        left = bounds.seconds and max(bounds.seconds - (work_clock.now() - now), 0.0)
         return with_audit(result, changed.system, attrs.evolve(bounds, seconds=left))
 
 

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import io
-import time
 from collections.abc import Iterable
 from typing import Any
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import selected
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import Request
@@ -33,7 +33,7 @@ def check_source(
     source = attrs.evolve(source, request=attrs.evolve(source.request, **options))
     preparation = source.preparation()
     subject = _subject(source, preparation, properties)
-    preparation.started = time.monotonic()  # the initial states have a time limit of their own
+    preparation.started = work_clock.now()  # the initial states have a time limit of their own
     subject = with_time_left(subject, bounds or Bounds(), preparation)
     return check_subject(subject, ProgressLine(io.StringIO()), OneCheck(orders=orders))
 

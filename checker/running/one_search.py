@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
 
 import attrs
 from attrs import Factory
 from hypothesis.database import ExampleDatabase
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore import ScopeChoice, explore_scopes
 from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.explore.profiles import profile_named
@@ -48,8 +48,8 @@ class OneSearch:
         return profile_named(self.profile).seconds if self.bounds.seconds is None else self.bounds.seconds
 
     def until(self, end: float) -> OneSearch:
-        """These options, with the seconds from now to a time by `time.monotonic`."""
-        return attrs.evolve(self, bounds=attrs.evolve(self.bounds, seconds=max(end - time.monotonic(), 0.0)))
+        """These options, with the seconds from now to a time by `work_clock.now`."""
+        return attrs.evolve(self, bounds=attrs.evolve(self.bounds, seconds=max(end - work_clock.now(), 0.0)))
 
     def result(self, subject: Subject, focus: Focus | None, scopes: Sequence[ScopeChoice] = ()) -> CheckResult:
         """The result for a subject, or for several scopes of it. Its traces have what is needed to run them again."""
@@ -68,7 +68,7 @@ class OneSearch:
 
     def result_of_part(self, prepare: Callable[[Preparation], Subject], request: Request, focus: Focus) -> CheckResult:
         """Prepare a group or the whole of a divided cluster, and search it in the rest of the time."""
-        now = time.monotonic()
+        now = work_clock.now()
         seconds = max(focus.until - now, 0.0) * SHARE_OF_PLACEMENTS
         preparation = Preparation(
             bounds=Bounds(seconds=seconds / SHARE_OF_SECONDS), for_walks=True, play_first=play_first

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 from functools import cache, partial
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore.focus import Focus
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.progress import ProgressLine
@@ -39,7 +39,7 @@ class RandomTrials:
     search: OneSearch
     progress: ProgressLine
     until: float
-    """The end of all trials, by `time.monotonic`."""
+    """The end of all trials, by `work_clock.now`."""
 
     def of(self, traces: Sequence[Trace]) -> Trial:
         """Try the fixes of a finding. They do harm if they break what the same events do not break without them."""
@@ -77,7 +77,7 @@ class RandomTrials:
         focus = Focus(event_sets=event_sets, until=self.until)
         search = partial(self._options, EXAMPLES * len(event_sets))
         bounds = Bounds(seconds=search().seconds)
-        preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, time.monotonic())
+        preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, work_clock.now())
         preparation.for_walks = True
         changed = subject.prepare_changed(changes, preparation)
         if changed.prepare_together is None:
@@ -92,7 +92,7 @@ class RandomTrials:
 
     def _options(self, examples: int) -> OneSearch:
         """The options for the next search. Raises NotTried if there is no time for it."""
-        if time.monotonic() > self.until:
+        if work_clock.now() > self.until:
             raise NotTried(NO_TIME)
         return attrs.evolve(
             self.search.until(self.until), examples=examples, database=None, stops_after_finding=False, show=0

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Collection, Sequence
 from functools import partial
 
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.targets.division import with_only_properties
@@ -84,7 +84,7 @@ def check_groups(
     result = _with_groups_together(
         result, results, subject, check, attrs.evolve(bounds, seconds=limit.left()), progress
     )
-    result = attrs.evolve(result, seconds=time.monotonic() - limit.started)
+    result = attrs.evolve(result, seconds=work_clock.now() - limit.started)
     if not check.audit:
         result = with_audit(result, subject.system, attrs.evolve(bounds, seconds=limit.left()))
     return with_origin(result, subject.request, subject), subject
@@ -114,7 +114,7 @@ def _in_crowded_cluster(
 ) -> CheckResult:
     """Confirm the counterexamples of the groups, and search the whole cluster for what they could not decide."""
     seconds = limit.left()
-    result = with_confirmation(result, subject, math.inf if seconds is None else time.monotonic() + seconds)
+    result = with_confirmation(result, subject, math.inf if seconds is None else work_clock.now() + seconds)
     undecided = {one.name for one in result.properties if one.reason in (NOT_CONFIRMED, NOT_INDEPENDENT)}
     if not undecided or (check.stop_at_first and result.traces):
         return result

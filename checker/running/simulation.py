@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Iterable, Sequence
 
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.selection import with_traces
 from clusterproof.checker.inputs.targets.request import Request
@@ -80,7 +80,7 @@ class Simulation:
         known: the properties that need no further one.
         judges_steps: also judge a run that ends well. That takes several times as long.
         """
-        started, found = time.monotonic(), []
+        started, found = work_clock.now(), []
         try:
             player = self.player(placement)
             if player.play(scenario) or judges_steps:
@@ -90,7 +90,7 @@ class Simulation:
             self.failure = f"a simulated run has no answer: {error}"
         else:
             self.runs += 1
-        self.seconds += time.monotonic() - started
+        self.seconds += work_clock.now() - started
         return found
 
     def result(self, found: Counterexample, events: Iterable[str] = ()) -> PropertyResult:

@@ -82,7 +82,7 @@ LAYERS = {
         confirming examples
     """,
     "checker": """
-        atomic_files kernel results stages
+        atomic_files kernel results stages work_clock
         render
         search
         check

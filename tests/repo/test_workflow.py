@@ -57,6 +57,11 @@ def test_a_mistake_is_seen(checkout: Checkout, tmp_path: Path, right: str, wrong
     assert complaints(path, SCHEMAS[WORKFLOWS[0]]) != ""
 
 
+def test_our_own_workflow_is_valid(checkout: Checkout) -> None:
+    """GitHub's schema accepts the workflow of this repository."""
+    assert complaints(checkout.root / ".github/workflows/ci.yml", "vendor.github-workflows") == ""
+
+
 def test_the_page_has_them_all(checkout: Checkout) -> None:
     """docs/ci.md links to each file."""
     page = (checkout.root / "docs" / "ci.md").read_text()

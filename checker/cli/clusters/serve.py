@@ -11,7 +11,6 @@ import json
 import os
 import shlex
 import tempfile
-import time
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from http import HTTPStatus
@@ -21,6 +20,7 @@ from socket import AF_INET, SOCK_STREAM, socket
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.cli.clusters.instants import run_of_trace, step_number, trace_at
 from clusterproof.checker.cli.local_server import HOST, LocalHandler, LocalServer, Refused, port_of
 from clusterproof.checker.inputs.targets.errors import UsageError
@@ -141,7 +141,7 @@ class _Handler(LocalHandler):
     def _stream(self, batches: Iterable[Any], timeout_seconds: str) -> None:
         """Send the events of a watch, one in a line, until its time is over or the client goes away."""
         seconds = int(timeout_seconds) if timeout_seconds and is_number(timeout_seconds) else 0
-        ends = time.monotonic() + seconds if seconds else float("inf")
+        ends = work_clock.now() + seconds if seconds else float("inf")
         self.send_response(HTTPStatus.OK)
         self.send_header("Content-Type", "application/json")
         self.send_header("Transfer-Encoding", "chunked")
@@ -149,7 +149,7 @@ class _Handler(LocalHandler):
         for events, wait_seconds in batches:
             for event in events:
                 self._send_chunk(json.dumps(event) + "\n")
-            left = min(wait_seconds, ends - time.monotonic())
+            left = min(wait_seconds, ends - work_clock.now())
             if left <= 0 or select([self.connection], [], [], left)[0]:
                 break
         self._send_chunk("")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -10,6 +9,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.trace import Change
 from clusterproof.checker.search.replay.differences import Differences
@@ -68,7 +68,7 @@ class StoryRun:
         self._simulator.max_steps = STEPS + STEPS_PER_POD * len(self._simulator.state.pods.ids)
         self._simulator.recording, self._simulator.prefer = True, self._spread
         self.rows, self._differences = Rows(compiled), Differences(compiled)
-        self._followed, self._max_seconds, self._started = 0, max_seconds, time.monotonic()
+        self._followed, self._max_seconds, self._started = 0, max_seconds, work_clock.now()
 
     @property
     def state(self) -> Any:
@@ -114,7 +114,7 @@ class StoryRun:
         return min(options, key=lambda n: (n not in feasible, bound[f"node={n}"]))
 
     def _check_time_limit(self) -> None:
-        if self._max_seconds is not None and time.monotonic() - self._started > self._max_seconds:
+        if self._max_seconds is not None and work_clock.now() - self._started > self._max_seconds:
             raise UsageError(
                 f"the story does not end within {self._max_seconds:g} seconds; write fewer replicas, or --bound "
                 "seconds=N for more time"

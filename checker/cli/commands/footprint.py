@@ -6,10 +6,10 @@ import argparse
 import random
 import re
 import sys
-import time
 
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation
@@ -61,11 +61,11 @@ class Record:
     complete: bool = False
     """Whether all states were visited."""
     until: float | None = None
-    """The deadline, by `time.monotonic`."""
+    """The deadline, by `work_clock.now`."""
 
     def is_enough(self, states: int) -> bool:
         """Whether enough states were visited, or the time is up."""
-        return self.states >= states or (self.until is not None and time.monotonic() > self.until)
+        return self.states >= states or (self.until is not None and work_clock.now() > self.until)
 
 
 def walked(compiled: Compiled, states: int, *, seconds: float | None = None) -> Record:
@@ -74,7 +74,7 @@ def walked(compiled: Compiled, states: int, *, seconds: float | None = None) -> 
     Half of them come from a breadth-first search, which covers small systems completely; the others from random walks,
     which reach distant states. The seed makes the walks the same every time. seconds: the time limit.
     """
-    record = Record(until=None if seconds is None else time.monotonic() + seconds)
+    record = Record(until=None if seconds is None else work_clock.now() + seconds)
     seen: set[int] = set()
     memo = Memo(compiled)
 

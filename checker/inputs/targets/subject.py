@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.manifest_changes import Recorded, recorded_fields
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.stop_reason import (
@@ -186,8 +186,8 @@ class Preparation:
     """Not empty after Ctrl-C."""
     cut: StopReason | None = None
     """Why the search was stopped; None if it was not."""
-    started: float = field(factory=time.monotonic)
-    """The start time, by `time.monotonic`."""
+    started: float = field(factory=work_clock.now)
+    """The start time, by `work_clock.now`."""
     enough_workers: bool = False
     """Whether to assume as many workers as the pods need."""
     max_instances: int | None = None
@@ -202,7 +202,7 @@ class Preparation:
     @property
     def seconds(self) -> float:
         """The time so far."""
-        return time.monotonic() - self.started
+        return work_clock.now() - self.started
 
     def is_overdue(self) -> bool:
         """Whether the user has interrupted, or no time is left for a search."""
@@ -215,12 +215,12 @@ class Preparation:
 
     def note_refutation(self, more_seconds: float) -> None:
         """Let the search end this long from now."""
-        self._after_refutation = time.monotonic() + more_seconds, more_seconds
+        self._after_refutation = work_clock.now() + more_seconds, more_seconds
 
     def keep_going(self, states: int) -> bool:
         """Whether to continue the search for initial states."""
         self.on_states(states)
-        now = time.monotonic()
+        now = work_clock.now()
         self._looking_since = self._looking_since or now
         if self.interrupted:
             self.cut = INTERRUPTED

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 from hypothesis import strategies as st
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.explore.minimal import minimal_failure
 from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.errors import UsageError
@@ -52,7 +52,7 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
     if not plan.groups:
         return CheckResult(engine="explore", timing=subject.system.timing)
     with deferred_interrupts() as interrupted:
-        scenarios = _Scenarios(plan, search, time.monotonic(), interrupted)
+        scenarios = _Scenarios(plan, search, work_clock.now(), interrupted)
         results = [*map(scenarios.alone, plan.groups)]
         for number, group in enumerate(plan.groups):
             progress.tasks("groups of workloads", number, len(plan.groups))
@@ -91,7 +91,7 @@ class _Scenarios:
 
     def drawn(self, group: WorkloadGroup, known: Collection[Key], groups_left: int) -> Iterator[CheckResult]:
         """The result for the scenarios that Hypothesis draws in a share of the time; none if no time is left."""
-        now = time.monotonic()
+        now = work_clock.now()
         end = now + (self.started + DRAWING_END * self.search.seconds - now) / groups_left
         if self._cut(end):
             return
@@ -114,7 +114,7 @@ class _Scenarios:
         yield self._result(simulation, results, INTERRUPTED if self.interrupted else None)
 
     def _preparation(self, end: float) -> Preparation:
-        seconds = 0.0 if self._cut(end) else (end - time.monotonic()) / SHARE_OF_SECONDS
+        seconds = 0.0 if self._cut(end) else (end - work_clock.now()) / SHARE_OF_SECONDS
         return attrs.evolve(one_placement(max(seconds, 0.0)), interrupted=self.interrupted)
 
     def _cut(self, end: float) -> StopReason | None:
@@ -122,7 +122,7 @@ class _Scenarios:
             return INTERRUPTED
         if self.has_finding and self.search.stop_at_first and self.search.stops_after_finding:
             return FIRST_REFUTATION
-        return seconds_bound(self.search.seconds) if time.monotonic() > end else None
+        return seconds_bound(self.search.seconds) if work_clock.now() > end else None
 
     def _result(self, simulation: Simulation, found: Sequence[PropertyResult], cut: StopReason | None) -> CheckResult:
         end = cut or quoting("", PROVES_NOTHING)
@@ -158,7 +158,7 @@ class ScenarioTrials:
     search: OneSearch
     progress: ProgressLine
     until: float
-    """The end of all trials, by `time.monotonic`."""
+    """The end of all trials, by `work_clock.now`."""
 
     def of(self, traces: Sequence[Trace]) -> Trial:
         """Try the fixes of a finding."""
@@ -168,7 +168,7 @@ class ScenarioTrials:
 
     def _explored(self, changes: Sequence[SuggestedChange], *, needs_one_event: bool) -> CheckResult:
         assert self.subject.prepare_changed is not None
-        if time.monotonic() > self.until:
+        if work_clock.now() > self.until:
             raise NotTried(NO_TIME)
         search = attrs.evolve(self.search.until(self.until), database=None, stop_at_first=False)
         try:

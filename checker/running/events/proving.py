@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import io
-import time
 from collections.abc import Sequence
 from functools import partial
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.targets.division import with_only_groups_of
@@ -73,7 +73,7 @@ def check_events(
         result = attrs.evolve(result, assumptions=(*result.assumptions, OWN_TIMERS))
     cells = tuple(joined_cells(plan, (cell for each in found for cell in each.cells)))
     properties = tuple(map(_with_one_trace_for_each_event, result.properties))
-    result = attrs.evolve(result, properties=properties, cells=cells, seconds=time.monotonic() - limit.started)
+    result = attrs.evolve(result, properties=properties, cells=cells, seconds=work_clock.now() - limit.started)
     return in_requested_order(result, subject)
 
 
@@ -90,7 +90,7 @@ def _simulated(plan: EventPlan, check: OneCheck, limit: TimeLeft, progress: Prog
     def may_go_on() -> bool:
         if check.stop_at_first and limit.refuted_at is not None:
             return False
-        return limit.seconds is None or time.monotonic() < limit.started + 2 * SHARE_OF_SECONDS * limit.seconds
+        return limit.seconds is None or work_clock.now() < limit.started + 2 * SHARE_OF_SECONDS * limit.seconds
 
     searches = []
     for group in plan.groups:

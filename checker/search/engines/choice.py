@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 from contextlib import suppress
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.result import NO_MACHINE_CODE
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, stopped_by
 from clusterproof.checker.search.engines.reference.engine import run as run_reference
@@ -146,7 +146,7 @@ def _for_proofs(searches: Searches) -> Options:
 
 def _start_again(compiled: Compiled, properties: Sequence[PropertyInstance], searches: Searches) -> None:
     """Search for all properties with the learned engine; without merging states, where that may be faster."""
-    options, started = searches.options.after(searches.first.seconds), time.monotonic()
+    options, started = searches.options.after(searches.first.seconds), work_clock.now()
     if _need_not_merge(compiled, options):
         if _is_slow_to_merge(compiled):
             first = _run_split(compiled, properties, options)  # it never merges, so it needs no limit
@@ -157,7 +157,7 @@ def _start_again(compiled: Compiled, properties: Sequence[PropertyInstance], sea
             searches.add(first, repeated=(is_given_up := stopped_by(first.cut) is StoppedBy.CALLS))
             if not is_given_up:
                 return
-        options = options.after(time.monotonic() - started)
+        options = options.after(work_clock.now() - started)
         unmerged = attrs.evolve(options.with_at_most(UNMERGED_STATES), symmetry=False, max_calls=UNMERGED_CALLS)
         run = run_learned(compiled, properties, unmerged)
         searches.add(run, repeated=_is_unfinished(run))

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import math
 import random
-import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from copy import copy
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import StoppedBy, states_bound, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer, EngineRun
@@ -43,13 +43,13 @@ def refute(
     whole: Compiled, property_instances: Sequence[PropertyInstance], options: Options, engine: Engine
 ) -> Iterator[EngineRun]:
     """Search in a few single orders. The results have answers only for refuted properties of states and steps."""
-    started = time.monotonic()
+    started = work_clock.now()
     left = [instance for instance in property_instances if instance.prop.kind in SAFETY]
     options = attrs.evolve(options.bounded(states=MAX_STATES), states_if_near=0, symmetry=False)
     for part in _in_single_orders(whole):
         if not left:
             return
-        run = engine(part, left, options.after(time.monotonic() - started))
+        run = engine(part, left, options.after(work_clock.now() - started))
         broken = (each.counterexamples for each in run.answers if each.verdict is Verdict.REFUTED)
         answers = [answer for each in broken if (answer := replayed_refutation(each, whole, options.until)) is not None]
         yield attrs.evolve(run, answers=tuple(answers), cut=run.cut or states_bound(run.states), postponed=True)
@@ -97,7 +97,7 @@ def replayed_refutation(
         example = attrs.evolve(each, path=attrs.evolve(each.path, steps=tuple(steps)))
         with suppress(UserCodeError, ImpureError):  # the search in all orders reports it with a trace
             if (real := try_steps(context, example, stem_of(example))) is not None:
-                end = min(time.monotonic() + SHORTENING_SECONDS, until)
+                end = min(work_clock.now() + SHORTENING_SECONDS, until)
                 short = shrunk(context, real, end, max_states=SHORTENING_STATES)
                 shown.append(attrs.evolve(short, shortest=False))
     if not shown:

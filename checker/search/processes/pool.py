@@ -16,6 +16,7 @@ from typing import Any, Generic
 
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.search.processes.children import WATCHER, Result, Task, ignore_ctrl_c
 from clusterproof.data_classes import define
 
@@ -42,7 +43,10 @@ class ProcessPool(Generic[Task, Result]):
         """Yield each task with its result. Raises BrokenProcessPool if a process dies."""
         others = set(multiprocessing.active_children())
         pool = ProcessPoolExecutor(
-            self.max_processes, multiprocessing.get_context(self.start_method), _initialize, (self.work,)
+            self.max_processes,
+            multiprocessing.get_context(self.start_method),
+            _initialize,
+            (self.work, work_clock.for_children()),
         )
         running: dict[Future[list[Result]], Task] = {}
         try:
@@ -92,10 +96,11 @@ _work: Callable[[Any], Any]
 """The function that this child applies to each task."""
 
 
-def _initialize(work: Callable[[Any], Any]) -> None:
+def _initialize(work: Callable[[Any], Any], clock: object) -> None:
     """Set up a child process, so that it ends with its parent."""
     global _work  # noqa: PLW0603  (the pool has no other place for it)
     _work = work
+    work_clock.follow(clock)
     ignore_ctrl_c()
     threading.Thread(target=_end_with, args=(multiprocessing.parent_process(),), name=WATCHER, daemon=True).start()
 

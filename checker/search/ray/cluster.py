@@ -7,7 +7,6 @@ import multiprocessing
 import os
 import pickle
 import socket
-import time
 from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -16,6 +15,7 @@ from multiprocessing.connection import Connection
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.search.processes.children import ignore_ctrl_c
 from clusterproof.checker.search.ray.messages import EVERY_SECONDS, Connected, Done, Failed, Reply, Running, Stop, Task
 from clusterproof.checker.search.shared.machines import Result, Share, ShowProgress
@@ -149,12 +149,12 @@ class RayCluster:
 
     def _wait(self, limit: TimeLeft, interrupts: list[bool]) -> Reply:
         """The next message, or the failure of a cluster that stays silent. Passes Ctrl-C on."""
-        since = time.monotonic()
+        since = work_clock.now()
         while True:
             if interrupts and not self.interrupted:
                 self.interrupted = True
                 self._send(Stop.INTERRUPT)
-            reply, now = _reply(self._driver, EVERY_SECONDS), time.monotonic()
+            reply, now = _reply(self._driver, EVERY_SECONDS), work_clock.now()
             if reply is not None:
                 return reply
             if now - since > (LAST_SECONDS if interrupts or limit.left() == 0 else SILENT_SECONDS):

@@ -6,13 +6,13 @@ them. The observer also says when more states would change nothing.
 
 from __future__ import annotations
 
-import time
 from array import array
 from bisect import bisect_right
 from typing import Protocol
 
 from attrs import Factory, field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import (
     ALL_DECIDED,
     FIRST_REFUTATION,
@@ -161,7 +161,7 @@ class Search(SearchState):
 
     def run(self) -> None:
         """Search until all states are found, a bound is reached, or more states would change nothing."""
-        started = time.monotonic()
+        started = work_clock.now()
         self.graph = Graph() if self.observer.wants_graph else None
         observed = 0
         self.watchdog = Watchdog(self.options, [])
@@ -187,7 +187,7 @@ class Search(SearchState):
             if observed < len(self.rows):
                 self.levels.append(observed)
                 self.observer.on_states(self, range(observed, len(self.rows)))
-        self.seconds = time.monotonic() - started
+        self.seconds = work_clock.now() - started
 
     @property
     def states(self) -> int:

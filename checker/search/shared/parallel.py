@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing
 from functools import partial
@@ -12,6 +11,7 @@ from typing import Any, Generic, Protocol, TypeVar
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import (
     FIRST_REFUTATION,
     INTERRUPTED,
@@ -197,7 +197,7 @@ class _Counts:
     def together(self) -> Progress:
         """The progress of all searches together."""
         states, frontier, depth = (self.numbers[n::3] for n in range(3))
-        seconds = time.monotonic() - self.started
+        seconds = work_clock.now() - self.started
         return Progress(
             states=sum(states),
             rate=sum(states) / max(seconds, 1.0),

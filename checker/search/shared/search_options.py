@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Callable
 from typing import Any, Self
 
 from attrs import Factory, evolve
 
+from clusterproof.checker import work_clock
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
@@ -35,7 +35,7 @@ class SearchOptions:
 
     bounds: Bounds = Factory(Bounds)
     until: float = math.inf
-    """The deadline that several searches share, by `time.monotonic`."""
+    """The deadline that several searches share, by `work_clock.now`."""
     stop_at_first: bool = False
     """Whether to stop at the first counterexample."""
     more_seconds: float = 60.0
@@ -51,7 +51,7 @@ class SearchOptions:
         if bounds.seconds is None:
             return cls(bounds=bounds)
         seconds = max(bounds.seconds, SHARE_AFTER_SEARCH * check_seconds)
-        return cls(bounds=evolve(bounds, seconds=seconds), until=time.monotonic() + seconds)
+        return cls(bounds=evolve(bounds, seconds=seconds), until=work_clock.now() + seconds)
 
     def bounded(self, **bounds: Any) -> Self:
         """The same options with some other bounds."""
@@ -68,4 +68,4 @@ class SearchOptions:
     @property
     def is_late(self) -> bool:
         """Whether the time is up even for the analysis after a search, such as looking for fair loops."""
-        return time.monotonic() > self.until + SHARE_AFTER_SEARCH * (self.bounds.seconds or 0.0)
+        return work_clock.now() > self.until + SHARE_AFTER_SEARCH * (self.bounds.seconds or 0.0)

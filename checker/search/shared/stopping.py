@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import signal
 import threading
-import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
 from attrs import Factory
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import (
     INTERRUPTED,
     StopReason,
@@ -49,7 +49,7 @@ class Watchdog:
     options: SearchOptions
     interrupted: list[bool]
     """Not empty after Ctrl-C: see `deferred_interrupts`."""
-    started: float = Factory(time.monotonic)
+    started: float = Factory(work_clock.now)
     refuted_at: float | None = None
     """The time of the first counterexample, of this search or of another one."""
     _reported: tuple[float, int] = (0.0, 0)
@@ -62,7 +62,7 @@ class Watchdog:
     def poll(self, *, states: int = 0, frontier: int = 0, depth: int = 0, refuted: bool = False) -> None:
         """Report the progress from time to time. Raises Cut at a limit on time or memory, or after an interruption."""
         self.check_deadline()
-        now = time.monotonic()
+        now = work_clock.now()
         if now >= self._memory_due:
             self.reserve(0)
             self._memory_due = now + MEMORY_EVERY_SECONDS
@@ -74,7 +74,7 @@ class Watchdog:
 
     def report(self, *, states: int, frontier: int = 0, depth: int) -> None:
         """Report the progress, if that is due."""
-        now, (before, known) = time.monotonic(), self._reported
+        now, (before, known) = work_clock.now(), self._reported
         if self.options.progress is not None and now - before >= self.options.progress_every_seconds:
             self._reported = now, states
             rate = (states - known) / (now - before) if now > before else 0.0
@@ -87,7 +87,7 @@ class Watchdog:
         if self.interrupted:
             raise Cut(INTERRUPTED, by_chance=True)
         bound = self.options.bounds.seconds
-        if bound is not None and time.monotonic() >= min(self.started + bound, self.options.until):
+        if bound is not None and work_clock.now() >= min(self.started + bound, self.options.until):
             raise Cut(seconds_bound(bound), by_chance=True)
 
     @contextmanager

@@ -8,6 +8,7 @@ from typing import Any
 
 from attrs import asdict, field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import StopReason, more_seconds_over, seconds_bound
 from clusterproof.data_classes import define
 
@@ -22,7 +23,7 @@ class TimeLeft:
     """The time for which the searches continue after the first counterexample."""
     share: float = 1.0
     """The fraction of both limits that may be used now."""
-    started: float = field(init=False, factory=time.monotonic)
+    started: float = field(init=False, factory=work_clock.now)
     refuted_at: float | None = field(init=False, default=None)
     """The time of the first counterexample."""
 
@@ -32,22 +33,22 @@ class TimeLeft:
         resumed: the search read its result from a checkpoint, which does not count against `more_seconds`.
         """
         if (refuted or self.refuted_at is not None) and (self.refuted_at is None or resumed):
-            self.refuted_at = time.monotonic()
+            self.refuted_at = work_clock.now()
 
     def left(self) -> float | None:
         """The seconds that are left, None if there is no limit yet."""
-        now = time.monotonic()
+        now = work_clock.now()
         left = [] if self.seconds is None else [self.share * self.seconds - (now - self.started)]
         if self.refuted_at is not None and self.more_seconds < math.inf:
             left.append(self.share * self.more_seconds - (now - self.refuted_at))
         return max(min(left), 0.0) if left else None
 
     def __getstate__(self) -> dict[str, Any]:
-        """Pickle the times as wall-clock times, because `time.monotonic` means nothing on another machine."""
-        return _shifted(asdict(self), time.time() - time.monotonic())
+        """Pickle the times as wall-clock times, because `work_clock.now` means nothing on another machine."""
+        return _shifted(asdict(self), time.time() - work_clock.now())
 
     def __setstate__(self, fields: dict[str, Any]) -> None:
-        for name, value in _shifted(fields, time.monotonic() - time.time()).items():
+        for name, value in _shifted(fields, work_clock.now() - time.time()).items():
             setattr(self, name, value)
 
     def over(self) -> StopReason:

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import math
 import random
-import time
 from collections.abc import Iterable, Sequence
 from itertools import takewhile
 from typing import Any
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.search.symmetry.renaming import Renamer
 from clusterproof.errors import SpecError
 from clusterproof.processes.states import processes_in
@@ -27,7 +27,7 @@ def check_symmetry(compiled: Compiled, *, samples: int = 24, until: float = math
     """Test the declared symmetry on some reachable states. Raises SpecError with the action and the ids.
 
     samples: the number of states.
-    until: the deadline, by `time.monotonic`.
+    until: the deadline, by `work_clock.now`.
     """
     universes = {hint: _universe(compiled, hint) for hint in compiled.system.symmetric}
     if not any(len(ids) > 1 for ids in universes.values()):
@@ -58,9 +58,9 @@ def _shuffled(ids: Sequence[Any], rng: random.Random) -> dict[Any, Any]:
 def sampled_rows(compiled: Compiled, count: int, rng: random.Random, until: float = math.inf) -> Iterable[str]:
     """Reachable rows from random walks of growing length, beginning with the initial ones.
 
-    until: the deadline, by `time.monotonic`, after which no more rows follow.
+    until: the deadline, by `work_clock.now`, after which no more rows follow.
     """
-    return takewhile(lambda _: time.monotonic() < until, _walked_rows(compiled, count, rng))
+    return takewhile(lambda _: work_clock.now() < until, _walked_rows(compiled, count, rng))
 
 
 def _walked_rows(compiled: Compiled, count: int, rng: random.Random) -> Iterable[str]:

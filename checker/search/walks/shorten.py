@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import contextlib
 import sys
-import time
 from collections.abc import Iterator, Sequence
 
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS
@@ -77,7 +77,7 @@ class _Search:
         for _ in range(len(stem_of(self.example)) - 1):
             level = range(level.stop, len(visited.rows))
             for number in level:
-                if time.monotonic() > self.deadline or len(visited.rows) > self.max_states or self._work > MAX_WORK:
+                if work_clock.now() > self.deadline or len(visited.rows) > self.max_states or self._work > MAX_WORK:
                     return None
                 with contextlib.suppress(UserCodeError, ImpureError):  # no path continues from there
                     if (path := self._expand(number)) is not None:

@@ -5,7 +5,6 @@ Source: A. Zeller and R. Hildebrandt, "Simplifying and Isolating Failure-Inducin
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from itertools import pairwise, takewhile
@@ -13,6 +12,7 @@ from operator import eq
 
 from attrs import Factory
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.walks.candidates import depends_on_ending, stem_of, try_steps_after
@@ -54,7 +54,7 @@ def shrunk(
     is_spare: bool = False,
     by_events: bool = False,
 ) -> Counterexample:
-    """The smallest counterexample to the same claim that is found before a deadline, by `time.monotonic`.
+    """The smallest counterexample to the same claim that is found before a deadline, by `work_clock.now`.
 
     interrupted: shrinking stops as soon as this is not empty.
     max_states: the limit for the search for a shorter path.
@@ -121,7 +121,7 @@ class _Shrinking:
 
     def _time_is_left(self) -> bool:
         is_futile = self.is_spare and self._failures > PATIENCE and len(self.best.path.steps) > LONG
-        return time.monotonic() < self.deadline and not self.interrupted and not is_futile
+        return work_clock.now() < self.deadline and not self.interrupted and not is_futile
 
     def _take(self, found: Counterexample | None) -> bool:
         """Keep a counterexample if it is better than the best so far."""

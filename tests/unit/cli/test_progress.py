@@ -33,7 +33,7 @@ def step(states: int) -> Progress:
 def clock(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     """Return a clock that the test can set."""
     now = [0.0]
-    monkeypatch.setattr(progress.time, "monotonic", lambda: now[0])
+    monkeypatch.setattr(progress.work_clock, "now", lambda: now[0])
     return now
 
 

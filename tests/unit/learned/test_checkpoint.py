@@ -312,7 +312,7 @@ def test_what_was_found_before_takes_no_time(tmp_path: Path, monkeypatch: pytest
         return check_system(system, engine="learned", more_seconds=900.0, checkpoints=kept)
 
     for module in (time_left, engine):
-        monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: now[0]))
+        monkeypatch.setattr(module, "work_clock", SimpleNamespace(now=lambda: now[0]))
     monkeypatch.setattr(Checkpointer, "_restore", slow)
     expected = facts(result(resume=False))
 

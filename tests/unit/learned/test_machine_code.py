@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import os
+import time
 from collections.abc import Callable, Iterator
+from importlib import metadata
 from pathlib import Path
 from typing import NamedTuple
 
@@ -10,8 +13,10 @@ import numpy as np
 import pytest
 from numpy.typing import NDArray
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.search.engines.learned.machine_code import code_store, compiling, machine_code
 from clusterproof.checker.search.engines.learned.machine_code.machine_code import compiled, subroutine
+from clusterproof.checker.search.processes.pool import ProcessPool
 
 pytestmark = pytest.mark.skipif(not code_store.has_compiler(), reason="numba is missing")
 
@@ -48,6 +53,7 @@ def clear(sums: NDArray[np.int64]) -> None:
 @pytest.fixture
 def folders(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[tuple[Path, Path]]:
     """Return two empty folders for compiled code."""
+    monkeypatch.setattr(work_clock, "_uncounted", [0.0, 0.0])
     monkeypatch.setattr(code_store, "_folders", lambda: (tmp_path / "one", tmp_path / "two"))
     return tmp_path / "one", tmp_path / "two"
 
@@ -130,3 +136,35 @@ def test_what_it_cannot_take():
     """An array that is not contiguous is refused, because compiled code would read wrong values."""
     with pytest.raises(TypeError, match="contiguous"):
         compiled(clear)(np.zeros(4, np.int64)[::2])
+
+
+def compile_for_a_minute(name: str) -> bytes:
+    """Make some code, while the clock of this process jumps ahead."""
+    with pytest.MonkeyPatch.context() as patch:
+        later = time.monotonic() + 60
+        return code_store.cached(name, lambda: patch.setattr(time, "monotonic", lambda: later) or b"code")
+
+
+@pytest.mark.skipif(not hasattr(os, "fork"), reason="the child needs the folders of this test")
+@pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
+def test_compiling_is_announced_once_and_not_counted(folders, capfd):
+    """The clock of time limits leaves out what this process compiles, and what a child does."""
+    list(ProcessPool(compile_for_a_minute, 1, lambda: None, "fork").run(iter(["first"])))
+    for name in ("first", "second"):
+        compile_for_a_minute(name)
+
+    assert round((time.monotonic() - work_clock.now()) / 60) == 2
+    assert capfd.readouterr().err == f"clusterproof: {code_store.COMPILING}\n"
+
+
+def test_equal_environments_share_their_code(monkeypatch, tmp_path):
+    """The code is in the user's cache, under a name that changes with the versions and not with the install."""
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    here = code_store._folders.__wrapped__()[0]
+    monkeypatch.setattr(code_store, "__file__", str(tmp_path / "other" / "code_store.py"))
+    monkeypatch.setattr(code_store, "find_spec", lambda _: None)
+    elsewhere = code_store._folders.__wrapped__()[0]
+    monkeypatch.setattr(metadata, "version", lambda _: "0.1")
+
+    assert here.parent == tmp_path / "clusterproof"
+    assert here == elsewhere != code_store._folders.__wrapped__()[0]

@@ -11,13 +11,13 @@ initial values. The third searches the rest without merging.
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 import attrs
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.statistics import joined_statistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, NO_TIME, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -189,7 +189,7 @@ class _Rounds:
         refuted = any(answer.verdict is Verdict.REFUTED for answer in self.answers.values())
         self.time.note(refuted=refuted, resumed=run.resumed)
         if run.resumed:  # the limit may be a share of a larger one, which does not count the reading of earlier results
-            self.time.started = time.monotonic()
+            self.time.started = work_clock.now()
 
     def _reason_to_stop(self) -> str:
         """Why nothing more is searched; empty if the search continues."""

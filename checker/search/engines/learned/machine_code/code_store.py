@@ -1,6 +1,7 @@
-"""The cache of locally compiled machine code: beside the package if that is writable, else in the user's cache folder.
+"""The cache of locally compiled machine code: in the user's cache folder if that is writable, else beside the package.
 
-A folder belongs to one version of Python, numba, llvmlite and numpy. Each file begins with a checksum of the rest.
+A folder belongs to one version of Python, numba, llvmlite and numpy, so equal environments share it.
+Each file begins with a checksum of the rest.
 """
 
 from __future__ import annotations
@@ -16,8 +17,11 @@ from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.atomic_files import cache_folder
 from clusterproof.checker.search.engines.learned.machine_code.model_hash import digest
+
+COMPILING = "compiling the search for this machine, once; that takes about a minute, outside all time limits"
 
 _loaded: list[Any] = []
 """Owns the memory of the loaded code, which is never freed."""
@@ -47,7 +51,8 @@ def cached(file: str, make: Callable[[], bytes]) -> bytes:
         raise CompilerMissingError(file)
     code = _read(file)
     if code is None:
-        code = make()
+        with work_clock.uncounted(COMPILING):
+            code = make()
         _write(file, code)
     return code
 
@@ -105,16 +110,18 @@ def _write(file: str, code: bytes) -> None:
 @cache
 def _folders() -> tuple[Path, ...]:
     """The folders for code of this Python and compiler."""
-    cached = cache_folder()
-    settings = sys.version, platform.machine()  # not NUMBA_OPT, so that the command and programs share their code
+    # Not NUMBA_OPT, so that the command and programs share their code.
+    settings = sys.implementation.cache_tag, sys.platform, platform.machine()
     version = digest([*settings, *map(_installed, ("numba", "llvmlite", "numpy"))])
-    return tuple(folder / f"machine-code-{version[:16]}" for folder in (Path(__file__).parent / "__pycache__", cached))
+    folders = (each for each in (cache_folder(), Path(__file__).parent / "__pycache__") if each.is_absolute())
+    return tuple(folder / f"machine-code-{version[:16]}" for folder in folders)
 
 
 def _installed(package: str) -> str:
-    """Return a text that changes whenever another version of a package is installed."""
-    found = find_spec(package)
-    assert found is not None
-    assert found.origin is not None
-    status = Path(found.origin).stat()
-    return f"{package} {status.st_size} {status.st_mtime_ns}"
+    """The version of a package, without importing it; its place, if it was installed without metadata."""
+    from importlib import metadata  # noqa: PLC0415  (slow to import)
+
+    try:
+        return metadata.version(package)
+    except metadata.PackageNotFoundError:
+        return str(getattr(find_spec(package), "origin", ""))

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import math
 import random
-import time
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
 from itertools import cycle, pairwise
@@ -17,6 +16,7 @@ from typing import Any
 
 from attrs import evolve
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.search.engines.learned.orbits.commuting import compare_action
 from clusterproof.checker.search.engines.learned.orbits.constants import texts_in
 from clusterproof.checker.search.shared.memo import remember
@@ -131,7 +131,7 @@ def find_classes(
         *_never_drawn(memoized, pools, without, checked[::2]),
         *_listed_as_alike(compiled, pools, without),
     ):
-        if time.monotonic() >= until:
+        if work_clock.now() >= until:
             return Classes(of=(), pools=pools)
         if any(each.hint is candidate.hint and not set(each.ids).isdisjoint(candidate.ids) for each in kept):
             continue  # found in another way

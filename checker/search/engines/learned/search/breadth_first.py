@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
@@ -10,6 +9,7 @@ import numpy as np
 from attrs import field
 from numpy.typing import NDArray
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import INTERRUPTED, USER_ERROR, calls_bound, seconds_bound, states_bound
 from clusterproof.checker.search.engines.learned.loops import kernel_orbits, kernel_table
 from clusterproof.checker.search.engines.learned.search.constraint import within
@@ -51,7 +51,7 @@ class LearnedSearch(SearchData):
 
     def run(self) -> None:
         """Search until all states are found, a bound is reached, or more states would change nothing."""
-        started = time.monotonic()
+        started = work_clock.now()
         with deferred_interrupts() as interrupted, self.output.threads:
             self.watchdog = Watchdog(self.options, interrupted)
             by_chance = False
@@ -78,7 +78,7 @@ class LearnedSearch(SearchData):
             if self._checkpointer is not None and self.error is None and not by_chance:
                 with suppress(OSError):  # the search has its answers; at worst it has to be repeated
                     self._checkpointer.ended()
-        self.seconds = time.monotonic() - started
+        self.seconds = work_clock.now() - started
 
     # ---------------------------------------------------------------- levels
     def _merge_initial_rows(self) -> NDArray[np.uint64] | None:

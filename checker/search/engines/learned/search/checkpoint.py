@@ -6,13 +6,13 @@ arrays of the compiled code. Checkpoints of another check or version are refused
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 from attrs import field
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
 from clusterproof.checker.search.engines.learned.learning.journal import Journal
 from clusterproof.checker.search.engines.learned.learning.journal_replay import digest_of, numbering_of, replay
@@ -52,12 +52,12 @@ class Checkpointer:
         self.ended_path = self.path.with_stem(f"{self.path.stem}-ended")
         self.exploration = _hash_of(self.search, self.directory.check)
         self.search.learner.journal = Journal(self.search.learner.initial_rows[0])
-        self._due = time.monotonic() + self.directory.wanted.every_seconds
+        self._due = work_clock.now() + self.directory.wanted.every_seconds
 
     # ---------------------------------------------------------------- writing
     def level_done(self) -> None:
         """Write a checkpoint after a level, if one is due. Raises Cut if that fails."""
-        started = time.monotonic()
+        started = work_clock.now()
         if started < self._due:
             return
         try:
@@ -65,7 +65,7 @@ class Checkpointer:
         except OSError as error:
             why = StopReason(f"a checkpoint that could not be written: {error.strerror}")
             raise Cut(why, by_chance=True) from None
-        ended = time.monotonic()
+        ended = work_clock.now()
         every = self.directory.wanted.every_seconds
         self._due = ended + max(every, (ended - started) / MAX_SHARE if every else 0.0)
 
