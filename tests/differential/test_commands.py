@@ -138,6 +138,14 @@ def searched(command: str, objects: Objects, event: str) -> Answer:
     return Answer.STUCK if "REFUTED" in verdicts else Answer.NONE
 
 
+def recovered(objects: Objects, event: str) -> Answer:
+    """Return the answer of `check --event`, which asks only whether the event ends well."""
+    data, _ = run(f"check --event={event} --try-fixes=off", objects, {})
+    if data["exit_code"]:
+        return Answer.STUCK if data["exit_code"] == 1 else Answer.NONE
+    return Answer.LIMITED if any("limits" in each for each in data["properties"]) else Answer.YES
+
+
 def drilled(objects: Objects, event: str) -> Answer:
     """Return the answer of the drill."""
     found = drill_cells(event, *objects, nodes=NODES)
@@ -185,6 +193,8 @@ def agreeing_answers(objects: Objects, event: str) -> dict[str, Answer]:
         "drill": drilled(objects, event),
         "drain": drained(objects) if event == DRAIN else Answer.NONE,
     }
+    if answers["drill"] is Answer.STUCK:
+        answers["recovery"] = recovered(objects, event)
     if Answer.NO in answers.values():
         answers["overlaps"] = overlapped(objects)
     if {Answer.NO, Answer.STUCK}.intersection(answers.values()):
@@ -231,6 +241,20 @@ def test_overlaps_can_say_yes() -> None:
 def test_only_a_declared_fact_that_matters_voids_a_proof(objects: Objects, expected: Answer) -> None:
     """A proof for one crash stands if the fact is guessed, leaves a pod to spare, or is about another object."""
     assert searched("check", objects, CRASH) is expected
+
+
+@pytest.mark.parametrize(
+    ("objects", "event"),
+    [
+        ([workload(replicas=1, pod=mounts("data")), service(), disk(), default_class()], ROLLOUT),
+        ([web(), service(), scaled_object(minReplicaCount=1), budget(minAvailable=1)], DRAIN),
+        ([web(requests(cpu="100m")), service(), autoscaler(1, 2), budget(minAvailable=1)], DRAIN),
+    ],
+    ids=["a disk", "a ScaledObject", "an HPA"],
+)
+def test_no_command_says_yes_to_an_event_that_never_ends(objects: Objects, event: str) -> None:
+    """Storage and scalers also decide whether a rollout or a drain ends."""
+    assert agreeing_answers(objects, event)["drill"] is Answer.STUCK
 
 
 def random_objects(draw: random.Random) -> Objects:

@@ -84,7 +84,7 @@ def leave_at_all(target: Target) -> Fix | None:
     named = [toleration(each) for each in spec.tolerations if each.key and each.key != UNREACHABLE]
     condition = "you can name the taints that the pods need"
     found = pod_fix(target.workload, {"tolerations": named})
-    return found.saying("tolerate only these, and add them to this list", condition)
+    return found.saying("list only these under tolerations", condition)
 
 
 def leave_early(target: Target) -> Fix | None:

@@ -66,9 +66,11 @@ def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...]) -
     stopping = advice(stop_first)
     if isinstance(workload.manifest, DaemonSet):  # each further node would have the same two pods
         return (workload.change(stopping),)
-    if stop_first.costs_an_outage and any(SuggestedChange.of(each).fixes for each in others):
-        return *others, workload.change(setting(stopping.field, f"or {stopping}"))
-    return workload.change(stopping), *(others if stop_first.costs_an_outage else [ADD_NODES])
+    if not stop_first.costs_an_outage:
+        return workload.change(stopping), ADD_NODES
+    best, *rest = sorted([*map(SuggestedChange.of, others), stopping], key=lambda each: not each.fixes)
+    alternatives = (setting(each.field, f"or {each.text}", adds_nodes=each.adds_nodes) for each in rest)
+    return (workload.change(best) if best is stopping else best), *map(workload.change, alternatives)
 
 
 def refusals_text(spec: PodSpec, reasons: Mapping[str, Refusal]) -> str:
