@@ -12,7 +12,7 @@ from clusterproof.models.kubernetes.setup.workloads import template_of, workload
 
 @assumption(
     "Other schedulers, readiness gates and leader election",
-    {role: f"{{0}} {{0:is|are}} assumed to {words}." for role, words in {**ASSUMED_TO, "fact": "{assumed}"}.items()},
+    {role: f"{{0}} {{0:is|are}} assumed to {words}." for role, words in (*ASSUMED_TO.items(), ("fact", "{assumed}"))},
 )
 def unmodelled_program(facts: Facts) -> Iterator[Note]:
     """Another scheduler, the controller of a readiness gate, or a leader election may keep pods from answering."""

@@ -297,10 +297,8 @@ def small_system(
     applied = [manifests(*documents), *([manifests(*second)] if second else [])]
     parts = [part for p in properties for part in (CATALOGUE[p] if isinstance(p, str) else (p,))]
     nodes = topology(workers, pods=pods, mapped=mapped, version=version, control_planes=control_planes)
-    nodes = attrs.evolve(nodes, default_storage=tuple(storage))
-    system, found = cluster_system(
-        applied, nodes, scope, properties=parts, remember=remember, targets=CheckedTargets(applied, nodes.nodes)
-    )
+    nodes, targets = attrs.evolve(nodes, default_storage=tuple(storage)), CheckedTargets(applied, nodes.nodes)
+    system, found = cluster_system(applied, nodes, scope, properties=parts, remember=remember, targets=targets)
     assert found is None or found.complete
     return system
 

@@ -6,6 +6,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import O
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
+from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.ports import undeclared_ports
 from clusterproof.checker.inputs.clusters.facts.quorums import group_of, quorum_of, shared_quorum
@@ -53,7 +54,7 @@ def _quorums(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[F
 
 def _leaders(manifests: api.Manifests) -> Iterator[Fact]:
     for each in manifests.services:
-        if each.metadata.annotations.get(LEADER, "false").lower() != "false":
+        if is_for_a_leader(each):
             assumed = f"lead to all its pods, although only the leader answers ({LEADER})"
             yield Fact(
                 FactKind.LEADER, Ref.to(each), assumed, each.source, Stake.SERVICES, is_declared=True, spare_pods=0

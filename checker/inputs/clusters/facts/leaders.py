@@ -41,9 +41,14 @@ def _names_the_leader(key: str, value: str) -> bool:
     return bool(_LEADS.search(value) or (_LEADS.search(key) and value == "true"))
 
 
+def is_for_a_leader(service: api.Service) -> bool:
+    """Whether its annotation says so. The drill refuses a wrong value, and a check must not take one for a no."""
+    return service.metadata.annotations.get(LEADER, "false").lower() != "false"
+
+
 def failover_seconds(service: api.Service, behind: Iterable[Workload]) -> int | None:
     """The seconds for which a Service has no pod after its leader is lost; None if it leads to all pods."""
-    if service.metadata.annotations.get(LEADER, "").lower() != "true":
+    if not is_for_a_leader(service):
         return None
     said = (each.metadata.annotations.get(FAILOVER) for each in behind)
     return max((duration_seconds(each, FAILOVER) for each in said if each), default=FAILOVER_SECONDS)

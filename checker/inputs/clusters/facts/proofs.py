@@ -68,4 +68,4 @@ def _stopped_pods(scope: Scope) -> float:
     crashes = budgets.pop("crash-container")
     if crashes is unbounded or any(each != 0 for each in (*budgets.values(), *scope.actions.values())):
         return math.inf
-    return crashes
+    return float(crashes)

@@ -9,7 +9,7 @@ from clusterproof.checker.inputs.clusters.assumed_storage import with_assumed_st
 from clusterproof.checker.inputs.clusters.facts.applications import Application, applications
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
-from clusterproof.checker.inputs.clusters.facts.leaders import with_leaders
+from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader, with_leaders
 from clusterproof.checker.inputs.clusters.facts.ports import is_side_port
 from clusterproof.checker.inputs.clusters.facts.quotas import wanted_pods
 from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice, once_and_twice
@@ -39,7 +39,7 @@ def target_of(application: Application, name: str) -> Target:
     ungated = (each for each in application.backends if each.service in services and each.gate == "no")
     tight = [each for each in manifests.resource_quotas if "pods" in each.hard]
     wanted = sum(wanted_pods(each, application.nodes) for each in workloads) if tight else 0
-    has_leader = any(application.failover(each) is not None for each in services.values())
+    has_leader = any(map(is_for_a_leader, services.values()))
     for_clients = (each for each in services.values() if not all(map(is_side_port, each.ports)))
     unmarked = (service_name(each) for each in for_clients if LEADER not in each.metadata.annotations)
     return Target(
