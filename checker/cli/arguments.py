@@ -145,7 +145,7 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
     story = commands.add_parser("story", help="show how a cluster starts, from kubectl apply to running pods")
     _add_target(story)
     story.add_argument("--out", metavar="DIR", help="save the story as Markdown and as a picture in this folder")
-    graph = commands.add_parser("graph", help="draw a trace, all states of a small system, or the map of a cluster")
+    graph = commands.add_parser("graph", help="draw a trace, the state graph of a system, or the map of a cluster")
     graph.add_argument("what", metavar="TRACE|TARGET", nargs="?", default="", help=f"a trace file, or {TARGET_HELP}")
     _add_scope(graph)
     graph.add_argument("--map", action="store_true", help="drill a cluster, and draw its addresses and Services")

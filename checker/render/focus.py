@@ -41,6 +41,7 @@ def focused(trace: Trace) -> Trace:
         initial=(f"{len(kept)} of {len(steps)} steps are drawn; the trace has all", *initial_in_focus(trace)),
         steps=tuple(steps[number] for number in kept),
         states=(),
+        false_in=tuple(at for at, number in enumerate([0, *kept]) if number in trace.false_in),
         loop_from=None if trace.loop_from is None else bisect_right(kept, trace.loop_from),
         why=attrs.evolve(trace.why, witnesses=tuple(witnesses)),
     )

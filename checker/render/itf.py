@@ -24,7 +24,17 @@ from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.render.outages.reading import outage_from_json
 from clusterproof.checker.render.phrases import title
-from clusterproof.checker.results.trace import Change, Fate, Message, Starved, Trace, TraceStep, Why, Witness
+from clusterproof.checker.results.trace import (
+    Change,
+    Fate,
+    FieldHistory,
+    Message,
+    Starved,
+    Trace,
+    TraceStep,
+    Why,
+    Witness,
+)
 from clusterproof.checker.results.trial import Effect, Trial
 
 __all__ = ["VERSION", "TraceFileError", "from_json", "read_trace", "to_json", "write_trace"]
@@ -36,7 +46,7 @@ SPECIFICATION = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 META = "#meta"
 KEYS = {"object_name": "object", "arguments": "args"}
 """The fields of records whose keys have other names."""
-OPTIONAL = ("final", "focus", "events", "outnumbered_pods", "place", "process", "line", "trial")
+OPTIONAL = ("final", "focus", "events", "outnumbered_pods", "place", "process", "line", "trial", "false_in")
 """The fields that are left out if they are empty."""
 
 # Other readers of JSON lose digits of larger numbers.
@@ -90,6 +100,8 @@ def from_json(data: Any) -> Trace:
         starved=tuple(item.record(Starved) for item in meta.inners("starved")),
         why=_why_from_json(why) if why else None,
         outage=outage_from_json(meta.inner("outage")) if "outage" in meta else None,
+        dead_end=outage_from_json(meta.inner("dead_end")) if "dead_end" in meta else None,
+        fields=tuple(_field_from_json(item, len(states)) for item in meta.inners("fields")) if "fields" in meta else (),
         messages=tuple(_message_from_json(item, len(states)) for item in listed),
         run=meta.mapping("run"),
     )
@@ -192,6 +204,9 @@ def _meta_to_json(trace: Trace) -> dict[str, Any]:
         "why": _plain(trace.why),
         "run": dict(trace.run),
         **({"outage": _plain(trace.outage)} if trace.outage else {}),
+        **({"dead_end": _plain(trace.dead_end)} if trace.dead_end else {}),
+        **({"fields": _plain(trace.fields)} if trace.fields else {}),
+        **({"false_in": list(trace.false_in)} if trace.false_in else {}),
         **({"focus": list(trace.focus)} if trace.focus else {}),
         **({"messages": _plain(trace.messages)} if trace.messages else {}),
     }
@@ -213,6 +228,13 @@ def _step_from_json(meta: Reader, index: int) -> TraceStep:
     changes = tuple(item.record(Change, object_name=item.text("object")) for item in meta.inners("changes"))
     source = meta.optional_source("source")
     return meta.record(TraceStep, OPTIONAL, arguments=meta.texts("args"), changes=changes, source=source)
+
+
+def _field_from_json(item: Reader, states: int) -> FieldHistory:
+    field = item.record(FieldHistory)
+    if len(field.values) != states:
+        raise TraceFileError(f"{item.place}: 'values' should have {states} entries, one for each state")
+    return field
 
 
 def _message_from_json(item: Reader, states: int) -> Message:

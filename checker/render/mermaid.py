@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from attrs import evolve
+
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.render.phrases import (
     change_cells,
@@ -20,7 +22,7 @@ from clusterproof.checker.render.phrases import (
     time_text,
     title,
 )
-from clusterproof.checker.render.sequence import Diagram, Row, arrow_text, diagram_of
+from clusterproof.checker.render.steps.rows import arrow_text, lanes_of, shown_choices
 from clusterproof.checker.results.trace import Trace, TraceStep
 from clusterproof.wording import limited
 
@@ -87,47 +89,60 @@ def sequence_diagram(trace: Trace) -> str:
     to the API server, any other one a note over its own lane.
     """
     diagram = SequenceDiagram()
-    network = diagram_of(trace) if trace.messages else None
-    for lane in network.lanes if network else [step.lane for step in trace.steps]:
+    for lane in lanes_of(trace) if trace.messages else [step.lane for step in trace.steps]:
         diagram.lane(lane)
-    if not network and any(map(is_api_object, (change for step in trace.steps for change in step.changes))):
+    if not trace.messages and any(map(is_api_object, (change for step in trace.steps for change in step.changes))):
         diagram.lane(API_SERVER)
     diagram.note_over_all([title(trace), *trace.initial])
     repeated = loop_steps(trace)
     for number in range(1, len(trace.steps) + 1):
         if number in repeated[:1]:
             diagram.begin("loop forever")
-        if network:
-            _add_row(diagram, network, network.rows[number])
+        if trace.messages:
+            _add_with_messages(diagram, trace, number)
         else:
             _add_step(diagram, trace, number)
     if repeated:
         diagram.close()
-    if network:
-        _add_arrows(diagram, network, None)
+    _add_arrows(diagram, trace, None)
     if last := _last_lines(trace):
         diagram.note_over_all(last)
     return str(diagram)
 
 
-def _add_row(diagram: SequenceDiagram, network: Diagram, row: Row) -> None:
-    if row.fault:
+def _add_with_messages(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
+    step = evolve(trace.steps[number - 1], choices=shown_choices(trace, number))
+    if step.fault:
         diagram.begin(_RED_BACKGROUND)
-    _add_arrows(diagram, network, row.number)
-    sent = (each for each in network.messages if each.sent == row.number and each.field and not each.is_copy)
-    sends = limited([f"sends {each.text} to {each.to}" for each in sent], MAX_LINES, "more changes")
-    lines = [row.text, *row.changes, *sends, *filter(None, [row.mark])]
-    if row.lane:
-        diagram.note(row.lane, lines)
+    _add_arrows(diagram, trace, number)
+    lines = _step_lines(trace, number, step_text(step))
+    if step.process:
+        diagram.note(step.process, lines)
     else:
         diagram.note_over_all(lines)
-    if row.fault:
+    if step.fault:
         diagram.close()
 
 
-def _add_arrows(diagram: SequenceDiagram, network: Diagram, ended: int | None) -> None:
+def _step_lines(trace: Trace, number: int, text: str) -> list[str]:
+    """A step with its changes, the messages that it sends, and its effect on the claim."""
+    step = trace.steps[number - 1]
+    networks = {each.field for each in trace.messages}
+    changes = [str(change_cells(each)) for each in step.changes if each.object_name not in networks]
+    sent = (each for each in trace.messages if each.sent == number and each.field and not each.is_copy)
+    lines = [" ".join(filter(None, [str(number), time_text(step.at_seconds), text]))]
+    lines += changes if trace.is_whole else limited(changes, MAX_LINES, "more changes")
+    lines += limited([f"sends {each.text} to {each.to}" for each in sent], MAX_LINES, "more changes")
+    if number == len(trace.steps) and mark(trace):
+        lines.append(mark(trace))
+    elif number in trace.false_in:
+        lines.append("the claim is false")
+    return lines
+
+
+def _add_arrows(diagram: SequenceDiagram, trace: Trace, ended: int | None) -> None:
     """Mermaid's arrows are level. So each is drawn where it ends, and says where it began."""
-    for each in network.messages:
+    for each in trace.messages:
         if each.ended == ended:
             line = "--" if each.is_copy or each.fate == "in flight" else "-"
             head = {"received": ">>", "lost": "x", "in flight": ")"}[each.fate]
@@ -136,12 +151,8 @@ def _add_arrows(diagram: SequenceDiagram, network: Diagram, ended: int | None) -
 
 
 def _add_step(diagram: SequenceDiagram, trace: Trace, number: int) -> None:
-    step, marked = trace.steps[number - 1], mark(trace) if number == len(trace.steps) else ""
-    lines = [f"{number} {time_text(step.at_seconds)} {_action(step)}".replace("  ", " ")]
-    changes = [str(change_cells(change)) for change in step.changes]
-    lines += changes if trace.is_whole else limited(changes, MAX_LINES, "more changes")
-    if marked:
-        lines.append(marked)
+    step = trace.steps[number - 1]
+    lines = _step_lines(trace, number, _action(step))
     if step.fault:
         diagram.begin(_RED_BACKGROUND)
     if any(map(is_api_object, step.changes)) and not step.fault:

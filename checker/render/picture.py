@@ -5,16 +5,14 @@ from __future__ import annotations
 import shutil
 import subprocess
 import sysconfig
-from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.atomic_files import write_atomically
-from clusterproof.checker.render.dot import trace_graph
+from clusterproof.checker.render.drawing.dot import layout_dot
+from clusterproof.checker.render.drawing.svg import svg_text
 from clusterproof.checker.render.escape import file_stem, printable
-from clusterproof.checker.render.focus import focused
-from clusterproof.checker.render.outages.dot import outage_graph
-from clusterproof.checker.render.outages.svg import outage_svg
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
 
@@ -35,14 +33,10 @@ class Pictures:
     message: str = ""
 
 
-def write_picture(
-    trace: Trace, directory: Path, stem: str, siblings: Mapping[int, Sequence[str]] | None = None
-) -> Pictures:
-    """Draw a trace: the lanes of its outage, or else its steps. Raises GraphTooLarge. siblings: see `trace_graph`."""
-    if trace.outage:
-        return write_graph(outage_graph(trace.outage), directory, stem, outage_svg(trace.outage))
-    shown = focused(trace)
-    return write_graph(trace_graph(shown, siblings if shown is trace else None), directory, stem)
+def write_picture(trace: Trace, directory: Path, stem: str) -> Pictures:
+    """Draw a trace. The SVG needs no Graphviz."""
+    layout = trace_layout(trace)
+    return write_graph(layout_dot(layout), directory, stem, svg_text(layout))
 
 
 def write_graph(graph: graphviz.Digraph, directory: Path, stem: str, svg: str = "") -> Pictures:

@@ -141,7 +141,7 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
         if without != asked or stops != {StoppedBy.MEMORY}:  # else the machine had no memory left
             yield command_of(without), "search without this bound"
     if not subject.is_cluster:
-        yield command_of(asked, "graph"), "draw all states"
+        yield command_of(asked, "graph"), "draw the states"
         yield command_of(asked, "footprint"), "see what each action reads and writes"
         return
     if undecided:

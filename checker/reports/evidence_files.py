@@ -85,11 +85,7 @@ def _texts(trace: Trace) -> dict[str, str]:
 
 
 def _draw(trace: Trace, directory: Path, stem: str) -> tuple[list[Path], str]:
-    from clusterproof.checker.render.dot import GraphTooLarge
     from clusterproof.checker.render.picture import write_picture
 
-    try:
-        pictures = write_picture(trace, directory, stem)
-    except GraphTooLarge as error:
-        return [], str(error)
+    pictures = write_picture(trace, directory, stem)
     return pictures.paths, pictures.message

@@ -9,7 +9,7 @@ from typing import Any
 from attrs import evolve
 
 from clusterproof.checker.render.html.document import Facts, Frame, Story
-from clusterproof.checker.render.outages.svg import outage_element
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.phrases import (
     RUN_KIND,
     WITNESS_KINDS,
@@ -19,7 +19,6 @@ from clusterproof.checker.render.phrases import (
     reasons,
     starved_text,
 )
-from clusterproof.checker.render.sequence import diagram_of, drawing, has_lanes
 from clusterproof.checker.results.trace import ERROR_KIND, Trace, TraceStep
 from clusterproof.checker.search.replay.differences import HIDDEN
 from clusterproof.checker.search.replay.replay import ReplayError
@@ -52,8 +51,7 @@ def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
         ending=ending(trace),
         replay=replay,
         shown=len(frames) - 1,
-        diagram=drawing(diagram_of(trace)) if has_lanes(trace) else None,
-        outage=outage_element(trace.outage) if trace.outage else None,
+        picture=trace_layout(trace),
     )
 
 

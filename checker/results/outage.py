@@ -30,6 +30,8 @@ class PodCell:
     node: str = ""
     is_hit: bool = False
     """Whether the step of this moment takes it away."""
+    cause: str = ""
+    """What it waits for, or why it stays, if the moment lasts for ever."""
 
 
 @frozen(kw_only=True)
@@ -46,13 +48,21 @@ class Moment:
     pods: tuple[PodCell, ...]
     ready: int
     is_down: bool
+    """Whether requests fail; in a dead end, whether the claim is false."""
+    is_in_loop: bool = False
+    is_for_ever: bool = False
+    """Whether it is the last moment of a run that does not recover by itself."""
+    cause: str = ""
+    """Why it lasts for ever, apart from the causes of single pods."""
 
 
 @frozen(kw_only=True)
 class Outage:
-    """How a Service, an address or a workload goes down."""
+    """How a Service, an address or a workload goes down, or gets into a dead end."""
 
     subject: str
+    claim: str = ""
+    """What should become true, in a dead end; empty in an outage."""
     needed: int
     """The number of pods that it needs."""
     seconds: int | None

@@ -10,6 +10,7 @@ import attrs
 from clusterproof.checker.results.audit import Audit, SecondOpinion, Ticking
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.coverage import Coverage
+from clusterproof.checker.results.displayed import Displayed
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.statistics import FunctionStatistics
@@ -30,7 +31,7 @@ NO_MACHINE_CODE = "the search was slow: there is no compiled code for this machi
 
 
 @frozen(kw_only=True)
-class PropertyResult:
+class PropertyResult(Displayed):
     """The verdict on one property and object."""
 
     name: str
@@ -165,7 +166,7 @@ class Exploration(SearchCounts):
 
 
 @frozen(kw_only=True)
-class CheckResult:
+class CheckResult(Displayed):
     """The complete result of a check. Counts are sums over the searches."""
 
     engine: str

@@ -9,6 +9,7 @@ from typing import Any, Literal
 from attrs import Factory
 
 import clusterproof
+from clusterproof.checker.results.displayed import Displayed
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.trial import Trial
 from clusterproof.data_classes import frozen
@@ -133,7 +134,23 @@ class Starved:
 
 
 @frozen(kw_only=True)
-class Trace:
+class FieldHistory:
+    """A field of a specification, with its value in each state of a trace."""
+
+    path: str
+    values: tuple[str, ...]
+    """As users read them; empty while the field's object does not exist."""
+    is_read: bool = False
+    """Whether the property reads it in a state where the claim is false."""
+
+    @property
+    def changes(self) -> bool:
+        """Whether it has several values."""
+        return len(set(self.values)) > 1
+
+
+@frozen(kw_only=True)
+class Trace(Displayed):
     """A counterexample, or a witness of `reachable`."""
 
     property_name: str
@@ -151,6 +168,10 @@ class Trace:
     steps: tuple[TraceStep, ...] = ()
     states: tuple[Mapping[str, Any], ...] = ()
     """The initial state and the state after each step, as {slot path: value}."""
+    fields: tuple[FieldHistory, ...] = ()
+    """The same states for a picture; empty if the system summarizes its states, and in traces of earlier releases."""
+    false_in: tuple[int, ...] = ()
+    """The indexes of the states in which the claim is false; empty in traces of earlier releases."""
     loop_from: int | None = None
     """The index of the state to which the last step returns; None without a loop."""
     stutters: bool = False
@@ -159,6 +180,8 @@ class Trace:
     why: Why | None = None
     outage: Outage | None = None
     """The few steps that matter, if the trace shows an outage of a cluster."""
+    dead_end: Outage | None = None
+    """The same for a cluster that stops or loops while the claim is false."""
     focus: tuple[str, ...] = ()
     """In a cluster, the objects that the false claim is about."""
     messages: tuple[Message, ...] = ()

@@ -17,7 +17,6 @@ INTERNAL_ERROR = 4
 FILE_ERRORS = {
     "clusterproof.models.kubernetes.manifests.errors": "ManifestError",
     "clusterproof.checker.render.itf_reading": "TraceFileError",
-    "clusterproof.checker.render.dot": "GraphTooLarge",
     "clusterproof.checker.search.replay.replay": "ReplayError",
     "clusterproof.checker.search.shared.checkpoints": "CheckpointError",
 }

@@ -110,7 +110,7 @@ def test_the_story_is_written_too(capsys: pytest.CaptureFixture[str], tmp_path: 
     told(capsys, "--out", str(tmp_path))
 
     assert "```mermaid\nsequenceDiagram" in (tmp_path / "story.md").read_text()
-    assert "scheduler.bind" in (tmp_path / "story.dot").read_text()
+    assert "bind(" in (tmp_path / "story.dot").read_text()
 
 
 def test_manifests_of_the_user_have_a_story(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:

@@ -8,14 +8,16 @@ from xml.etree import ElementTree as ET
 
 import attrs
 import pytest
-from support.kubernetes.builder import apart, app, as_text
+from support.kubernetes.builder import apart, app, as_text, budget, probe
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.render.drawing.dot import layout_dot
+from clusterproof.checker.render.drawing.shapes import Label
+from clusterproof.checker.render.drawing.svg import svg_text
 from clusterproof.checker.render.focus import MAX_STEPS, focused
 from clusterproof.checker.render.itf import TraceFileError, from_json, read_trace, to_json
-from clusterproof.checker.render.outages.dot import outage_graph
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.outages.layout import layout_of
-from clusterproof.checker.render.outages.svg import outage_svg
 from clusterproof.checker.render.outages.text import outage_lines, outage_title
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 from clusterproof.checker.results.trace import Trace
@@ -32,14 +34,20 @@ def largest_outage(name: str) -> Outage:
 
 
 def counterexample(folder: Path, manifests: str, fault: str, *actions: object, of: str = "service-available") -> Trace:
-    """Return the saved trace of a check with one fault."""
-    faults = {"stop-control-plane": 0, "crash-container": 0, fault: 1}
-    check = {"manifests": "app.yaml", "scope": {"workers": 2}, "faults": faults, "actions": actions, "properties": of}
+    """Return the saved trace of a check with one fault, or none."""
+    faults = {"stop-control-plane": 0, "crash-container": 0, **({fault: 1} if fault else {})}
+    check = {
+        "manifests": "app.yaml",
+        "scope": {"workers": 2, "dependencies": "on"},
+        "faults": faults,
+        "actions": actions,
+        "properties": of,
+    }
     (folder / "app.yaml").write_text(manifests, encoding="utf-8")
     (folder / "check.yaml").write_text(json.dumps(check), encoding="utf-8")
     options = ["--stop-at-first", "--try-fixes=off", "--cores=1", f"--out={folder / 'out'}"]
     assert main(["check", str(folder / "check.yaml"), *options]) == 1
-    return read_trace(next(folder.glob("out/*-web.json")))
+    return read_trace(max(folder.glob("out/*.json")))
 
 
 def test_the_largest_picture_fits_a_screen() -> None:
@@ -52,9 +60,9 @@ def test_the_largest_picture_fits_a_screen() -> None:
 def test_names_stay_text() -> None:
     """Markup and terminal codes in names reach no output as such."""
     outage = largest_outage('<script>"\x1b')
-    tags = {each.tag.rpartition("}")[2] for each in ET.fromstring(outage_svg(outage)).iter()}
+    tags = {each.tag.rpartition("}")[2] for each in ET.fromstring(svg_text(layout_of(outage))).iter()}
     assert tags == {"svg", "title", "rect", "text", "path"}
-    assert "<script" not in outage_graph(outage).source
+    assert "<script" not in layout_dot(layout_of(outage)).source
     assert "\x1b" not in "".join(outage_lines(outage, 100))
 
 
@@ -104,3 +112,49 @@ def test_another_long_counterexample_shows_only_its_objects(tmp_path: Path) -> N
     assert shown.faults == 1
     assert changed
     assert all("Pod/web-" in name or name == "Deployment/web" for name in changed)
+
+
+def test_no_lane_says_up_without_enough_pods() -> None:
+    """A Service whose last pod is terminating is not called "up"."""
+    moment = Moment(text="", seconds=0, pods=(PodCell(status=PodStatus.TERMINATING),), ready=0, is_down=False)
+    outage = attrs.evolve(largest_outage("web"), pods=("web-a",), moments=(moment,))
+    texts = {each.text for each in layout_of(outage).shapes if isinstance(each, Label)}
+    assert texts & {"0 (needs 1)", "still answers", "up"} == {"0 (needs 1)", "still answers"}
+
+
+def causes(trace: Trace) -> dict[str, str]:
+    """Return what the last column says about each pod."""
+    assert from_json(to_json(trace)).dead_end == trace.dead_end
+    assert ">for ever<" in svg_text(trace_layout(trace))
+    return {name: pod.cause for name, pod in zip(trace.dead_end.pods, trace.dead_end.moments[-1].pods, strict=True)}
+
+
+@pytest.mark.slow
+def test_a_stuck_rollout_says_why_the_old_pods_stay(tmp_path: Path) -> None:
+    """The new pod waits for a node, and the old ones for the new one."""
+    trace = counterexample(
+        tmp_path, app(replicas=2, pod=apart()), "", {"rollout": "deployment/web"}, of="replicas-converge"
+    )
+    first, second, new = causes(trace).values()
+    assert first == "the old version stays: maxUnavailable: 25% lets 0 of 2 go before a new pod is ready"
+    assert second == "the same as for web-a"
+    assert "anti-affinity" in new
+
+
+@pytest.mark.slow
+def test_a_stuck_drain_names_its_budget(tmp_path: Path) -> None:
+    """The pod that cannot be evicted has the budget beside it."""
+    manifests = as_text(app(replicas=1), budget(minAvailable=1))
+    trace = counterexample(tmp_path, manifests, "", {"drain": "kind-worker"}, of="drain-terminates")
+    assert "PodDisruptionBudget/web forbids" in causes(trace)["web-a"]
+
+
+@pytest.mark.slow
+def test_a_loop_of_two_probes_shows_both_pods(tmp_path: Path) -> None:
+    """The pod of a dependency has a lane, and each pod says which Service it needs."""
+    web = app("web", probe("readiness", "curl", "http://api"), replicas=1)
+    api = app("api", {"readinessProbe": None, **probe("startup", "curl", "http://web")}, replicas=1)
+    trace = counterexample(tmp_path, as_text(web, api), "crash-container", of="replicas-converge")
+    assert "Service/api" in causes(trace)["web-a"]
+    assert "Service/web" in causes(trace)["api-a"]
+    assert any(each.is_in_loop for each in trace.dead_end.moments)

@@ -13,7 +13,8 @@ from clusterproof import Claims, Component, SpecError, System, always, choose, c
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
 from clusterproof.checker.explore import explore_system
-from clusterproof.checker.render.sequence import diagram_of, drawing
+from clusterproof.checker.render.drawing.shapes import Label
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.networks import Fifo, Network
@@ -90,12 +91,13 @@ def test_a_deadlock_says_where_each_process_waits(tmp_path: Path) -> None:
 
 def test_each_process_has_a_lane(tmp_path: Path) -> None:
     """A step stands in its lane, with the changes of the shared fields and of its own variables."""
-    diagram = diagram_of(check_system(two_of(tmp_path, RACE).system).traces[0])
-    first, second, third = (text.at[0] for text in drawing(diagram).texts if ".py:" in text.text)
+    layout = trace_layout(check_system(two_of(tmp_path, RACE).system).traces[0])
+    labels = [each for each in layout.shapes if isinstance(each, Label)]
+    left = {each.text: each.x for each in labels}
+    first, second = (each.x for each in labels if each.text.endswith("now seen = 0"))
 
-    assert diagram.lanes == ("p[0]", "p[1]")
-    assert first == third < second
-    assert [row.changes for row in diagram.rows[2:]] == [("seen - -> 0",), ("x 0 -> 1", "log 0 -> 7")]
+    assert left["p[0]"] < first < left["p[1]"] < second < left["x"]
+    assert left["7"] == left["log"]
 
 
 @state

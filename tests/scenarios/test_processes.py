@@ -37,7 +37,7 @@ def test_a_counterexample_names_labels_and_lines(capsys: pytest.CaptureFixture[s
     assert main(["check", *BROKEN, "--out", "found", "--html", "page.html", "-v"]) == 1
     assert STEP in capsys.readouterr().out
     assert f"debit at tellers.py:{DEBIT}" in Path("page.html").read_text(encoding="utf-8")
-    assert f"debit at tellers.py:{DEBIT}" in Path(TRACE).with_suffix(".dot").read_text(encoding="utf-8")
+    assert f"tellers.py:{DEBIT}" in Path(TRACE).with_suffix(".dot").read_text(encoding="utf-8")
 
     main(["replay", TRACE, "--target", TARGET])
     assert STEP in capsys.readouterr().out

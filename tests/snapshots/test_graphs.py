@@ -10,13 +10,14 @@ from pathlib import Path
 from xml.etree import ElementTree as ET
 
 import pytest
-from attrs import evolve
 
 from clusterproof.checker.render import picture
-from clusterproof.checker.render.dot import MAX_NODES, GraphTooLarge, state_space_graph, trace_graph
+from clusterproof.checker.render.drawing.dot import layout_dot
+from clusterproof.checker.render.drawing.svg import svg_text
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.picture import write_graph
-
-SIBLINGS = {0: ["fault.reboot-node(n2)"], 1: [f"gc.delete({n})" for n in range(9)]}
+from clusterproof.checker.render.state_graph import state_graph_dot
+from clusterproof.checker.results.state_graph import Edge, Node, StateGraph
 
 
 def drawn_text(svg: Path) -> str:
@@ -37,14 +38,14 @@ def renderer(request, monkeypatch) -> Path:
 
 
 @pytest.mark.parametrize("name", ["safety", "lasso", "stuttering", "hostile"])
-def test_graph_reads_as_intended(examples, snapshot, name):
-    """The graph of an example trace is as in its golden file."""
-    snapshot(f"{name}.dot", trace_graph(examples[name], SIBLINGS if name == "safety" else {}).source)
+def test_picture_reads_as_intended(examples, snapshot, name):
+    """The picture of an example trace is as in its golden file."""
+    snapshot(f"{name}.svg", svg_text(trace_layout(examples[name])))
 
 
 def test_colours_have_six_digits(example):
     """Every colour has six digits, because some versions of dot draw shorter ones black."""
-    source = trace_graph(example[1], SIBLINGS).source
+    source = layout_dot(trace_layout(example[1])).source
 
     assert set(re.findall(r"#[0-9a-fA-F]+(?=\")", source)) == set(re.findall(r"\"(#[0-9a-f]{6})\"", source))
     assert re.search(r"(color|BGCOLOR|COLOR)=\"?[a-z]", source) is None
@@ -53,49 +54,33 @@ def test_colours_have_six_digits(example):
 def test_graph_never_holds_an_address(example):
     """No attribute of the graph is a link or a path from a specification."""
     assert (
-        re.search(r"\b(URL|href|target|src|image|tooltip)\s*=", trace_graph(example[1]).source, re.IGNORECASE) is None
+        re.search(
+            r"\b(URL|href|target|src|image|tooltip)\s*=", layout_dot(trace_layout(example[1])).source, re.IGNORECASE
+        )
+        is None
     )
 
 
-def test_siblings_are_few_and_told(examples):
-    """If many steps were not taken, a few are drawn and the others are counted."""
-    source = trace_graph(examples["safety"], SIBLINGS).source
+def test_state_graph_reads_as_intended(snapshot):
+    """The trace is red, a way out is green, faults are dashed, and several steps between two states share an arrow."""
+    nodes = (
+        Node(marks=("start",), values=("x = 0",), is_in_trace=True),
+        Node(new_values=("x = 1",), is_way_out=True, cut_steps=2),
+        Node(new_values=("x = 2",), values=("y <> 3",), is_in_trace=True, is_bad=True),
+    )
+    edges = (
+        Edge(source=0, target=1, text="a.inc()"),
+        Edge(source=0, target=1, text="b.inc()"),
+        Edge(source=0, target=2, text="FAULT crash(a)", is_fault=True, is_taken=True),
+    )
 
-    assert source.count("gc.delete(") == 2
-    assert "and 7 more" in source
-
-
-def test_large_graphs_are_refused(examples):
-    """A graph that is too large to read is refused with its size and the limit."""
-    long = evolve(examples["lasso"], steps=examples["lasso"].steps * MAX_NODES)
-    with pytest.raises(GraphTooLarge, match="2002 nodes is unreadable, the limit is 500"):
-        trace_graph(long)
-    with pytest.raises(GraphTooLarge, match="501 nodes"):
-        state_space_graph([["x"]] * (MAX_NODES + 1), [])
-
-
-def test_largest_graph_is_drawn():
-    """A graph with exactly the largest allowed size is drawn."""
-    assert state_space_graph([["x"]] * MAX_NODES, []).source.count("TABLE COLOR") == MAX_NODES
-
-
-def test_state_space_reads_as_intended(snapshot):
-    """Initial and bad states are marked, faults are red, and several steps between two states share an arrow."""
-    nodes = [["x = 0"], ["x = 1"], ["down"], ["x = 2", "y <> 3"]]
-    edges = [
-        (0, 1, "a.inc()", False),
-        (0, 1, "b.inc()", False),
-        (0, 2, "FAULT crash(a)", True),
-        (1, 3, "a.inc()", False),
-    ]
-
-    snapshot("state-space.dot", state_space_graph(nodes, edges, initial={0}, bad={3}, title="counter").source)
+    snapshot("state-space.dot", state_graph_dot(StateGraph(nodes=nodes, edges=edges), ["counter"]).source)
 
 
 @pytest.mark.slow
 def test_pictures_show_names_as_they_are(examples, renderer, tmp_path):
     """A picture shows names with special characters letter by letter."""
-    drawn = write_graph(trace_graph(examples["hostile"]), tmp_path, "hostile")
+    drawn = write_graph(layout_dot(trace_layout(examples["hostile"])), tmp_path, "hostile")
 
     assert drawn.message == ""
     assert [path.suffix for path in drawn.paths] == [".dot", ".svg", ".png"]
@@ -108,7 +93,8 @@ def test_pictures_show_names_as_they_are(examples, renderer, tmp_path):
 def test_backslashes_are_drawn_everywhere(renderer, tmp_path):
     """Backslashes in nodes, edges and titles are drawn as they are, and never read as escapes of Graphviz."""
     names = [rf"\{letter}" for letter in "NGETHLlnrx\\"]
-    graph = state_space_graph([[name] for name in names], [(0, 1, name, False) for name in names[:7]], title=r"\G")
+    edges = tuple(Edge(source=0, target=1, text=name) for name in names[:7])
+    graph = state_graph_dot(StateGraph(nodes=tuple(Node(values=(name,)) for name in names), edges=edges), [r"\G"])
     write_graph(graph, tmp_path, "backslashes")
 
     text = drawn_text(tmp_path / "backslashes.svg")
@@ -119,7 +105,7 @@ def test_without_a_renderer_the_dot_is_left(examples, monkeypatch, tmp_path):
     """Without a program that can draw, the DOT file is written, and the message says what to install."""
     monkeypatch.setattr(picture, "renderers", list)
 
-    drawn = write_graph(trace_graph(examples["safety"]), tmp_path / "new", "../a b")
+    drawn = write_graph(layout_dot(trace_layout(examples["safety"])), tmp_path / "new", "../a b")
 
     assert drawn.paths == [tmp_path / "new" / "a-b.dot"]
     assert drawn.message == (
@@ -136,7 +122,7 @@ def test_a_broken_renderer_is_told(examples, monkeypatch, tmp_path):
     broken.chmod(broken.stat().st_mode | stat.S_IXUSR)
     monkeypatch.setattr(picture, "renderers", lambda: [broken])
 
-    drawn = write_graph(trace_graph(examples["safety"]), tmp_path / "out", "t")
+    drawn = write_graph(layout_dot(trace_layout(examples["safety"])), tmp_path / "out", "t")
 
     assert [path.name for path in (tmp_path / "out").iterdir()] == ["t.dot"]
     assert drawn.message == "could not draw t.dot as svg: dot: no plugin; png: dot: no plugin"

@@ -73,6 +73,9 @@ FIELDS[Trace] = {
     "final": texts,
     "focus": texts,
     "outage": st.none(),  # test_outage_pictures.py reads one back
+    "dead_end": st.none(),
+    "fields": st.just(()),  # test_step_pictures.py reads some back
+    "false_in": st.sampled_from([(), (0,)]),
     "events": texts,
     "outnumbered_pods": st.just(0),
     "steps": tuples_of(TraceStep),

@@ -17,16 +17,19 @@ from clusterproof import Claims, Component, Map, System, always, claim, require,
 from clusterproof.checker.check import check_system
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.render.dot import state_space_graph, trace_graph
+from clusterproof.checker.render.drawing.dot import layout_dot
 from clusterproof.checker.render.itf import from_json, to_json
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.mermaid import sequence_diagram, step_table, trace_markdown
 from clusterproof.checker.render.picture import renderers
+from clusterproof.checker.render.state_graph import state_graph_dot
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.details import details
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.first_screen import first_screen
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.results.state_graph import Edge, Node, StateGraph
 from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness
 
 pytestmark = pytest.mark.slow
@@ -37,7 +40,7 @@ PIECES = (
     "\x00", "\x7f", "end", ";", "%%", "->>", "`", "```", "#quot;", "|", "javascript:", "http://evil.example", "@you",
     "$$", "~~", "日本", "\ud800", "a" * 300,
 )  # fmt: skip
-SHAPES = ("svg", "g", "title", "polygon", "path", "text", "polyline", "ellipse")
+SHAPES = ("svg", "g", "title", "polygon", "rect", "path", "text", "polyline", "ellipse")
 names = st.lists(st.sampled_from(PIECES) | st.characters(), min_size=1, max_size=4).map("".join)
 
 
@@ -101,13 +104,15 @@ def test_markdown_holds_no_markup(trace: Trace) -> None:
 def test_dot_holds_no_syntax(trace: Trace, name: str) -> None:
     """A name in a graph cannot add a tag or an attribute."""
     for graph in (
-        trace_graph(trace, {0: [name]}),
-        state_space_graph([[name], [name]], [(0, 1, name, True)], title=name),
+        layout_dot(trace_layout(trace)),
+        state_graph_dot(
+            StateGraph(nodes=(Node(values=(name,)),), edges=(Edge(source=0, target=0, text=name),)), [name]
+        ),
     ):
         source = str(graph.source)
         assert_printable(source)
         labels = re.findall(r"label=<(.*)>(?: [a-z]+=\S.*)?\]$", source, re.MULTILINE)
-        assert len(labels) == source.count("label=")
+        assert len(labels) == source.count("label=") - source.count('label=""')
         tags = {element.tag for label in labels for element in ET.fromstring(f"<x>{label}</x>").iter()}
         assert tags <= {"x", "TABLE", "TR", "TD", "B", "I", "FONT", "BR", "HR"}
 

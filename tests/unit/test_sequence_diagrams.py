@@ -10,11 +10,12 @@ import attrs
 import pytest
 
 from clusterproof import Component, System, state
-from clusterproof.checker.render.dot import trace_graph
+from clusterproof.checker.render.drawing.dot import layout_dot
+from clusterproof.checker.render.drawing.shapes import BLUE, SILVER, Label, Line
 from clusterproof.checker.render.itf import TraceFileError, from_json, to_json
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.render.mermaid import sequence_diagram
 from clusterproof.checker.render.picture import renderers
-from clusterproof.checker.render.sequence import diagram_of, drawing
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.replay.building import build_run
 from clusterproof.checker.search.shared.breadth_first import Path as Steps
@@ -119,14 +120,22 @@ def test_mermaid_has_an_arrow_for_each_message() -> None:
 
 def test_arrows_lead_from_the_sending_row_to_the_receiving_one() -> None:
     """An arrow begins on the sender's lane in the row of its step, and ends beside the receiver's in a later row."""
-    drawn = drawing(diagram_of(run("fifo", "one two take take")))
-    ann, bob = (line.points[0][0] for line in drawn.lines if line.kind == "lane")
+    drawn = trace_layout(run("fifo", "one two take take"))
+    lines = [each for each in drawn.shapes if isinstance(each, Line)]
+    ann, bob = (line.start[0] for line in lines if line.ink == SILVER)
 
     def place(x: float, y: float) -> tuple[bool, int]:
-        return abs(x - ann) < abs(x - bob), sum(top <= y for top in drawn.tops) - 1
+        return abs(x - ann) < abs(x - bob), sum(top <= y for top, _ in drawn.rows) - 1
 
-    arrows = [[place(*point) for point in line.points] for line in drawn.lines if line.kind == "arrow"]
+    arrows = [[place(*line.start), place(*line.end)] for line in lines if line.ink == BLUE]
     assert arrows == [[(True, 1), (False, 3)], [(True, 2), (False, 4)]]
+
+
+def test_undelivered_messages_are_in_the_picture() -> None:
+    """A lost message has its arrow, and one in flight is named with its ends."""
+    texts = {each.text for each in trace_layout(run("bag", "one lose two")).shapes if isinstance(each, Label)}
+
+    assert {"Note(n=1) (lost)", "Note(n=2) from ann to bob (step 3)"} <= texts
 
 
 def test_trace_files_keep_the_messages() -> None:
@@ -145,7 +154,7 @@ def test_names_stay_text() -> None:
     """Markup in the names of processes and in messages is drawn as text, by Graphviz and by Mermaid."""
     trace, odd = run("bag", "one take"), '<b>"x";\\N\nend'
     trace = attrs.evolve(trace, messages=tuple(attrs.evolve(m, text=odd, to=odd) for m in trace.messages))
-    source = trace_graph(trace).source
+    source = layout_dot(trace_layout(trace)).source
 
     svg = subprocess.run([renderers()[0], "-Tsvg"], input=source, capture_output=True, text=True, check=True).stdout
 

@@ -32,10 +32,9 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.render.dot import trace_graph
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import change_cells
-from clusterproof.checker.render.picture import write_graph
+from clusterproof.checker.render.picture import write_picture
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.data_classes import define
@@ -259,7 +258,7 @@ def _write(story: StoryRun, deployed: int, lines: Sequence[str], diagram: str, d
     text = "\n".join(lines)
     write_atomically(markdown, f"```text\n{text}\n```\n\n```mermaid\n{diagram}```\n")
     yield f"\nwrote {markdown}"
-    pictures = write_graph(trace_graph(story_trace(story, deployed)), directory, "story")
+    pictures = write_picture(story_trace(story, deployed), directory, "story")
     for path in pictures.paths:
         yield f"wrote {path}"
     if pictures.message:

@@ -3,22 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Literal
+from contextlib import suppress
+from typing import Literal, get_args
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.cli.explorer.visits import Visit, path_of
 from clusterproof.checker.search.replay.replay import ReplayError
-from clusterproof.checker.search.replay.violation import require_violation
+from clusterproof.checker.search.replay.violation import require_violation, starved_by
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.memo import Memo
-from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
+from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, is_pending
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.runtime.instances import PropertyInstance, Step, text_of
 
-State = Literal["error", "broken", "reached", "not yet", "holds"]
-ORDER: tuple[State, ...] = ("error", "broken", "reached", "not yet", "holds")
+State = Literal["error", "broken", "breaks later", "reached", "not yet", "true now", "holds"]
+ORDER: tuple[State, ...] = get_args(State)
 
 ClaimResults = tuple[tuple[bool, str, tuple[str, ...]], ...]
 """Claims: whether each holds, what it says, and the objects to blame."""
@@ -48,9 +49,19 @@ class StatusMonitor:
     properties: Sequence[PropertyInstance]
     _known: dict[tuple[int, str, Step | None], ClaimResults] = field(init=False, factory=dict)
 
-    def of(self, visits: Sequence[Visit]) -> list[PropertyStatus]:
-        """The properties that say something about the execution, the broken ones first."""
-        found = [self._status(number, visits) for number in range(len(self.properties))]
+    def of(self, visits: Sequence[Visit], later: Sequence[Visit] = ()) -> list[PropertyStatus]:
+        """The properties that say something about the execution, the broken ones first.
+
+        later: the rest of the execution, if the user has gone back.
+        """
+        found = []
+        for number, instance in enumerate(self.properties):
+            status = self._status(number, visits)
+            if later and (status is None or status.state not in ("error", "broken")):
+                final = self._status(number, [*visits, *later])
+                if final is not None and final.state == "broken":
+                    status = PropertyStatus(instance=instance, state="breaks later", says=final.says, at=final.at)
+            found.append(status)
         return sorted(filter(None, found), key=lambda one: ORDER.index(one.state))
 
     def _status(self, number: int, visits: Sequence[Visit]) -> PropertyStatus | None:
@@ -91,26 +102,33 @@ class StatusMonitor:
         return self._known[key]
 
     def _liveness(self, instance: PropertyInstance, visits: Sequence[Visit]) -> PropertyStatus | None:
-        """Evaluate liveness or deadlock. The property is broken if it is false and nothing more has to happen."""
-        judgement = self.memo.judge(instance, visits[-1].row)
-        false = next((made for made, _ in judgement.claims if not made.holds), None)
-        if judgement.response is None and not judgement.claims:
-            return None
-        says = false.says if false else next((made.says for made, _ in judgement.claims), instance.prop.doc)
+        """Evaluate liveness or deadlock. It is broken if stopping here, or repeating a loop, is a violation."""
+        found = self._endless(instance, visits)
+        endless = visits[-1:] if found is None or found.loop_from is None else visits[found.loop_from :]
+        judgements = [self.memo.judge(instance, each.row) for each in endless]
+        claims = [made for each in judgements for made, _ in each.claims]
+        false = next((made for made in claims if not made.holds), None)
+        says = false.says if false else next((made.says for made in claims), instance.prop.doc)
         blamed = tuple(map(text_of, false.about)) if false else ()
-        found = Counterexample(
-            instance=instance, says=says, path=path_of(visits), stutters=instance.prop is not NO_DEADLOCK
-        )
-        try:
-            require_violation(self.memo.compiled, found)
-        except ReplayError:
-            response = judgement.response
-            kept = false is None if response is None else response.then or not response.given
-            return (
-                PropertyStatus(instance=instance, state="holds")
-                if kept
-                else PropertyStatus(instance=instance, state="not yet", says=says, blamed=blamed)
+        if found is not None:
+            found = evolve(found, says=says)
+            return PropertyStatus(
+                instance=instance, state="broken", says=says, blamed=blamed, at=len(visits) - 1, found=found
             )
-        return PropertyStatus(
-            instance=instance, state="broken", says=says, blamed=blamed, at=len(visits) - 1, found=found
-        )
+        response = judgements[-1].response
+        if response is None and not claims:
+            return None
+        if false or (response is not None and is_pending(self.memo.judge(instance, each.row) for each in visits)):
+            return PropertyStatus(instance=instance, state="not yet", says=says, blamed=blamed)
+        return PropertyStatus(instance=instance, state="holds" if instance.prop is NO_DEADLOCK else "true now")
+
+    def _endless(self, instance: PropertyInstance, visits: Sequence[Visit]) -> Counterexample | None:
+        """The execution as a counterexample that ends here, or that returns to an earlier visit of this state."""
+        compiled, path = self.memo.compiled, path_of(visits)
+        for loop_from in (None, *(at for at, row in enumerate(path.rows[:-1]) if row == path.rows[-1])):
+            stutters = loop_from is None and instance.prop is not NO_DEADLOCK
+            found = Counterexample(instance=instance, says="", path=path, loop_from=loop_from, stutters=stutters)
+            with suppress(ReplayError):
+                require_violation(compiled, found)
+                return found if loop_from is None else evolve(found, starved=starved_by(compiled, found))
+        return None

@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any, Literal
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.cli.explorer.property_status import PropertyStatus, StatusMonitor
 from clusterproof.checker.cli.explorer.visits import Choices, Visit, Visits, path_of
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import file_stem, numbered
-from clusterproof.checker.render.html.page import story_frames
+from clusterproof.checker.render.html.page import picture_json, story_frames
 from clusterproof.checker.render.itf import write_trace
+from clusterproof.checker.render.layouts import trace_layout
 from clusterproof.checker.reports.shared_traces import as_file, trace_with_request
+from clusterproof.checker.reports.trace_story import is_cluster
 from clusterproof.checker.reports.words import file_command
-from clusterproof.checker.search.replay.building import build_run, build_trace, trace_step
+from clusterproof.checker.search.replay.building import build_run, build_trace, shown_steps, trace_step
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
@@ -38,6 +41,8 @@ class Session:
     """The folder for saved traces."""
     visits: Visits = field(init=False)
     monitor: StatusMonitor = field(init=False)
+    _drawn: tuple[Choices, dict[str, Any] | None] = field(init=False, default=((), None))
+    """The last picture, which stays the same while the user moves between its steps."""
 
     def __attrs_post_init__(self) -> None:
         system = self.subject.system
@@ -55,7 +60,10 @@ class Session:
         Raises NoSuchStep.
         """
         frames = self.visits.frames(choices)
-        so_far = self.visits.along(choices)[: at + 1]
+        visits = self.visits.along(choices)
+        so_far = visits[: at + 1]
+        if self._drawn[0] != choices:
+            self._drawn = choices, self._picture(visits)
         steps = so_far[-1].steps
         return {
             "choices": choices,
@@ -64,8 +72,24 @@ class Session:
             "frames": [*story_frames(tuple(frames))],
             "steps": [self._offered(number, step) for number, step in enumerate(steps.steps)],
             "exhausted": steps.exhausted,
-            "properties": [_status_json(one) for one in self.monitor.of(so_far)],
+            "properties": [_status_json(one) for one in self.monitor.of(so_far, visits[at + 1 :])],
+            "picture": self._drawn[1],
         }
+
+    def _picture(self, visits: Sequence[Visit]) -> dict[str, Any] | None:
+        """The picture of the execution, with the property that its last step breaks. A cluster has one only then."""
+        compiled, path = self.visits.compiled, path_of(visits)
+        broken = (each for each in self.monitor.of(visits) if each.state == "broken" and each.at == len(path.steps))
+        found = next((each.found for each in broken), None)
+        if found is None and is_cluster(compiled.system):
+            return None
+        trace = build_trace(compiled, found) if found else build_run(compiled, path, is_replayed=False)
+        layout = trace_layout(trace)
+        shown = shown_steps(compiled, path.steps, found.loop_from if found else None)
+        if len(layout.rows) == len(shown) + 1:  # the page has frames for the steps of the clock, too
+            rows = [layout.rows[bisect_left([0, *shown], number)] for number in range(len(visits))]
+            layout = evolve(layout, rows=rows)
+        return picture_json(layout)
 
     def _offered(self, number: int, step: Step) -> dict[str, Any]:
         """A possible step, as the page groups and shows it."""

@@ -7,9 +7,8 @@ from typing import Any, Literal
 
 from attrs import Factory
 
+from clusterproof.checker.render.drawing.shapes import Layout
 from clusterproof.checker.render.maps.service_map import ServiceMap
-from clusterproof.checker.render.outages.svg import Element
-from clusterproof.checker.render.sequence import Drawing
 from clusterproof.data_classes import frozen
 
 Grade = Literal["", "good", "waiting", "bad", "accepted"]
@@ -56,10 +55,8 @@ class Story:
     """The command that replays the story."""
     shown: int = -1
     """The index of the frame that best shows the finding."""
-    diagram: Drawing | None = None
-    """The sequence diagram if there are messages or processes."""
-    outage: Element | None = None
-    """The picture of the steps that cause an outage."""
+    picture: Layout | None = None
+    """The picture of its trace."""
 
 
 @frozen(kw_only=True)

@@ -2,7 +2,7 @@
 
 const data = JSON.parse(document.getElementById("data").textContent);
 const KINDS = { next: "What happens next", time: "Time", fault: "What if this fails now?", user: "What the user can do" };
-const STATES = { error: "bad", broken: "bad", reached: "good", "not yet": "waiting", holds: "good" };
+const STATES = { error: "bad", broken: "bad", reached: "good", "breaks later": "waiting", "not yet": "waiting", "true now": "", holds: "good" };
 const main = element("main", { class: "explorer", "aria-busy": true }), status = element("p", { class: "status", role: "status" });
 let view = null, answered = null, asked = 0;
 
@@ -110,7 +110,7 @@ function propertyList() {
 
 function propertyEntry(same) {
   const [one] = same, names = same.map((each) => each.object).filter(Boolean);
-  const text = one.state === "holds" ? one.doc
+  const text = !one.says ? one.doc
     : `${SAYS[one.state] || ""}${one.says}${same.length === 1 && one.blamed.length ? ` (${one.blamed.join(", ")})` : ""}`;
   return element("li", { class: STATES[one.state] },
     element("span", { class: "really" }, one.state), " ", element("strong", null, one.name), " ",
@@ -127,7 +127,7 @@ function show(found) {
   if (!found) return;
   view = found;
   const of = (kind) => view.steps.filter((step) => step.kind === kind);
-  const story = { frames: view.frames, facts: [], ending: "", replay: "", note: "" };
+  const story = { frames: view.frames, picture: view.picture, facts: [], ending: "", replay: "", note: "" };
   const { view: told, settle, focus } = storyView(story, view.at, (step) => { if (step !== view.at) go(view.choices, step); }, faultsOf);
   const groups = ["next", "fault", "user"].filter((kind) => of(kind).length).map((kind) => stepGroup(kind, of(kind)));
   const moment = told.querySelector(".moment"), scrolled = main.querySelector(".moment")?.scrollTop || 0;

@@ -13,6 +13,8 @@ from typing import Any
 import attrs
 from attrs import field
 
+from clusterproof.checker.render.drawing.shapes import Layout
+from clusterproof.checker.render.drawing.svg import svg_element
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
 from clusterproof.checker.render.maps.service_map import ServiceMap
@@ -140,7 +142,7 @@ class _Stories:
         """The number of a story, or LEFT_OUT if it does not fit."""
         if id(story) not in self._numbers:
             written = {**_fields(story), "frames": [*story_frames(story.frames)]}
-            written["diagram"] = story.diagram and attrs.asdict(story.diagram)
+            written["picture"] = story.picture and picture_json(story.picture)
             length = len(script_json(written))
             has_room = length <= self._room
             self._numbers[id(story)] = len(self._written) if has_room else LEFT_OUT
@@ -148,6 +150,11 @@ class _Stories:
                 self._room -= length
                 self._written.append(written)
         return self._numbers[id(story)]
+
+
+def picture_json(layout: Layout) -> dict[str, Any]:
+    """A picture as the page draws it."""
+    return {"svg": svg_element(layout), "headings": layout.headings, "rows": layout.rows}
 
 
 def story_frames(frames: tuple[Frame, ...]) -> Iterator[dict[str, Any]]:

@@ -72,24 +72,19 @@ function findingCard(card) {
   const label = (number) => (stories.length > 1 ? data.stories[number].about : "Show it step by step");
   return element("article", { class: `card ${card.grade}` },
     element("h3", null, card.title),
-    story && story.outage && element("div", { class: "outage", tabindex: 0 }, drawOutage(story.outage)),
+    story && story.picture && drawWhole(story.picture),
     element("div", { class: "sides" },
       element("div", null, factList(card.facts), codeOf(card),
         element("div", { class: "buttons" }, stories.length > 1 && "Show it step by step for ", stories.map((number) => storyButton(number, label(number)))),
         stories.length < card.stories.length ? element("p", { class: "note" }, "Some stories were left out to keep this file small.") : null),
-      story && !story.outage && preview(story, stories[0])));
-}
-
-/** The picture of an outage comes as nested elements of SVG. */
-function drawOutage([tag, attributes, children]) {
-  return shape(tag, attributes, children.map((child) => (Array.isArray(child) ? drawOutage(child) : child)));
+      story && !story.picture && preview(story, stories[0])));
 }
 
 function preview(story, number) {
   const states = statesOf(story.frames), at = Math.min(story.shown, states.length - 1);
   return element("figure", { onclick: () => openStory(number, null, at) },
     element("figcaption", null, stepTitle(story.frames[at])),
-    story.diagram ? drawDiagram(story.diagram, at, () => {}) : drawState(states[at], at ? states[at - 1] : null, worthShowing(states)));
+    drawState(states[at], at ? states[at - 1] : null, worthShowing(states)));
 }
 
 function missingParts([first, ...rest]) {

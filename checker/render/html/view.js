@@ -182,21 +182,22 @@ function worthShowing(states) {
   return new Set([...keys].filter((key) => key.startsWith("Services/") || states.some((state) => !same(state[key], states[0][key]) || (state[key] && state[key].pods))));
 }
 
-// ---------------------------------------------------------------- messages
+// ---------------------------------------------------------------- the picture of a trace
 
-/** A sequence diagram, with the row of one step marked. onpick receives the row that is clicked. */
-function drawDiagram({ width, height, tops, texts, lines }, now, onpick) {
-  const rows = tops.slice(1).map((bottom, number) => shape("rect",
-    { class: number === now && "current", y: tops[number], width, height: bottom - tops[number], onclick: () => onpick(number) }));
-  const head = ([[x0, y0], [x, y]], style) => shape("path",
-    { class: `head ${style}`, d: "M0 0l-9 -4v8z", transform: `translate(${x} ${y}) rotate(${Math.atan2(y - y0, x - x0) * 180 / Math.PI})` });
-  return element("div", { class: "diagram" },
-    shape("svg", { viewBox: `0 0 ${width} ${height}`, width: width * 1.15, role: "img", "aria-label": "Sequence diagram of the steps" },
-      rows,
-      lines.map(({ points, kind, style, dashed }) => [
-        shape("polyline", { class: `${kind} ${style}${dashed ? " dashed" : ""}`, points: points.join(" ") }),
-        kind === "arrow" && head(points.slice(-2), style)]),
-      texts.map(({ text, at: [x, y], anchor, style }) => shape("text", { class: style, x, y, "text-anchor": anchor }, text))));
+/** A picture comes as nested elements of SVG. */
+function drawSvg([tag, attributes, children]) {
+  return shape(tag, attributes, children.map((child) => (Array.isArray(child) ? drawSvg(child) : child)));
+}
+
+const drawWhole = (picture) => element("div", { class: "lanes", tabindex: 0 }, drawSvg(picture.svg));
+
+/** The rows of a picture below headings that stay in view, with one step marked. onpick receives the step that is clicked. */
+function drawDiagram({ svg: [tag, whole, children], headings, rows }, now, onpick) {
+  const part = (top, bottom, more) => drawSvg([tag, { ...whole, viewBox: `0 ${top} ${whole.width} ${bottom - top}`, height: bottom - top, ...more }, children]);
+  const body = part(headings[1], whole.height);
+  body.append(...rows.map(([top, bottom], number) => shape("rect",
+    { class: number === now ? "row current" : "row", x: 1, y: top + 1, width: whole.width - 2, height: bottom - top - 2, onclick: () => onpick(number) })));
+  return element("div", { class: "lanes diagram", tabindex: 0 }, part(...headings, { class: "headings", "aria-hidden": "true" }), body);
 }
 
 // ---------------------------------------------------------------- stories
@@ -254,7 +255,8 @@ function storyView(story, first, onshow, menu) {
     if (worth) state.append(element("label", { class: "all" },
       element("input", { type: "checkbox", checked: whole, onchange: (event) => { whole = event.target.checked; show(now); } }),
       " Also show what never changes"));
-    if (story.diagram) state.prepend(drawDiagram(story.diagram, now, show));
+    if (story.picture && isPicture(states[now])) state.append(drawWhole(story.picture));
+    else if (story.picture) state.prepend(story.picture.rows.length === frames.length ? drawDiagram(story.picture, now, show) : drawWhole(story.picture));
     revealRow(scrollLeft, scrollTop);
     if (frame.changes.length && isPicture(states[now])) state.append(changeTable(frame.changes));
     onshow(now);
@@ -265,7 +267,7 @@ function storyView(story, first, onshow, menu) {
     const diagram = state.querySelector(".diagram");
     if (!diagram) return;
     diagram.scrollTop = top;
-    reveal(diagram, diagram.querySelector(".current"));
+    reveal(diagram, diagram.querySelector(".current"), diagram.firstChild.getBoundingClientRect().height);
     diagram.scrollLeft = left;
   }
 
@@ -291,10 +293,10 @@ function storyView(story, first, onshow, menu) {
   return { view, settle, focus: () => slider.focus({ preventScroll: true }) };
 }
 
-/** Scrolls a list, and nothing around it, until one of its items is visible. */
-function reveal(list, item) {
+/** Scrolls a list, and nothing around it, until one of its items is visible. covered: the height of its headings. */
+function reveal(list, item, covered = 0) {
   const [outer, inner] = [list.getBoundingClientRect(), item.getBoundingClientRect()];
-  if (inner.top < outer.top) list.scrollTop -= outer.top - inner.top;
+  if (inner.top < outer.top + covered) list.scrollTop -= outer.top + covered - inner.top;
   if (inner.bottom > outer.bottom) list.scrollTop += inner.bottom - outer.bottom;
   if (inner.left < outer.left || inner.right > outer.right) list.scrollLeft += inner.left - outer.left - 8;
 }

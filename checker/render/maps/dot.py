@@ -7,17 +7,30 @@ from math import ceil, sqrt
 
 import graphviz  # type: ignore[import-untyped]
 
-from clusterproof.checker.render import dot
+from clusterproof.checker.render.drawing.dot import FONT, markup, markup_lines
+from clusterproof.checker.render.drawing.shapes import (
+    AMBER,
+    GREEN,
+    GREY,
+    INK,
+    PALE,
+    PALE_GREEN,
+    PALE_RED,
+    RED,
+    WHITE,
+    YELLOW,
+)
 from clusterproof.checker.render.maps.service_map import Box, Level, ServiceMap
 
+TITLE_WIDTH, BOX_WIDTH = 600, 310
 COLOURS: Mapping[Level, tuple[str, str]] = {
-    "ok": (dot.GREEN, dot.PALE_GREEN),
-    "some": (dot.AMBER, dot.WHITE),
-    "maybe": (dot.AMBER, dot.PALE_AMBER),
-    "accepted": (dot.GREY, dot.PALE),
-    "stuck": (dot.AMBER, dot.PALE_AMBER),
-    "unknown": (dot.GREY, dot.WHITE),
-    "down": (dot.RED, dot.PALE_RED),
+    "ok": (GREEN, PALE_GREEN),
+    "some": (AMBER, WHITE),
+    "maybe": (AMBER, YELLOW),
+    "accepted": (GREY, PALE),
+    "stuck": (AMBER, YELLOW),
+    "unknown": (GREY, WHITE),
+    "down": (RED, PALE_RED),
 }
 """The colours of the border and of the fill."""
 
@@ -25,15 +38,13 @@ COLOURS: Mapping[Level, tuple[str, str]] = {
 def map_graph(drawn: ServiceMap, title: str, warning: str = "") -> graphviz.Digraph:
     """Addresses on the left, and their dependencies to the right. Boxes without links form a grid."""
     graph = graphviz.Digraph("clusterproof")
-    heading = f"<B>{dot.font(dot.escaped(title, letters=80), dot.INK, 14)}</B>"
-    legend = dot.font(dot.escaped(" ".join(drawn.legend()), letters=100), dot.GREY, 10)
-    if warning:
-        legend += f'<BR ALIGN="LEFT"/>{dot.font(dot.escaped(warning, letters=100), dot.RED, 10)}'
-    label = f'<{heading}<BR ALIGN="LEFT"/>{legend}<BR ALIGN="LEFT"/>{dot.font("", dot.GREY, 10)}>'
-    graph.attr("graph", rankdir="LR", fontname=dot.FONT, bgcolor=dot.WHITE, pad="0.3", nodesep="0.18", ranksep="0.55")
+    lines = markup_lines([title], INK, 14, TITLE_WIDTH, is_bold=True)
+    lines += markup_lines(drawn.legend(), GREY, 10, TITLE_WIDTH) + markup_lines([warning], RED, 10, TITLE_WIDTH)
+    label = "<" + '<BR ALIGN="LEFT"/>'.join([*lines, markup("", GREY, 10)]) + ">"
+    graph.attr("graph", rankdir="LR", fontname=FONT, bgcolor=WHITE, pad="0.3", nodesep="0.18", ranksep="0.55")
     graph.attr("graph", label=label, labelloc="t", labeljust="l")
-    graph.attr("node", shape="box", fontname=dot.FONT, margin="0.14,0.07")
-    graph.attr("edge", color=dot.GREY, arrowsize="0.7")
+    graph.attr("node", shape="box", fontname=FONT, margin="0.14,0.07")
+    graph.attr("edge", color=GREY, arrowsize="0.7")
     ids, shared = {box.name: f"b{number}" for number, box in enumerate(drawn.boxes)}, drawn.shared()
     links = [link for link in drawn.links if link.needed not in shared]
     linked = {name for link in links for name in (link.caller, link.needed)}
@@ -56,8 +67,7 @@ def map_graph(drawn: ServiceMap, title: str, warning: str = "") -> graphviz.Digr
 
 def _add_box(graph: graphviz.Digraph, name: str, box: Box, details: Sequence[str]) -> None:
     line, fill = COLOURS[box.worst.level]
-    lines = [f"<B>{dot.font(dot.escaped(box.label), dot.INK, 11)}</B>"]
-    lines += [dot.font(dot.escaped(text), dot.INK, 10) for text in details]
+    lines = markup_lines([box.label], INK, 11, BOX_WIDTH, is_bold=True) + markup_lines(details, INK, 10, BOX_WIDTH)
     graph.node(
         name,
         label=f"<{'<BR/>'.join(lines)}>",

@@ -1,1 +1,1 @@
-"""An outage as text and as a picture. `layout.py` places the shapes once, and `svg.py` and `dot.py` only write them."""
+"""The lanes of the pods in an outage or a dead end, as text and as a picture."""

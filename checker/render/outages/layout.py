@@ -1,77 +1,51 @@
-"""Places the picture of an outage: a column for each step, and a lane for each event and each pod."""
+"""Places the picture of an outage or a dead end: a column for each step, and a lane for each event and each pod."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby, pairwise
-from textwrap import wrap
 from typing import NamedTuple
 
+from clusterproof.checker.render.drawing.shapes import (
+    BLUE,
+    GREY,
+    INK,
+    LETTER,
+    MAX_WIDTH,
+    PALE,
+    PALE_RED,
+    RED,
+    WHITE,
+    YELLOW,
+    Box,
+    Label,
+    Layout,
+    Line,
+    Shape,
+    wrapped,
+)
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.outages.text import how_long, outage_title, time_of
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
-from clusterproof.data_classes import frozen
+from clusterproof.wording import series
 
-INK, GREY, PALE, WHITE = "#1f2933", "#5f6c7b", "#f3f5f8", "#ffffff"
-RED, PALE_RED = "#c81e1e", "#fdf0f0"
-EVENT_COLOURS = ("#1f5fbf", "#7c3aad", "#a65b00", "#00707a")
+EVENT_COLOURS = (BLUE, "#7c3aad", "#a65b00", "#00707a")
 POD_COLOURS: Mapping[PodStatus, tuple[str, str]] = {
     PodStatus.READY: ("#c4ebcf", "#14532d"),
-    PodStatus.STARTING: ("#fdecb3", "#6b4a00"),
-    PodStatus.PENDING: ("#fdecb3", "#6b4a00"),
+    PodStatus.STARTING: (YELLOW, "#6b4a00"),
+    PodStatus.PENDING: (YELLOW, "#6b4a00"),
     PodStatus.TERMINATING: ("#dde2e8", INK),
     PodStatus.STOPPED: ("#dde2e8", INK),
 }
 """The fill and the ink of a pod; for any other status, `BROKEN`."""
 BROKEN = ("#52606d", WHITE)
 
-MAX_WIDTH, MIN_WIDTH = 1600, 760
+MIN_WIDTH = 760
 MAX_COLUMN, MIN_COLUMN = 164, 112
 MARGIN, HEADINGS = 28, 136
 BAR, GAP, LINE = 30, 6, 17
-LETTER = 0.54
-"""The width of an average letter, as a part of the size of the font."""
-
-
-class Box(NamedTuple):
-    """A rectangle, by its top left corner."""
-
-    x: float
-    y: float
-    width: float
-    height: float
-    fill: str
-    border: str = ""
-
-
-class Label(NamedTuple):
-    """A line of text, by its middle or by its left end."""
-
-    x: float
-    y: float
-    text: str
-    size: int = 14
-    ink: str = INK
-    is_bold: bool = False
-    is_centred: bool = True
-
-
-class Arrow(NamedTuple):
-    """A straight arrow."""
-
-    start: tuple[float, float]
-    end: tuple[float, float]
-    ink: str
-
-
-@frozen
-class Layout:
-    """The shapes of a picture, from the back to the front. y grows downward."""
-
-    title: str
-    width: float
-    height: float
-    shapes: Sequence[Box | Label | Arrow]
+FOR_EVER = 440
+"""The width of the last column, if it has the causes."""
 
 
 class _Cell(NamedTuple):
@@ -89,13 +63,21 @@ def layout_of(outage: Outage) -> Layout:
     return _Canvas(outage).layout()
 
 
-def _lines(text: str, width: float, size: int, limit: int = 5) -> list[str]:
-    letters = int(width / (LETTER * size))
-    return wrap(printable(text), letters, break_on_hyphens=False, max_lines=limit, placeholder="...")
-
-
 def _colour(event: int) -> str:
     return EVENT_COLOURS[event % len(EVENT_COLOURS)]
+
+
+def _time_cell(moment: Moment) -> _Cell:
+    return _Cell("for ever", RED, WHITE) if moment.is_for_ever else _Cell(time_of(moment) or "later")
+
+
+def _availability_cell(outage: Outage, moment: Moment) -> _Cell:
+    if moment.is_down:
+        return _Cell("DOWN", RED, WHITE, how_long(outage))
+    if moment.ready >= outage.needed:
+        return _Cell("up", *POD_COLOURS[PodStatus.READY])
+    is_leaving = any(each.status is PodStatus.TERMINATING for each in moment.pods)
+    return _Cell("still answers" if is_leaving else "too few ready", *POD_COLOURS[PodStatus.STARTING])
 
 
 def _pod_cell(pod: PodCell) -> _Cell:
@@ -114,10 +96,13 @@ class _Canvas:
     def __init__(self, outage: Outage) -> None:
         self.outage = outage
         count = len(outage.moments)
-        self.column = max(MIN_COLUMN, min(MAX_COLUMN, (MAX_WIDTH - 2 * MARGIN - HEADINGS) // count))
+        self.narrow = count - 1 if outage.moments[-1].is_for_ever else count
+        """The number of columns before the wide one."""
+        room = MAX_WIDTH - 2 * MARGIN - HEADINGS - (count - self.narrow) * FOR_EVER
+        self.column = max(MIN_COLUMN, min(MAX_COLUMN, room // max(1, self.narrow)))
         self.width = max(MIN_WIDTH, self._left(count) + MARGIN)
         self.y: float = MARGIN
-        self.shapes: list[Box | Label | Arrow] = []
+        self.shapes: list[Shape] = []
         self.bottoms: dict[int, float] = {}
         """The lower edge of the box in each column that has one."""
 
@@ -125,30 +110,37 @@ class _Canvas:
         """Draw everything."""
         outage = self.outage
         self._paragraph(outage_title(outage), 22, INK, is_bold=True)
+        if outage.claim:
+            self._paragraph(f"expected: {outage.claim}", 15, INK)
         for note in outage.notes:
             self._paragraph(note, 14, GREY)
         self.y += 16
         top = self.y
-        self._bar("time", [_Cell("before"), *(_Cell(time_of(each) or "later") for each in outage.moments[1:])])
+        self._bar("time", [_Cell("before"), *map(_time_cell, outage.moments[1:])])
+        if any(each.is_in_loop for each in outage.moments):
+            self._bar(
+                "loop", (_Cell("again and again" if each.is_in_loop else "", RED, WHITE) for each in outage.moments)
+            )
+        below = self.y + GAP
         self.y += GAP
         for event in range(len(outage.events)):
             self._event_lane(event)
-        self._consequences(top + BAR + 2 * GAP)
+        self._consequences(below)
         self._pod_lanes()
         self._totals()
         self._shade_outage(top)
         return Layout(outage_title(outage), self.width, self.y + MARGIN - GAP, self.shapes)
 
     def _left(self, column: float) -> float:
-        return MARGIN + HEADINGS + column * self.column
+        return MARGIN + HEADINGS + min(column, self.narrow) * self.column + max(0, column - self.narrow) * FOR_EVER
 
     def _paragraph(self, text: str, size: int, ink: str, *, is_bold: bool = False) -> None:
-        for line in _lines(text, self.width - 2 * MARGIN, size):
+        for line in wrapped(text, self.width - 2 * MARGIN, size):
             self.shapes.append(Label(MARGIN, self.y + size / 2, line, size, ink, is_bold, is_centred=False))
             self.y += size * 1.5
 
     def _heading(self, text: str, height: float, ink: str = GREY) -> None:
-        lines = _lines(text, HEADINGS - GAP, 14, limit=2)
+        lines = wrapped(text, HEADINGS - GAP, 14, limit=2)
         for number, line in enumerate(lines):
             y = self.y + height / 2 + (number - (len(lines) - 1) / 2) * (LINE - 1)
             self.shapes.append(Label(MARGIN, y, line, 14, ink, is_bold=ink != GREY, is_centred=False))
@@ -159,7 +151,7 @@ class _Canvas:
         column = 0
         for cell, same in groupby(cells):
             count = len([*same])
-            width = count * self.column - 3
+            width = self._left(column + count) - self._left(column) - 3
             fits = len(cell.text + cell.more) * LETTER * 12 < width
             if cell.text:
                 text = cell.text + cell.more if fits else cell.text
@@ -174,9 +166,11 @@ class _Canvas:
 
     def _caption(self, moment: Moment, ink: str) -> list[Label]:
         """The lines of a step, which are not placed yet."""
-        room = self.column - 26
-        text = [Label(0, 0, line, 13, ink, is_bold=True) for line in _lines(moment.text, room, 13)]
-        return text + [Label(0, 0, line, 12, GREY) for line in _lines(moment.why, room, 11, limit=7)]
+        room = (FOR_EVER if moment.is_for_ever else self.column) - 26
+        text = [Label(0, 0, line, 13, ink, is_bold=True) for line in wrapped(moment.text, room, 13)]
+        if moment.cause:
+            return text + [Label(0, 0, line, 13, RED) for line in wrapped(moment.cause, room, 12, limit=8)]
+        return text + [Label(0, 0, line, 12, GREY) for line in wrapped(moment.why, room, 11, limit=7)]
 
     def _write(self, lines: Sequence[Label], column: int, middle: float) -> None:
         for number, line in enumerate(lines):
@@ -199,7 +193,7 @@ class _Canvas:
             self._write(lines, column, middle)
             self.bottoms[column] = top + heights[column]
         for earlier, later in pairwise(steps):
-            self.shapes.append(Arrow((self._left(earlier + 1) - 9, middle), (self._left(later) + 8, middle), colour))
+            self.shapes.append(Line((self._left(earlier + 1) - 9, middle), (self._left(later) + 8, middle), colour))
         self.y += height + 2 * GAP
 
     def _consequences(self, top: float) -> None:
@@ -217,13 +211,28 @@ class _Canvas:
             for column, moment in enumerate(self.outage.moments):
                 if moment.event is not None and moment.pods[number].is_hit:
                     x = self._left(column) + 17
-                    arrows.append(Arrow((x, self.bottoms[column]), (x, self.y), _colour(moment.event)))
-            self._bar(name, (_pod_cell(each.pods[number]) for each in self.outage.moments), is_crossed=True)
+                    arrows.append(Line((x, self.bottoms[column]), (x, self.y), _colour(moment.event)))
+            cells = [_pod_cell(each.pods[number]) for each in self.outage.moments]
+            turns = {
+                each.pods[number].status.value or "absent": None for each in self.outage.moments if each.is_in_loop
+            }
+            if len(turns) > 1:
+                cells[-1] = _Cell(f"{series(turns)} in turn", *BROKEN)
+            self._bar(name, cells, is_crossed=True)
+            for line in wrapped(self.outage.moments[-1].pods[number].cause, FOR_EVER - 16, 12, limit=6):
+                self.shapes.append(Label(self._left(self.narrow) + 8, self.y + 3, line, 13, RED, is_centred=False))
+                self.y += LINE
         self.shapes += arrows
         self.y += 2 * GAP
 
     def _totals(self) -> None:
         outage = self.outage
+        if outage.claim:
+            cells = [_Cell("FALSE", RED, WHITE) if each.is_down else _Cell("true") for each in outage.moments]
+            if any(each.is_in_loop and not each.is_down for each in outage.moments):
+                cells[-1] = _Cell("FALSE again and again", RED, WHITE)
+            self._bar("claim", cells)
+            return
         counts = []
         for moment in outage.moments:
             if moment.ready < outage.needed:
@@ -231,12 +240,10 @@ class _Canvas:
             else:
                 counts.append(_Cell(str(moment.ready)))
         self._bar("ready pods", counts)
-        down = _Cell("DOWN", RED, WHITE, how_long(outage))
-        up = _Cell("up", *POD_COLOURS[PodStatus.READY])
-        self._bar("availability", (down if each.is_down else up for each in outage.moments))
+        self._bar("availability", (_availability_cell(outage, each) for each in outage.moments))
 
     def _shade_outage(self, top: float) -> None:
         down = [column for column, each in enumerate(self.outage.moments) if each.is_down]
         if down:
-            width = (down[-1] - down[0] + 1) * self.column - 3
+            width = self._left(down[-1] + 1) - self._left(down[0]) - 3
             self.shapes.insert(0, Box(self._left(down[0]), top, width, self.y - GAP - top, PALE_RED))

@@ -19,6 +19,9 @@ def how_long(outage: Outage) -> str:
 
 def outage_title(outage: Outage) -> str:
     """Such as `Service/web is down for 10s: rollout, then drain`."""
+    if outage.claim:
+        verb = "never settles" if any(each.is_in_loop for each in outage.moments) else "is stuck"
+        return printable(f"{outage.subject} {verb}: {', then '.join(outage.events) or 'without any fault'}")
     return printable(f"{outage.subject} is down{how_long(outage)}: {', then '.join(outage.events)}")
 
 

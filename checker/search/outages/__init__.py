@@ -1,4 +1,4 @@
-"""Reduces a run of a cluster to the few steps that cause its outage.
+"""Reduces a run of a cluster to the few steps that cause its outage or its dead end.
 
 Every fault and command of the run before the outage is kept. Nothing here changes a verdict or a step of a trace.
 """

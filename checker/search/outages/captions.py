@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from clusterproof.checker.results.outage import PodStatus
+from clusterproof.checker.results.outage import PodCell, PodStatus
 from clusterproof.checker.search.outages.snapshots import Snapshot
 from clusterproof.components import Action
 from clusterproof.models.kubernetes.components import (
@@ -43,6 +43,18 @@ _EVENTS: Mapping[Action[...] | None, tuple[str, str]] = {
     faults.stop_control_plane: ("control plane outage", "the control plane stops"),
 }
 """The name and the sentence of the common events. Others are shown as a check file names them."""
+
+_CHANGES: Mapping[PodStatus, str] = {
+    PodStatus.ABSENT: "{} is gone",
+    PodStatus.PENDING: "{} is created",
+    PodStatus.STARTING: "{} is starting",
+    PodStatus.READY: "{} is ready",
+    PodStatus.TERMINATING: "{} is deleted",
+    PodStatus.STOPPED: "{} stops",
+    PodStatus.CRASHED: "{} exits",
+    PodStatus.NOT_READY: "{} fails its readiness probe",
+    PodStatus.NODE_DOWN: "{} is on a lost node",
+}
 
 
 class Caption(NamedTuple):
@@ -133,6 +145,16 @@ def _strategy(p: PodId, before: Snapshot) -> str:
         if is_short and statefulset_controller.manifest_of(c, s).pod_management_policy == "Parallel":
             return "policy Parallel does not wait for the missing pod"
     return ""
+
+
+def of_changes(shown: Snapshot, now: Snapshot) -> Caption:
+    """What has become of the pods since the snapshot that was shown last."""
+    cells = dict.fromkeys(shown.pods, PodCell()) | dict(now.pods)
+    texts = [_CHANGES[cell.status].format(name) for name, cell in cells.items() if cell != shown.pods.get(name)]
+    why = ""
+    if now.step and set(now.having(PodStatus.CRASHED)) - set(shown.having(PodStatus.CRASHED)):
+        why = f"{now.step.component}: {now.step.name.replace('_', ' ')}"
+    return Caption(listed(texts, MAX_NAMES), why)
 
 
 def of_outage(shown: Snapshot, down: Snapshot, needed: int) -> Caption:

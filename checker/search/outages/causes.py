@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
 import attrs
@@ -11,7 +11,8 @@ import attrs
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 from clusterproof.checker.search.outages import captions
 from clusterproof.checker.search.outages.captions import Caption
-from clusterproof.checker.search.outages.snapshots import Recording
+from clusterproof.checker.search.outages.snapshots import Recording, Snapshot
+from clusterproof.checker.search.outages.waiting import for_ever
 from clusterproof.checker.search.walks.schedule import is_disturbance
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.check_scope import HEALS
@@ -63,6 +64,24 @@ def longest_outage(recording: Recording) -> Outage | None:
     return outage_of(recording, max(lengths, key=lengths.__getitem__)) if lengths else None
 
 
+def event_of_loss(snapshots: Sequence[Snapshot], events: Iterable[int], at: int, p: PodId) -> int | None:
+    """The last earlier event that fits the loss of a pod; if none fits, the last one. Numbers are positions."""
+    step = snapshots[at].step
+    c = snapshots[at - 1].state
+
+    def fits(event: Instance | None) -> bool:
+        assert step is not None
+        assert event is not None
+        if step.action in captions.EVICTIONS:
+            return event.action is kubectl.drain and c.pods[p].node in event.arguments
+        if step.component in _WORKLOAD_CONTROLLERS:
+            return not event.fault and not any(each in c.scope.nodes for each in event.arguments)
+        return event.fault and (p in event.arguments or c.pods[p].node in event.arguments)
+
+    earlier = [each for each in events if each <= at]
+    return max([each for each in earlier if fits(snapshots[each].step)] or earlier, default=None)
+
+
 class _Story:
     """One outage of a recording. All numbers are positions of snapshots."""
 
@@ -90,6 +109,9 @@ class _Story:
         kept = sorted([_Kept(0, Caption("")), *boxes], key=lambda each: each.at)
         kept = sorted([*self._with_start(kept), *self._end()], key=lambda each: each.at)
         pods = self._pods(kept)
+        moments = [self._moment(each, pods) for each in kept]
+        if self.ends is None and self.recording.is_final:
+            moments[-1] = for_ever(moments[-1], pods, self.snapshots[-1:])
         seconds = 0
         if self.ends is not None and self.repaired is None:
             seconds = self.snapshots[self.ends].seconds - self.snapshots[self.begins].seconds
@@ -100,7 +122,7 @@ class _Story:
             stays_down=self.recording.is_final if self.ends is None else self.repaired is not None,
             events=tuple(name for name, _ in self.events.values()),
             pods=pods,
-            moments=tuple(self._moment(each, pods) for each in kept),
+            moments=tuple(moments),
         )
 
     def _step(self, at: int) -> Instance:
@@ -126,7 +148,8 @@ class _Story:
                 yield self._loss(alike, event)
 
     def _kind_of_loss(self, at: int) -> tuple[int | None, str, int]:
-        return self._event_of(at), self._step(at).name, self.snapshots[at].seconds
+        event = event_of_loss(self.snapshots, self.events, at, self._lost(at)[0])
+        return event, self._step(at).name, self.snapshots[at].seconds
 
     def _loss(self, steps: Sequence[int], event: int | None) -> _Kept:
         step = self._step(steps[0])
@@ -139,22 +162,6 @@ class _Story:
         cause = "" if event is None else self.events[event][0]
         caption = captions.of_loss(step, cause, pods[0], names, self.snapshots[decided - 1], self.snapshots[steps[0]])
         return _Kept(steps[-1], caption, event, names)
-
-    def _event_of(self, at: int) -> int | None:
-        """The last earlier event that fits the loss of a pod; if none fits, the last one."""
-        step = self._step(at)
-        p = self._lost(at)[0]
-        c = self.snapshots[at - 1].state
-
-        def fits(event: Instance) -> bool:
-            if step.action in captions.EVICTIONS:
-                return event.action is kubectl.drain and c.pods[p].node in event.arguments
-            if step.component in _WORKLOAD_CONTROLLERS:
-                return not event.fault and not any(each in c.scope.nodes for each in event.arguments)
-            return event.fault and (p in event.arguments or c.pods[p].node in event.arguments)
-
-        earlier = [each for each in self.events if each <= at]
-        return max([each for each in earlier if fits(self._step(each))] or earlier, default=None)
 
     def _with_start(self, kept: Sequence[_Kept]) -> list[_Kept]:
         """Add the start of the outage. If the last loss of a pod has that effect at once, its box shows it."""

@@ -5,7 +5,7 @@ Every trace is replayed before it is shown, with the functions of the specificat
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from types import CodeType
 from typing import Any
 
@@ -13,14 +13,15 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.results.outage import Outage
-from clusterproof.checker.results.trace import Change, Starved, Trace, TraceStep, Why, Witness, place_of
+from clusterproof.checker.results.trace import Change, FieldHistory, Starved, Trace, TraceStep, Why, Witness, place_of
 from clusterproof.checker.search.replay.deadlocks import waiting_processes
 from clusterproof.checker.search.replay.differences import Differences, objects_present, state_values
+from clusterproof.checker.search.replay.false_claims import false_states
 from clusterproof.checker.search.replay.messages import follow_messages, with_single_messages
 from clusterproof.checker.search.replay.narrated import arrows_of, narrated, with_line
 from clusterproof.checker.search.replay.replay import TICKS, replay_steps
 from clusterproof.checker.search.replay.violation import judged_at_the_end
-from clusterproof.checker.search.replay.whole_states import Serials, serial_names, state_parts
+from clusterproof.checker.search.replay.whole_states import Serials, field_histories, serial_names, state_parts
 from clusterproof.checker.search.shared.answers import Counterexample, has_clock
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
@@ -105,6 +106,9 @@ class _TraceBuilder:
             pairs = zip(steps, self.shown, strict=True)
             steps = [with_single_messages(compiled, step, rows[number - 1], rows[number]) for step, number in pairs]
         starts = compiled.initial_rows()
+        why = self._why()
+        false = {} if prop is RUN else false_states(compiled, found)
+        marked = () if prop.kind == "reachable" else false
         return Trace(
             property_name=prop.name,
             object_name=found.instance.object_name,
@@ -119,14 +123,17 @@ class _TraceBuilder:
             steps=tuple(steps),
             messages=(*messages, *arrows_of(narrations)),
             states=tuple(state_values(compiled, rows[number]) for number in (0, *self.shown)),
+            fields=self._fields(frozenset[int]().union(*false.values())),
+            false_in=tuple(at for at, number in enumerate((0, *self.shown)) if number in marked),
             loop_from=None if found.loop_from is None else self._shown_number(found.loop_from),
             stutters=found.stutters or prop is NO_DEADLOCK,
             starved=tuple(
                 Starved(step=str(self._promised(one.label)), enabled_in=one.enabled_in, loop_states=one.loop_states)
                 for one in promised
             ),
-            why=self._why(),
+            why=why,
             outage=self._outage(),
+            dead_end=self._dead_end(why.says, false),
             focus=self._focus(),
             run={
                 "system": compiled.system.name,
@@ -144,6 +151,21 @@ class _TraceBuilder:
         if not compiled.system.narration.summarizes:
             return state_parts(compiled, row, self.serials[0])
         return tuple(compiled.system.narration.describe(compiled.schema.state(row))) or objects_present(compiled, row)
+
+    def _fields(self, reads: frozenset[int]) -> tuple[FieldHistory, ...]:
+        if self.compiled.system.narration.summarizes:
+            return ()
+        numbers = (0, *self.shown)
+        rows = [self.found.path.rows[number] for number in numbers]
+        return field_histories(self.compiled, rows, [self.serials[number] for number in numbers], reads)
+
+    def _dead_end(self, says: str, false: Collection[int]) -> Outage | None:
+        narration = self.compiled.system.narration
+        if self.found.instance.prop.kind not in LIVENESS or not narration.summarizes or narration.show:
+            return None
+        from clusterproof.checker.search.outages.dead_ends import dead_end_in  # noqa: PLC0415  (loads the model)
+
+        return dead_end_in(self.compiled, self.found, says, false)
 
     def _outage(self) -> Outage | None:
         prop = self.found.instance.prop

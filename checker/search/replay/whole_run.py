@@ -5,11 +5,15 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from clusterproof.checker.search.replay.building import shown_steps
+from clusterproof.checker.results.trace import ERROR_KIND, Trace
+from clusterproof.checker.search.replay.building import RUN, shown_steps
+from clusterproof.checker.search.replay.pinned import properties_named
 from clusterproof.checker.search.replay.replay import replay_steps, start_of, steps_named
-from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 
 
 @frozen(kw_only=True)
@@ -22,6 +26,19 @@ class Run:
     """The initial row, and the row after each step."""
     shown: Sequence[int]
     """The indexes of the rows that the trace shows."""
+
+
+def counterexample_of(compiled: Compiled, trace: Trace) -> Counterexample:
+    """The execution and the property of a trace that was just made of this system."""
+    run = run_of(compiled, trace.run)
+    instance = PropertyInstance(prop=RUN)
+    if trace.kind not in (RUN.name, ERROR_KIND):
+        parts = properties_named(compiled, trace.property_name, trace.object_name, trace.kind)
+        instance = next((each for each in parts if each.prop.doc == trace.doc), parts[0])
+    path = Path(steps=tuple(run.steps), rows=tuple(run.rows))
+    return Counterexample(
+        instance=instance, says=trace.says, path=path, loop_from=trace.run["loop_from"], stutters=trace.stutters
+    )
 
 
 def run_of(compiled: Compiled, run: Mapping[str, Any]) -> Run:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import count
 from typing import Any
 
+from clusterproof.checker.results.trace import FieldHistory
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.processes.variables import SHOWN_IF_SET
 from clusterproof.runtime.compiled import Compiled
@@ -51,6 +52,32 @@ def _ranks(schema: Schema, row: str) -> dict[int, int]:
 def state_parts(compiled: Compiled, row: str, serials: Serials) -> tuple[str, ...]:
     """A state as one text for each field. Each object of a Map or a Table has a text of its own."""
     return tuple(_parts(compiled, compiled.schema.root, row, serials))
+
+
+def field_histories(
+    compiled: Compiled, rows: Sequence[str], serials: Sequence[Serials], reads: frozenset[int]
+) -> tuple[FieldHistory, ...]:
+    """Each scalar and each set, with its value in each row. reads: the slots that the property has read."""
+    states = [dict(_fields(compiled, compiled.schema.root, *each)) for each in zip(rows, serials, strict=True)]
+    histories = []
+    for shape in compiled.schema.root.walk():
+        values = tuple(state.get(shape.path, "") for state in states)
+        if any(values):
+            slots = (shape.slot, *(each.slot for each in shape.children.values()))
+            histories.append(FieldHistory(path=shape.path, values=values, is_read=not reads.isdisjoint(slots)))
+    return tuple(histories)
+
+
+def _fields(compiled: Compiled, shape: Shape, row: str, serials: Serials) -> Iterator[tuple[str, str]]:
+    """The path and the value of each field. The value of a Table is the set of its ids."""
+    if shape.kind in ("scalar", "set"):
+        yield shape.path, part_text(compiled, shape, row, serials)
+        return
+    children = shape.children if shape.kind == "object" else _entries(compiled.schema, shape, row)
+    if shape.kind == "table":
+        yield shape.path, f"{{{', '.join(children)}}}"
+    for child in children.values():
+        yield from _fields(compiled, child, row, serials)
 
 
 def _parts(compiled: Compiled, record: Shape, row: str, serials: Serials) -> Iterator[str]:

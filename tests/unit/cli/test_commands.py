@@ -195,11 +195,12 @@ def test_graphs_of_a_trace_and_of_a_state_space(command: Command, here: Path) ->
     space = command("graph", "bridge.py:system", "--out", "pictures")
 
     assert (trace.code, space.code) == (0, 0)
-    drawn = (here / "pictures" / "one-at-a-time.dot").read_text()
+    drawn = (here / "pictures" / "one-at-a-time-states.dot").read_text()
     assert "traffic.leave(c0)" in drawn
     states = (here / "pictures" / "bridge.py-system-states.dot").read_text()
     assert "FAULT collapse()" in states
     assert "8 states" in states
+    assert "in red: REFUTED" in states
 
 
 @pytest.mark.usefixtures("bridge")

@@ -89,13 +89,6 @@ Command = Callable[..., Any]
             "philosophers is not a cluster, so it has no story; try clusterproof graph",
         ),
         (["replay", "nowhere.json"], "nowhere.json: cannot be read: No such file or directory"),
-        (
-            ["graph", "two-phase-commit", "--set", "n=5"],
-            (
-                "two-phase-commit has more than 500 states, too many to draw; "
-                "write --bound depth=3 for its beginning, or draw one trace of it"
-            ),
-        ),
     ],
 )
 def test_a_mistake_is_one_line_and_exit_code_2(command: Command, words: list[str], line: str) -> None:

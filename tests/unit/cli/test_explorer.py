@@ -96,7 +96,7 @@ def test_what_if_this_worker_fails_now(cluster: Page, command: Callable[..., Any
     """A user can crash a worker, let the cluster run, and save the violated property for replay and pin."""
     start = cluster.ask("/view", choices=[0], at=0)
     worker = next(key.removeprefix("Nodes/") for key, thing in start["frames"][0]["state"].items() if thing.get("pods"))
-    assert {one["state"] for one in start["properties"]} == {"holds"}
+    assert {one["state"] for one in start["properties"]} == {"holds", "true now"}
 
     lost = [0, chosen(start, "crash-node", worker)]
     view = cluster.ask("/view", choices=lost, at=1)
@@ -173,7 +173,7 @@ def test_any_specification_can_be_explored(cars: Page) -> None:
     }
     assert view["frames"][2]["state"] == {"crossing[c1]": True}
     before = cars.ask("/view", choices=choices, at=1)["properties"]
-    assert {one["name"]: one["state"] for one in before}["one-at-a-time"] == "holds"
+    assert {one["name"]: one["state"] for one in before}["one-at-a-time"] == "breaks later"
 
 
 def test_only_the_own_page_is_answered(cars: Page) -> None:

@@ -125,8 +125,8 @@ def test_files_show_the_same_facts(command) -> None:
     command("check", target, "--property", "few-edits", "--out", "out", "--html", "page.html")
 
     assert_whole(command("replay", "out/few-edits.json", "--target", target).out)
-    for picture in ("out/few-edits.dot", "out/few-edits.md"):
-        assert all(part in Path(picture).read_text() for part in ("language welsh", "revision v9", "seen v8"))
+    assert all(part in Path("out/few-edits.md").read_text() for part in ("language welsh", "revision v9", "seen v8"))
+    assert all(part in Path("out/few-edits.dot").read_text() for part in ("language welsh", ">v9<", ">v8<"))
     data = json.loads(re.findall(r'id="data">(.*?)</script>', Path("page.html").read_text())[0])
     assert data["stories"][0]["frames"][-1]["state"] == {"pages[home].revision": "v9", "seen": "v8", "edits": 8}
 

@@ -1,4 +1,4 @@
-"""The picture of an outage as SVG, which needs no Graphviz: as a file, and as data for the page for browsers."""
+"""A picture as SVG, which needs no Graphviz: as a file, and as data for the page for browsers."""
 
 from __future__ import annotations
 
@@ -7,8 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from html import escape
 from typing import NamedTuple
 
-from clusterproof.checker.render.outages.layout import WHITE, Arrow, Box, Label, layout_of
-from clusterproof.checker.results.outage import Outage
+from clusterproof.checker.render.drawing.shapes import WHITE, Box, Label, Layout, Line, Shape
 
 ARROW_HEAD = 8
 
@@ -21,9 +20,8 @@ class Element(NamedTuple):
     children: Sequence[Element | str] = ()
 
 
-def outage_element(outage: Outage) -> Element:
+def svg_element(layout: Layout) -> Element:
     """The whole picture. It has its own background, so that it can be read on a dark page."""
-    layout = layout_of(outage)
     shapes = [Box(0, 0, layout.width, layout.height, WHITE), *layout.shapes]
     attributes: dict[str, str | float] = {
         "viewBox": f"0 0 {layout.width} {layout.height}",
@@ -36,9 +34,9 @@ def outage_element(outage: Outage) -> Element:
     return Element("svg", attributes, children)
 
 
-def outage_svg(outage: Outage) -> str:
+def svg_text(layout: Layout) -> str:
     """The picture as a file."""
-    root = outage_element(outage)
+    root = svg_element(layout)
     return _markup(root._replace(attributes={"xmlns": "http://www.w3.org/2000/svg", **root.attributes}))
 
 
@@ -49,23 +47,31 @@ def _markup(element: Element | str) -> str:
     return f"<{element.tag}{attributes}>{''.join(map(_markup, element.children))}</{element.tag}>\n"
 
 
-def _elements(shape: Box | Label | Arrow) -> Iterator[Element]:
+def _elements(shape: Shape) -> Iterator[Element]:
     match shape:
         case Box():
-            place = {"x": shape.x, "y": shape.y, "width": shape.width, "height": shape.height, "rx": 6}
+            place = {
+                "x": round(shape.x, 1),
+                "y": round(shape.y, 1),
+                "width": round(shape.width, 1),
+                "height": shape.height,
+                "rx": 6,
+            }
             yield Element("rect", {**place, "fill": shape.fill, "stroke": shape.border or "none", "stroke-width": 1.5})
         case Label():
-            place = {"x": shape.x, "y": round(shape.y + 0.35 * shape.size, 1), "font-size": shape.size}
+            place = {"x": round(shape.x, 1), "y": round(shape.y + 0.35 * shape.size, 1), "font-size": shape.size}
             look = {
                 "fill": shape.ink,
                 "font-weight": "bold" if shape.is_bold else "normal",
                 "text-anchor": "middle" if shape.is_centred else "start",
             }
             yield Element("text", {**place, **look}, [shape.text])
-        case Arrow():
+        case Line():
             x, y = shape.end
             angle = math.degrees(math.atan2(y - shape.start[1], x - shape.start[0]))
-            length = math.dist(shape.start, shape.end)
-            outline = f"M0 0L-{ARROW_HEAD} -5V-1H-{length:g}V1H-{ARROW_HEAD}V5z"
-            turned = f"translate({x:g} {y:g}) rotate({angle:g})"
-            yield Element("path", {"d": outline, "fill": shape.ink, "transform": turned})
+            outline = f"M-{math.dist(shape.start, shape.end):g} 0H{-ARROW_HEAD if shape.has_head else 0}"
+            turned = {"transform": f"translate({x:g} {y:g}) rotate({angle:g})"}
+            dashes = {"stroke-dasharray": "4 3"} if shape.is_dashed else {}
+            yield Element("path", {"d": outline, "stroke": shape.ink, "stroke-width": shape.width, **dashes, **turned})
+            if shape.has_head:
+                yield Element("path", {"d": f"M0 0L-{ARROW_HEAD} -4V4z", "fill": shape.ink, **turned})

@@ -1,0 +1,287 @@
+"""Places the picture of a trace's steps."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import accumulate, groupby
+
+from clusterproof.checker.render import phrases
+from clusterproof.checker.render.drawing.shapes import (
+    BLUE,
+    GREEN,
+    GREY,
+    INK,
+    MAX_HEIGHT,
+    MAX_WIDTH,
+    PALE_GREEN,
+    PALE_RED,
+    RED,
+    SILVER,
+    WHITE,
+    YELLOW,
+    Box,
+    Label,
+    Layout,
+    Line,
+    Point,
+    Shape,
+    width_of,
+    wrapped,
+)
+from clusterproof.checker.render.steps.columns import MAX_CELL, MAX_LISTED, SIZE, Column, columns_of
+from clusterproof.checker.render.steps.rows import arrow_text, caption, lane_of, lanes_of, rows_of
+from clusterproof.checker.results.trace import Message, Trace
+from clusterproof.wording import limited, listed
+
+MARGIN, LINE, SMALL = 28, 16, 12
+MIN_WIDTH, MIN_COLUMNS = 820, 440
+MAX_CAPTION, ALL_LANES = 440, 700
+MIN_ROW, MAX_ROW, AROUND_ROWS = 22, 34, 170
+MAX_ROWS = 200
+"""Of a longer trace, the picture has the start and the last rows."""
+
+
+def steps_layout(trace: Trace) -> Layout:
+    """The picture of a trace's steps."""
+    return _Canvas(trace).layout()
+
+
+def _notes(trace: Trace) -> Iterator[tuple[str, str]]:
+    """The lines below the picture, each with its heading."""
+    if phrases.ending(trace):
+        yield "for ever", phrases.ending(trace)
+    elif trace.stutters:
+        yield "for ever", "deadlock: no step is possible"
+    yield from (("for ever", phrases.starved_text(each)) for each in trace.starved)
+    for heading, lines in phrases.reasons(trace, brief=True):
+        if heading != "expected":
+            yield from ((heading, line.strip()) for line in lines)
+    flying = (each for each in trace.messages if each.ended is None)
+    if texts := [f"{each.text} from {each.sender} to {each.to} (step {each.sent})" for each in flying]:
+        yield "in flight", listed(texts, MAX_LISTED)
+
+
+def _overlap(one: Box, other: Box) -> float:
+    across = min(one.x + one.width, other.x + other.width) - max(one.x, other.x)
+    down = min(one.y + one.height, other.y + other.height) - max(one.y, other.y)
+    return max(across, 0) * max(down, 0)
+
+
+class _Canvas:
+    """Measures from the left to the right, and then draws from the top to the bottom."""
+
+    def __init__(self, trace: Trace) -> None:
+        self.trace = trace
+        rows = rows_of(trace)
+        self.rows = [[0], *rows[1:][-MAX_ROWS:]]
+        self.row_of = {number: place for place, row in enumerate(self.rows) for number in row}
+        self.steps = [trace.steps[row[-1] - 1] for row in self.rows[1:]]
+        self.captions = [[], *(wrapped(caption(trace, row), MAX_CAPTION, SIZE) for row in self.rows[1:])]
+        self.messages = [each for each in trace.messages if (each.ended or each.sent) in self.row_of]
+        self.margin = [each for each in self._margin() if any(each.cells)]
+        self.left = MARGIN + sum(each.width for each in self.margin) + 10
+        self.lanes: dict[str, float] = {}
+        self.right = self._place_lanes()
+        mark = "reached" if trace.kind in phrases.WITNESS_KINDS else "FALSE"
+        marked = [len(trace.steps)] if trace.kind in phrases.WITNESS_KINDS else trace.false_in
+        self.claim = Column(name="claim", cells=[[mark] if row[-1] in marked else [] for row in self.rows])
+        room = max(MIN_COLUMNS, MAX_WIDTH - MARGIN - self.right - self.claim.width)
+        columns, notes = columns_of(trace, [row[-1] for row in self.rows], room)
+        self.columns = [self.claim, *columns] if marked else columns
+        self.notes = [*_notes(trace), *notes]
+        if len(rows) > len(self.rows):
+            self.notes.append(("no room", f"steps 1 to {self.rows[1][0] - 1}; the trace has all"))
+        self.width = round(max(MIN_WIDTH, self.right + sum(each.width for each in self.columns) + MARGIN))
+        self.further = [*map(self._further_lines, range(len(self.rows)))]
+        height = MAX_HEIGHT - AROUND_ROWS - sum(self.further) - (SIZE + 6) * len(self.notes)
+        self.row_height = max(MIN_ROW, min(MAX_ROW, height // len(self.rows)))
+        self.y: float = MARGIN
+        self.tops: list[float] = []
+        self.shapes: list[Shape] = []
+        self.covers: list[Box] = []
+        """The dots, and the backgrounds of the texts in the lanes. They hide the lines."""
+        self.labels: list[Label] = []
+
+    def _margin(self) -> Iterator[Column]:
+        numbers = ([f"{row[0]}-{row[-1]}" if row[1:] else str(row[0] or "start")] for row in self.rows)
+        yield Column(name="step", cells=[*numbers])
+        yield Column(name="time", cells=[[], *(phrases.time_text(each.at_seconds).split() for each in self.steps)])
+        yield Column(name="line", cells=[[], *(wrapped(each.place, MAX_CELL, SIZE, 1) for each in self.steps)])
+
+    def _place_lanes(self) -> float:
+        """Return where the lanes end. A row has one caption, so a long one may reach across the next lanes."""
+        names = lanes_of(self.trace)
+        captions = dict.fromkeys(["", *names], 0.0)
+        for step, lines in zip(self.steps, self.captions[1:], strict=True):
+            lane = lane_of(self.trace, step)
+            captions[lane] = max([captions[lane], *(width_of(line, SIZE) + 30 for line in lines)])
+        labels = max((width_of(arrow_text(each), SMALL) + 80 for each in self.messages), default=0)
+        x = self.left
+        right = x + captions[""]
+        for lane in names:
+            self.lanes[lane] = x
+            heading = max([50, *(width_of(line, SIZE + 1) + 16 for line in wrapped(lane, MAX_CELL, SIZE, 2))])
+            right = max(right, x + max(heading, captions[lane]))
+            if any(each.sender == each.to == lane for each in self.messages):
+                right = max(right, x + min(labels, MAX_CAPTION))
+            x += max(heading, min(max(labels, captions[lane]), ALL_LANES / len(names)))
+        return right
+
+    def layout(self) -> Layout:
+        """Draw everything."""
+        trace = self.trace
+        self._paragraph(phrases.title(trace), MARGIN, 20, INK, is_bold=True)
+        for text in dict(phrases.reasons(trace, with_fixes=False)).get("expected", ()):
+            self._paragraph(f"expected: {text}", MARGIN, 15, INK)
+        headings = self.y - 6, self.y + 48
+        self.tops = [*accumulate((self.row_height + each for each in self.further), initial=headings[1])]
+        for row, top in enumerate(self.tops[:-1]):
+            if self.claim.cells[row]:
+                height = self.tops[row + 1] - top - 1
+                self.shapes.append(Box(MARGIN - 4, top, self.width - 2 * MARGIN + 4, height, self._background(top)))
+        self._table(self.margin, MARGIN - 4)
+        self._table(self.columns, self.right)
+        self._lanes()
+        self._arrows()
+        self._ending()
+        for heading, notes in groupby(self.notes, key=lambda each: each[0]):
+            ink = RED if heading == "for ever" else GREY
+            self._write(MARGIN, self.y, [heading], ink, is_bold=True)
+            for text in limited([text for _, text in notes], MAX_LISTED):
+                self._paragraph(text, MARGIN + 90, SIZE, INK)
+        places = (self.row_of.get(number, 0) for number in range(len(trace.steps) + 1))
+        rows = [(self.tops[row], self.tops[row + 1]) for row in places]
+        shapes = [*self.shapes, *self.covers, *self.labels]
+        return Layout(phrases.title(trace), self.width, round(self.y), shapes, headings, rows)
+
+    def _is_in_caption(self, message: Message) -> bool:
+        """Whether the line of a narrated step has the text of its arrow, which then needs no label."""
+        return 0 < message.sent == message.ended and message.text in self.trace.steps[message.sent - 1].line
+
+    def _within(self, row: int) -> Iterator[tuple[Message, float]]:
+        """The messages that begin and end in a row, each with its distance below the first line."""
+        below = LINE * (len(self.captions[row]) - 1) + 4
+        for message in self.messages:
+            if message.sent == message.ended == self.rows[row][-1]:
+                below += 6 if self._is_in_caption(message) else LINE
+                yield message, below
+
+    def _further_lines(self, row: int) -> float:
+        """The height that a row needs beyond that of one line."""
+        lines = max(1, len(self.captions[row]), *(len(each.cells[row]) for each in self.columns))
+        return max([LINE * (lines - 1), *(below - 6 for _, below in self._within(row))])
+
+    def _middle(self, row: int) -> float:
+        """The middle of the first line of a row."""
+        return self.tops[row] + self.row_height / 2
+
+    def _background(self, y: float) -> str:
+        if not self.claim.cells[sum(top <= y for top in self.tops[1:-1])]:
+            return WHITE
+        return PALE_GREEN if self.trace.kind in phrases.WITNESS_KINDS else PALE_RED
+
+    def _write(
+        self, x: float, y: float, lines: Sequence[str], ink: str, size: int = SIZE, *, is_bold: bool = False
+    ) -> None:
+        self.labels += (
+            Label(x, y + LINE * n, text, size, ink, is_bold, is_centred=False) for n, text in enumerate(lines) if text
+        )
+
+    def _paragraph(self, text: str, x: float, size: int, ink: str, *, is_bold: bool = False) -> None:
+        for line in wrapped(text, self.width - x - MARGIN, size):
+            self._write(x, self.y, [line], ink, size, is_bold=is_bold)
+            self.y += size + 6
+
+    def _table(self, columns: Sequence[Column], x: float) -> None:
+        top = self.tops[0]
+        read = [each for each in columns if each.is_read]
+        for column in columns:
+            if column in read[:1]:
+                self._write(x + 6, top - 46, ["the claim reads"], RED, SIZE - 2)
+                end = x + sum(each.width for each in read) - 6
+                self.shapes.append(Line((x + 6, top - 37), (end, top - 37), RED, 1, has_head=False))
+            self._write(x + 6, top - 27, [column.owner], GREY, SIZE - 2)
+            self._write(x + 6, top - 12, [column.name], RED if column.is_read else INK, is_bold=True)
+            for row, lines in enumerate(column.cells):
+                ink = GREY
+                if column is self.claim:
+                    ink = GREEN if self.trace.kind in phrases.WITNESS_KINDS else RED
+                elif row in column.changed:
+                    ink = INK
+                    height = LINE * max(1, len(lines)) + 4
+                    self.shapes.append(Box(x, self._middle(row) - 10, column.width - 4, height, YELLOW))
+                self._write(x + 6, self._middle(row), lines, ink, is_bold=column is self.claim)
+            x += column.width
+
+    def _lanes(self) -> None:
+        for lane, x in self.lanes.items():
+            name = wrapped(lane, MAX_CELL, SIZE, 2)
+            self._write(x - 4, self.tops[0] + 4 - LINE * len(name), name, INK, is_bold=True)
+            self.shapes.append(Line((x, self.tops[0]), (x, self.tops[-1]), SILVER, 1, has_head=False))
+        for row, step in enumerate(self.steps, start=1):
+            lane = lane_of(self.trace, step)
+            x, y = self.lanes.get(lane, self.left), self._middle(row)
+            ink = RED if step.fault else INK
+            if lane:
+                self.covers.append(Box(x - 4, y - 4, 8, 8, ink))
+            for number, line in enumerate(self.captions[row]):
+                self._cover(line, [(x + 12 + width_of(line, SIZE) / 2, y + LINE * number)], ink, SIZE)
+
+    def _cover(self, text: str, middles: Sequence[Point], ink: str, size: int) -> None:
+        """Write a text over the lines, at the first of the places where it hides the least of other texts."""
+        width = width_of(text, size) + 4
+        boxes = [Box(max(self.left, x - width / 2), y - 7, width, 14, self._background(y)) for x, y in middles]
+        box = min(boxes, key=lambda one: sum(_overlap(one, each) for each in self.covers))
+        self.covers.append(box)
+        self._write(box.x + 2, box.y + 7, [text], ink, size)
+
+    def _arrows(self) -> None:
+        for row in range(len(self.rows)):
+            for message, below in self._within(row):
+                y = self._middle(row) + below
+                self._arrow(message, y, y)
+        for message in self.messages:
+            y = self._middle(self.row_of.get(message.sent, 0)) + 6
+            if message.ended is None:  # a stub, which the notes name
+                x = self.lanes[message.sender]
+                end = x + (26 if self.lanes[message.to] >= x else -26), y + 12
+                self.shapes.append(Line((x, y), end, GREY, 1, is_dashed=True))
+            elif message.ended != message.sent:
+                self._arrow(message, y, self._middle(self.row_of[message.ended]) - 8)
+
+    def _arrow(self, message: Message, top: float, bottom: float) -> None:
+        """A lost message stops short of its receiver, in a cross."""
+        is_lost = message.fate == "lost"
+        ink = RED if is_lost else BLUE
+        text = "".join(wrapped(arrow_text(message), MAX_CAPTION, SMALL, 1))
+        start, end = self.lanes[message.sender], self.lanes[message.to]
+        parts = (0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8)
+        middles = [(start + (end - start) * part, top + (bottom - top) * part) for part in parts]
+        middles = [(x, y + lower) for x, y in middles for lower in (0, 4, 9)]
+        if start == end:
+            bend = start + 40, (top + bottom) / 2
+            self.shapes.append(Line((start, top), bend, ink, 1.2, has_head=False, is_dashed=message.is_copy))
+            start, top = bend
+            middles = [(start + 6 + width_of(text, SMALL) / 2, y) for _, y in middles]
+        elif top == bottom and width_of(text, SMALL) + 40 > abs(end - start):  # it would hide its arrow
+            middles = [(max(start, end) + 8 + width_of(text, SMALL) / 2, top)]
+        if is_lost:
+            end += 18 if end < start else -18
+            self.shapes += (Line((end - 5, bottom - d), (end + 5, bottom + d), ink, has_head=False) for d in (-5, 5))
+        self.shapes.append(Line((start, top), (end, bottom), ink, 1.2, not is_lost, message.is_copy))
+        if not self._is_in_caption(message):
+            self._cover(text, middles, ink, SMALL)
+
+    def _ending(self) -> None:
+        """Draw an arrow back to the start of a loop, or a bar below a run that stops."""
+        bottom = self.tops[-1]
+        self.y = bottom + 22
+        if loop := phrases.loop_steps(self.trace):
+            top = self.tops[self.row_of.get(loop[0], 1)] + 5
+            self.shapes.append(Line((MARGIN - 4, bottom - 4), (8, bottom - 4), RED, has_head=False))
+            self.shapes.append(Line((8, bottom - 4), (8, top), RED, has_head=False))
+            self.shapes.append(Line((8, top), (MARGIN - 4, top), RED))
+        elif self.trace.stutters or phrases.ending(self.trace):
+            self.shapes += (
+                Line((x - 12, bottom), (x + 12, bottom), RED, 4, has_head=False) for x in self.lanes.values()
+            )

@@ -1,0 +1,91 @@
+"""What each pod waits for at the end of a run that never recovers, and why old pods stay."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.results.outage import Moment, PodStatus
+from clusterproof.checker.search.outages.snapshots import Snapshot
+from clusterproof.models.kubernetes.components import (
+    apiserver,
+    daemonset_controller,
+    deployment_controller,
+    statefulset_controller,
+)
+from clusterproof.models.kubernetes.decisions.percent import max_unavailable
+from clusterproof.models.kubernetes.explain.diagnosis.diagnose import workloads_held_up
+from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
+from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_without_dependencies
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.wording import limited
+
+MAX_CAUSES = 3
+_POD = re.compile(r"(?<![\w/.-])(?:Pod/)?([\w/#-]+)")
+_ON_DELETE = "OnDelete replaces it only when somebody deletes it"
+
+
+def for_ever(moment: Moment, lanes: Sequence[str], endless: Sequence[Snapshot]) -> Moment:
+    """The last moment, with each cause beside its pod. endless: the last snapshot, or those of the loop."""
+    causes: dict[str | None, list[str]] = {}
+    for now in endless:
+        for name, text in _causes(now):
+            known = causes.setdefault(name, [])
+            if text not in known:
+                known.append(text)
+    texts = {name: "; ".join(limited(each, MAX_CAUSES)) for name, each in causes.items()}
+    pods = []
+    first: dict[str, str] = {}
+    for name, cell in zip(lanes, moment.pods, strict=True):
+        cause = texts.get(name, "")
+        if cause and first.setdefault(cause, name) != name:
+            cause = f"the same as for {first[cause]}"
+        pods.append(attrs.evolve(cell, cause=cause))
+    return attrs.evolve(moment, pods=tuple(pods), cause=texts.get(None, ""), is_for_ever=True)
+
+
+def _causes(now: Snapshot) -> Iterator[tuple[str | None, str]]:
+    """Each cause with the lane of its pod; None if it is about no single pod."""
+    c = now.state
+    needs = (each for p in now.names for each in pods_without_dependencies(c, [p]))  # else one pod stands for all
+    for diagnosis in (*workloads_held_up(c), *drains_blocked(c), *needs):
+        pods = {p: name for p, name in now.names.items() if p in diagnosis.about}
+        for sentence in diagnosis.happened:
+            text = _POD.sub(lambda word: now.names.get(PodId(word[1]), word[0]), sentence).rstrip(".")
+            yield from ((name, text) for name in (pods.values() if diagnosis.about else [None]))
+    for p, name in now.names.items():
+        if apiserver.is_serving(c) and now.pods[name].status is PodStatus.READY and (rule := _why_it_stays(c, p)):
+            yield name, f"the old version stays: {rule}"
+
+
+def _why_it_stays(c: Cluster, p: PodId) -> str:
+    """The rule that keeps a rollout from deleting a ready pod; empty if the pod is up to date."""
+    owner = c.pods[p].owner
+    for d, deployment in c.deployments.items():
+        if p in c.scope.pods_of_deployment[d] and owner != deployment_controller.new_replica_set_of(c, d):
+            spec = deployment_controller.manifest_of(c, d)
+            if spec.paused:
+                return "the Deployment is paused"
+            if spec.strategy == "RollingUpdate":
+                spare = max_unavailable(spec.strategy, deployment.replicas, spec.max_surge, spec.max_unavailable)
+                count = f"{spare} of {deployment.replicas}"
+                return f"maxUnavailable: {spec.max_unavailable} lets {count} go before a new pod is ready"
+    for name, daemon_set in c.daemon_sets.items():
+        if p in c.scope.daemon_sets[name].all_pods and owner != daemon_set.template:
+            daemon = daemonset_controller.manifest_of(c, name)
+            if daemon.strategy == "OnDelete":
+                return _ON_DELETE
+            if str(daemon.max_surge) in ("0", "0%"):
+                return f"with maxUnavailable: {daemon.max_unavailable}, it waits until the other pods are ready"
+            return f"with maxSurge: {daemon.max_surge}, it goes only when a new pod is ready on its node"
+    for s, stateful_set in c.stateful_sets.items():
+        if p in c.scope.stateful_sets[s].all_pods and owner != stateful_set.template:
+            stateful = statefulset_controller.manifest_of(c, s)
+            if stateful.strategy == "OnDelete":
+                return _ON_DELETE
+            rule = "a StatefulSet replaces the next pod only when the others are ready"
+            return f"{rule}, and none below partition: {stateful.partition}" if stateful.partition else rule
+    return ""
