@@ -106,3 +106,10 @@ def test_nothing_harmful_is_proposed(tmp_path: Path, objects: list[Object | str]
 
     assert [words in each for each in why["change"]] == [True]
     assert not why.get("trial")
+
+
+def test_half_a_fix_names_what_it_cures(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """A data store gets no patch, so the trial claims a proof only for the other Service."""
+    explanation(tmp_path, [app("cart"), app("redis")], CRASH, AVAILABLE)
+
+    assert "service-available is PROVED for Service/cart;" in " ".join(capsys.readouterr().out.split())
