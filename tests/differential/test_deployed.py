@@ -25,7 +25,7 @@ from clusterproof.models.kubernetes.setup.initial.placements import why_in_any_p
 from clusterproof.runtime.compiled import Compiled
 
 HOSTNAME = "topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}"
-LARGE_POD = "overhead: {cpu: 3, memory: 1Gi}"
+LARGE_POD = "runtimeClassName: heavy, overhead: {cpu: 3, memory: 1Gi}"
 TOGETHER = (
     "affinity: {podAffinity: {preferredDuringSchedulingIgnoredDuringExecution: "
     f"[{{weight: 9, podAffinityTerm: {{{HOSTNAME}}}}}]}}}}"

@@ -21,7 +21,7 @@ from support.harness.effort import is_thorough
 from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import Pod
-from clusterproof.models.kubernetes.manifests.admission import without_default_tolerations
+from clusterproof.models.kubernetes.decisions.admission.default_tolerations import without_default_tolerations
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -31,7 +31,7 @@ from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 pytestmark = pytest.mark.slow
 
 NOT_COMPARED = {"annotations", "cluster_ip", "finalizers", "node_port", "not_modelled", "security", "source"}
-NOT_COMPARED |= {"progress_deadline_given", "replicas_given", "required_objects"}
+NOT_COMPARED |= {"progress_deadline_given", "replicas_given", "required_objects", "stated", "gates"}
 """What the API server adds to, and what only describes how an object was written."""
 
 OTHER_MEANING = re.compile(

@@ -221,6 +221,12 @@ STATES = {
         "preempts batch-a",
     ),
     "a new overhead": ([*web("n1", runtimeClassName="heavy"), HEAVY], "no", "Insufficient cpu"),
+    "a gate is only named": (web("n1", hostUsers=False), "yes", "pass the kubelet's admission (hostUsers)"),
+    "a conflict with a RuntimeClass": (
+        [*web("n1", runtimeClassName="heavy", overhead={"cpu": "1"}), HEAVY],
+        "no",
+        "its overhead differs",
+    ),
     "a lost claim": (with_fields(disks(), "PersistentVolumeClaim", "status", phase="Lost"), "no", "lost its volume"),
     "an attachment without a pod": ([*disks(), attachment("old")], "no", "exceed max volume count"),
     "the attachment of a pod": ([*disks(), attachment("db-2"), DRIVER_ON_N1], "yes", "nothing goes down"),

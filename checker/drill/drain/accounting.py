@@ -43,7 +43,8 @@ def record_of(run: Evictions, pod: LivePod) -> PodRecord:
         preempted = (each for other in run.attempts.values() for each in other.victims)
         job += stopping.job_outcome(cluster, victim, [*run.leaving, *preempted])
     doubts = attempt.doubts if attempt and not attempt.result.obstacle else ()
-    factors += (each for each in doubts if each.kind in NEVER_ASSUMED or _is_awaited(run, pod))
+    possible_conditions = (each for each in doubts if each.kind is not Condition.GATE)
+    factors += (each for each in possible_conditions if each.kind in NEVER_ASSUMED or _is_awaited(run, pod))
     return attrs.evolve(
         record,
         eviction=int(run.first_answers[pod]),

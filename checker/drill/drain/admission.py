@@ -1,27 +1,26 @@
-"""What webhooks and admission policies say to the requests that a drain causes.
-
-Source: staging/src/k8s.io/apiserver/pkg/admission/plugin/{webhook,policy}
-"""
+"""What webhooks and admission policies say to the requests that a drain causes."""
 
 from collections.abc import Iterator
-
-import attrs
 
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.snapshot import Snapshot
 from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import matches, requirement_matches
-from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL, AdmissionRequest, rule_matches
+from clusterproof.models.kubernetes.decisions.webhooks import (
+    BIND,
+    CREATE,
+    REPORT,
+    AdmissionRequest,
+    Attributes,
+    may_call_hook,
+    policy_may_apply,
+)
 
 CORDON = AdmissionRequest(operation="UPDATE", group="", resource="nodes")
 EVICT = AdmissionRequest(operation="CREATE", group="", resource="pods/eviction")
 DELETE = AdmissionRequest(operation="DELETE", group="", resource="pods")
 UPDATE = AdmissionRequest(operation="UPDATE", group="", resource="pods")
-CREATE = AdmissionRequest(operation="CREATE", group="", resource="pods")
-BIND = AdmissionRequest(operation="CREATE", group="", resource="pods/binding")
-REPORT = AdmissionRequest(operation="UPDATE", group="", resource="pods/status")
 CHARGE = AdmissionRequest(operation="UPDATE", group="policy", resource="poddisruptionbudgets/status")
 
 _WORDS = {
@@ -42,9 +41,10 @@ def admission(cluster: Snapshot, request: AdmissionRequest, namespace: str, labe
     namespace: empty for a Node.
     labels: those of the object that is sent. An Eviction and a Binding have none.
     """
+    sent = Attributes(request, namespace, cluster.surroundings.namespaces.get(namespace), labels)
     for configuration in cluster.manifests.webhook_configurations:
         for webhook in configuration.webhooks:
-            is_called = _is_called(cluster, webhook, request, namespace, labels)
+            is_called = may_call_hook(webhook, sent)
             if is_called is False:
                 continue
             why_down = _why_down(cluster, webhook)
@@ -57,34 +57,8 @@ def admission(cluster: Snapshot, request: AdmissionRequest, namespace: str, labe
     for (kind, name), policy in cluster.status.policies.items():
         unread_bindings = () if cluster.inventory.is_complete(f"{kind}Binding") else (policy,)
         bindings = cluster.status.bindings.get((kind, name), unread_bindings)
-        is_bound = any(_is_called(cluster, each, request, namespace, labels) is not False for each in bindings)
-        if is_bound and _is_called(cluster, policy, request, namespace, labels) is not False:
+        if policy_may_apply(policy, bindings, sent):
             yield Factor(Condition.POLICY, Ref(kind, name), _WORDS[request])
-
-
-def _is_called(
-    cluster: Snapshot, webhook: Webhook, request: AdmissionRequest, namespace: str, labels: Labels
-) -> bool | None:
-    """Whether a webhook sees a request; None if that depends on an expression, or on a Namespace that was not read."""
-    rules = webhook.rules
-    if not namespace:  # rule_matches is about namespaced objects
-        rules = tuple(attrs.evolve(each, scope="*") for each in rules if each.scope != "Namespaced")
-    if not (any(rule_matches(each, request) for each in rules) and matches(webhook.object_selector, labels)):
-        return False
-    is_selected = _selects_namespace(cluster, webhook, namespace)
-    return None if is_selected and webhook.conditional else is_selected
-
-
-def _selects_namespace(cluster: Snapshot, webhook: Webhook, namespace: str) -> bool | None:
-    if not namespace:
-        return True
-    selector = webhook.namespace_selector
-    labels = cluster.labels_of_namespace(namespace)
-    keys = {*selector.match_labels, *(each.key for each in selector.match_expressions)}
-    if namespace in cluster.namespaces or keys <= {NAME_LABEL}:
-        return matches(selector, labels)
-    by_name = (each for each in selector.match_expressions if each.key == NAME_LABEL)
-    return None if all(requirement_matches(each, labels) for each in by_name) else False
 
 
 def _why_down(cluster: Snapshot, webhook: Webhook) -> str:

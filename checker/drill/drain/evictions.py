@@ -1,7 +1,7 @@
 """Evicts the pods of some nodes in turns, and replaces them, until all have left or nothing changes.
 
 There is no clock here. kubectl evicts all that it may, and replacements become ready only when it has to wait.
-Source: kubectl/pkg/drain/drain.go (evictPods)
+The loop follows evictPods in kubectl/pkg/drain/drain.go. The model has its own, because it works on templates.
 """
 
 from collections.abc import Collection, Iterator, Sequence
@@ -156,8 +156,9 @@ class Evictions:
 
     def _attempt(self, pod: LivePod) -> Attempt:
         cluster = self.cluster
-        new = new_pods.new_pod(cluster, pod)
-        factors = [*new_pods.creation(cluster, pod, new), *self.placer.claims(pod, new)]
+        made = new_pods.new_pod(cluster, pod)
+        new = new_pods.unplaced(pod, made)
+        factors = [*new_pods.creation(cluster, pod, made, new), *self.placer.claims(pod, new)]
         place = next(iter(obstacles_among(factors)), None) or self.placer.place(pod, new)
         if isinstance(place, Factor):
             return Attempt(new, Replacement(obstacle=place), conditions_among(factors))
@@ -166,6 +167,7 @@ class Evictions:
             self._remove(victim)
             factors += long_grace_period(cluster, victim)
         factors += new_pods.readiness(cluster, pod, new)
+        factors += new_pods.gates(pod, made)
         obstacle = next(iter(obstacles_among(factors)), None)
         placed = attrs.evolve(new, node=place.node)
         replacement = attrs.evolve(pod, placed=placed, is_healthy=obstacle is None)

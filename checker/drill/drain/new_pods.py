@@ -5,26 +5,31 @@ from collections.abc import Iterator
 
 import attrs
 
-from clusterproof.checker.drill.drain.admission import BIND, CREATE, REPORT, admission
+from clusterproof.checker.drill.drain.admission import admission
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle, unread
 from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.inventory import EVERYWHERE
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
-from clusterproof.models.kubernetes.decisions import limit_range, pod_security_admission, resource_quota
+from clusterproof.models.kubernetes.api.starts import Gate
+from clusterproof.models.kubernetes.decisions import pod_security_admission, resource_quota
+from clusterproof.models.kubernetes.decisions.admission.default_tolerations import is_for_extended_resource
+from clusterproof.models.kubernetes.decisions.admission.pod_creation import NewPod, PodOrigin, create_pod
+from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
+from clusterproof.models.kubernetes.decisions.statefulset import identity_labels
+from clusterproof.models.kubernetes.decisions.webhooks import BIND, CREATE, REPORT
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
-from clusterproof.models.kubernetes.manifests.pod_status import NEEDS_A_CONTROLLER
-from clusterproof.models.kubernetes.manifests.priorities import SYSTEM_PRIORITIES
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
-from clusterproof.models.kubernetes.setup.constants.sets import claims_of_pod, identity_labels
 from clusterproof.models.kubernetes.setup.workloads import template_of
 from clusterproof.wording import series
 
 CONTROLLER_LABELS = frozenset((*REVISION_LABELS.values(), *identity_labels("", 0)))
 """A built-in controller adds these to the labels of its template."""
+NEED_A_CONTROLLER = (Gate.DEVICES, Gate.EPHEMERAL_VOLUME, Gate.READINESS, Gate.SCHEDULER)
+"""These gates are conditions if something waits for the pod. The others are only named."""
 
 
 def is_replaced(pod: LivePod) -> bool:
@@ -52,7 +57,7 @@ def _template(cluster: Snapshot, pod: LivePod) -> api.PodTemplate | None:
     return template_of(workload)
 
 
-def new_pod(cluster: Snapshot, pod: LivePod) -> PlacedPod:
+def new_pod(cluster: Snapshot, pod: LivePod) -> NewPod:
     """The replacement of a pod: from its template, or else a copy."""
     template = _template(cluster, pod)
     labels = pod.status.labels
@@ -60,16 +65,19 @@ def new_pod(cluster: Snapshot, pod: LivePod) -> PlacedPod:
     if template is not None:
         labels = {**template.labels, **{key: labels[key] for key in labels if key in CONTROLLER_LABELS}}
         spec = _with_injections(template.spec, spec)
-    workload = cluster.workloads.get(pod.workload)
-    if isinstance(workload, api.StatefulSet):
-        spec = attrs.evolve(spec, claims=spec.claims + claims_of_pod(workload.volume_claim_templates, pod.status.name))
-    spec = _with_runtime_class(cluster, spec)
-    for each in cluster.manifests.limit_ranges:
-        if each.metadata.namespace == pod.status.namespace:
-            spec = limit_range.merge_pod_resource_requirements(spec, each.items)
+    origin = PodOrigin(pod.workload, api.PodTemplate(labels=labels, spec=spec), pod.status.source)
+    workload, ordinal = cluster.workloads.get(pod.workload), pod.status.name.rpartition("-")[2]
+    if isinstance(workload, api.StatefulSet) and ordinal.isdecimal():
+        origin = attrs.evolve(origin, claim_templates=workload.volume_claim_templates, ordinal=int(ordinal))
+    return attrs.evolve(create_pod(origin, cluster.surroundings), labels=labels)  # the real ones, without placeholders
+
+
+def unplaced(pod: LivePod, made: NewPod) -> PlacedPod:
+    """The replacement of a pod, as the scheduler gets it."""
+    spec = made.spec
     if raised := Counter(pod.status.requests) - Counter(pod_requests(spec)):  # as a VerticalPodAutoscaler does
         spec = attrs.evolve(spec, overhead=dict(Counter(spec.overhead) + raised))
-    return attrs.evolve(pod.placed, labels=labels, spec=spec, node="", terminating=False)
+    return attrs.evolve(pod.placed, labels=made.labels, spec=spec, node="", terminating=False)
 
 
 def _with_injections(template: api.PodSpec, own: api.PodSpec) -> api.PodSpec:
@@ -92,19 +100,6 @@ def _with_injections(template: api.PodSpec, own: api.PodSpec) -> api.PodSpec:
     )
 
 
-def _with_runtime_class(cluster: Snapshot, spec: api.PodSpec) -> api.PodSpec:
-    """Add what its RuntimeClass says now, which older pods may lack. Source: plugin/pkg/admission/runtimeclass"""
-    for name, added in cluster.status.runtime_classes.items():
-        if f"RuntimeClass/{name}" in spec.required_objects:
-            return attrs.evolve(
-                spec,
-                node_selector={**spec.node_selector, **added.node_selector},
-                tolerations=(*spec.tolerations, *added.tolerations),
-                overhead=added.overhead or spec.overhead,
-            )
-    return spec
-
-
 def injected_labels(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> set[str]:
     """The labels of a replacement that its template lacks. It is a guess that it gets them."""
     written = cluster.written.get(pod.workload)
@@ -115,25 +110,23 @@ def injected_labels(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> set[str]
 
 
 def certain_tolerations(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> tuple[api.Toleration, ...]:
-    """The tolerations of a replacement that its template or built-in admission explains. The others are a guess.
-
-    Source: plugin/pkg/admission/extendedresourcetoleration
-    """
+    """The tolerations of a replacement that its template or built-in admission explains. The others are a guess."""
     template = _template(cluster, pod)
     if template is None:
         return new.spec.tolerations
-    written = _with_runtime_class(cluster, template.spec).tolerations
-    return tuple(each for each in new.spec.tolerations if each in written or each.key in new.requests)
+    written = template.spec.tolerations
+    return tuple(
+        each for each in new.spec.tolerations if each in written or is_for_extended_resource(each, new.requests)
+    )
 
 
-def creation(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> Iterator[Factor]:
+def creation(cluster: Snapshot, pod: LivePod, made: NewPod, new: PlacedPod) -> Iterator[Factor]:
     """What keeps the controller from making the replacement now, or the API server from admitting it."""
     yield from _controller(cluster, pod)
     if ("Namespace", EVERYWHERE, new.namespace) in cluster.inventory.terminating:
         yield Factor(Obstacle.TERMINATING, Ref("Namespace", new.namespace))
     yield from _references(cluster, new)
-    yield from _pod_security(cluster, pod, new)
-    yield from _limit_ranges(cluster, new)
+    yield from _refusals(cluster, pod, made)
     yield from _quotas(cluster, new)
     yield from admission(cluster, CREATE, new.namespace, new.labels)
     yield from admission(cluster, BIND, new.namespace, {})
@@ -181,21 +174,24 @@ def _references(cluster: Snapshot, new: PlacedPod) -> Iterator[Factor]:
             yield Factor(Obstacle.MISSING_KEY, ref, key.key)
 
 
-def _pod_security(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> Iterator[Factor]:
-    namespace = Ref("Namespace", new.namespace)
-    level = new.namespace_labels.get(pod_security_admission.ENFORCE, "privileged")
-    if why := pod_security_admission.refusal(new.spec, new.namespace_labels, cluster.topology.kubernetes_version):
-        yield Factor(Obstacle.REFUSED, namespace, why)
-    elif level != "privileged" and _template(cluster, pod) is None:
+def _refusals(cluster: Snapshot, pod: LivePod, made: NewPod) -> Iterator[Factor]:
+    for each in made.refusals:
+        yield Factor(Obstacle.INVALID if each.by == pod.workload else Obstacle.REFUSED, each.by, each.why)
+    level = pod.placed.namespace_labels.get(pod_security_admission.ENFORCE, "privileged")
+    if level != "privileged" and _template(cluster, pod) is None:  # a copy lacks the security context
+        namespace = Ref("Namespace", pod.status.namespace)
         yield Factor(Condition.ADMITS, namespace, f"it enforces the Pod Security level {level}")
+    for by in cluster.surroundings.limit_ranges.get(pod.status.namespace, ()):
+        yield from (Factor(Condition.ADMITS, Ref.to(by), f"not modelled: {part}") for part in by.other_limits)
 
 
-def _limit_ranges(cluster: Snapshot, new: PlacedPod) -> Iterator[Factor]:
-    for each in cluster.manifests.limit_ranges:
-        if each.metadata.namespace == new.namespace:
-            refusals = limit_range.pod_validate_limits(new.spec, each.items)
-            yield from (Factor(Obstacle.REFUSED, Ref.to(each), why) for why in refusals)
-            yield from (Factor(Condition.ADMITS, Ref.to(each), f"not modelled: {part}") for part in each.other_limits)
+def gates(pod: LivePod, made: NewPod) -> Iterator[Factor]:
+    """The gates before a replacement, except policies, which `admission` finds for every request of a drain."""
+    for each in (*made.gates, *pod.status.spec.stated.gates):
+        if each.gate in NEED_A_CONTROLLER:
+            yield Factor(Condition.NEW_POD_STARTS, pod.workload, f"it sets {each.cause}")
+        elif each.gate is not Gate.POLICY:
+            yield Factor(Condition.GATE, pod.workload, str(each))
 
 
 def _quotas(cluster: Snapshot, new: PlacedPod) -> Iterator[Factor]:
@@ -228,10 +224,6 @@ def readiness(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> Iterator[Facto
     siblings = real.pods if real else (pod.status,)
     doubts = [f"{each.name} is not ready" for each in siblings if not each.is_ready][:1]
     doubts += _template_doubts(cluster, pod, {each.revision for each in siblings})
-    fields = {path.rpartition(".")[2] for path, _ in (*new.spec.not_modelled, *pod.status.spec.not_modelled)}
-    doubts += (f"it sets {name}" for name in NEEDS_A_CONTROLLER if name in fields)
-    if "ephemeral" in fields:
-        doubts.append("it needs a new ephemeral volume")
     template = _template(cluster, pod)
     if template is not None and template.spec.scheduling_gates:
         doubts.append("it sets schedulingGates")

@@ -1,8 +1,6 @@
 """Finds a node for a new pod among the real pods of a cluster, with the scheduler's own decisions."""
 
-from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
-from math import inf
 
 import attrs
 
@@ -13,25 +11,16 @@ from clusterproof.checker.drill.plan.present import condition_taints
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, allows_several_nodes
-from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions import preemption, scheduler
-from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
+from clusterproof.models.kubernetes.decisions.scheduling.node_volume_limits import can_attach
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod, UsableNodes
-from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import OTHER_PLACE, TOO_MANY
+from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import OTHER_PLACE, TOO_MANY, can_use_volume
 from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, select_host
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 
-REGION = "topology.kubernetes.io/region"
-VOLUME_LABELS = {
-    ZONE: ZONE,
-    REGION: REGION,
-    "failure-domain.beta.kubernetes.io/zone": ZONE,
-    "failure-domain.beta.kubernetes.io/region": REGION,
-}
-"""The labels that confine a volume, each with its present name."""
 KARPENTER_LABELS = ("karpenter.sh/nodepool", "karpenter.sh/provisioner-name")
 CLUSTER_AUTOSCALER = "cluster-autoscaler"
 """Part of the name of its Deployment, and of the ConfigMap with its status, which managed clusters have, too."""
@@ -53,8 +42,8 @@ class Placer:
         self._choice = -1 if takes_last else 0
         self._cluster = cluster
         self._closed = {*cordoned, *cluster.present.dead_nodes}
-        self._claims = {Ref.to(each): each for each in cluster.manifests.persistent_volume_claims}
-        self._volumes = {each.metadata.name: each for each in cluster.manifests.persistent_volumes}
+        self._claims = cluster.surroundings.claims
+        self._volumes = cluster.surroundings.volumes
         self._pending = [each for each in cluster.all_pods() if each.status.is_active and not each.status.node]
 
     def claims(self, pod: LivePod, new: PlacedPod) -> Iterator[Factor]:
@@ -88,15 +77,11 @@ class Placer:
         return {(each.driver, each.metadata.name) for pod in pods for each in self._volumes_of(pod) if each.driver}
 
     def _can_attach(self, node: NodeInfo, volumes: set[tuple[str, str]]) -> bool:
-        """Source: pkg/scheduler/framework/plugins/nodevolumelimits/csi.go"""
-        attached = self._csi_volumes(*node.pods).union(self._cluster.status.attachments.get(node.spec.name, ()))
-        counts = Counter(driver for driver, _ in attached | volumes)
-        limits = self._cluster.status.volume_limits
-        return all(counts[driver] <= limits.get((node.spec.name, driver), inf) for driver, _ in volumes - attached)
+        return can_attach(node.spec.name, volumes, self._csi_volumes(*node.pods), self._cluster.status)
 
     def _with_volumes(self, new: PlacedPod, nodes: Sequence[NodeInfo]) -> PlacedPod:
         usable = [
-            UsableNodes(frozenset(node.spec.name for node in nodes if _can_use(node.spec, each)), OTHER_PLACE)
+            UsableNodes(frozenset(node.spec.name for node in nodes if can_use_volume(node.spec, each)), OTHER_PLACE)
             for each in self._volumes_of(new)
         ]
         if volumes := self._csi_volumes(new):
@@ -194,13 +179,3 @@ class Placer:
                     Condition.AUTOSCALER, Ref("Autoscaler", "Karpenter" if has_karpenter else CLUSTER_AUTOSCALER)
                 )
         return None
-
-
-def _can_use(node: NodeSpec, volume: PersistentVolume) -> bool:
-    """Source: pkg/scheduler/framework/plugins/{volumebinding,volumezone}"""
-    if any(label in node.labels for label in VOLUME_LABELS):
-        for label, present_name in VOLUME_LABELS.items():
-            allowed = volume.metadata.labels.get(label)
-            if allowed and node.labels.get(label, node.labels.get(present_name)) not in allowed.split("__"):
-                return False
-    return volume.nodes is None or any(term_matches(term, node) for term in volume.nodes)

@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.status import PodStatus
+from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels
 from clusterproof.models.kubernetes.setup.workloads import Workload, workloads_of
@@ -51,7 +52,7 @@ class Snapshot:
             Ref.to(each): each for each in workloads_of(manifests) if Ref.to(each) in self.written
         }
         """The workloads that were read, without those that only stand for an operator's pods."""
-        self.namespaces = {each.metadata.name: each.metadata.labels for each in manifests.namespaces}
+        self.surroundings = Surroundings([manifests], topology.kubernetes_version)
         self.pods = grouped((each.status.namespace, each) for each in self._live_pods())
         """By namespace."""
 
@@ -77,7 +78,8 @@ class Snapshot:
 
     def labels_of_namespace(self, name: str) -> api.Labels:
         """Its labels, as far as they are known."""
-        return namespace_labels(name, self.namespaces.get(name, {}))
+        namespace = self.surroundings.namespaces.get(name)
+        return namespace_labels(name, namespace.metadata.labels if namespace else {})
 
     def is_read(self, namespace: str) -> bool:
         """Whether -n lets the objects of a namespace in."""

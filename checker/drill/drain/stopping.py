@@ -2,14 +2,15 @@
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.drain.admission import DELETE, REPORT, UPDATE, admission
+from clusterproof.checker.drill.drain.admission import DELETE, UPDATE, admission
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.records import Treatment
 from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
 from clusterproof.checker.drill.plan.real_workloads import is_overdue
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
-from clusterproof.models.kubernetes.decisions import job_failures
+from clusterproof.models.kubernetes.decisions import drain_filters, job_failures
+from clusterproof.models.kubernetes.decisions.webhooks import REPORT
 from clusterproof.wording import counted, series
 
 OWN_FINALIZERS = ("foregroundDeletion", "orphan")
@@ -22,17 +23,21 @@ EXIT_CODES = (143, 137)
 
 
 def treatment_of(cluster: Snapshot, pod: PodStatus) -> tuple[Treatment, Factor | None]:
-    """What kubectl does with a pod, and why it refuses it. Source: kubectl/pkg/drain/filters.go"""
+    """What kubectl does with a pod, and why it refuses it."""
     if not cluster.is_read(pod.namespace):
         return Treatment.UNKNOWN, None
     if pod.is_mirror:
         return Treatment.SKIPS, None
-    if pod.has_ended:
-        return Treatment.EVICTS, None
-    if pod.controller is None:
+    kind, name = pod.controller or ("", "")
+    flags = drain_filters.needed_flags(
+        has_ended=pod.has_ended,
+        of_daemon_set=kind == "DaemonSet",
+        has_controller=pod.controller is not None,
+        has_empty_dir=pod.spec.has_empty_dir,
+    )
+    if drain_filters.FORCE in flags:
         return Treatment.REFUSES, Factor(Obstacle.NO_CONTROLLER, Ref("Pod", pod.name, pod.namespace))
-    kind, name = pod.controller
-    if kind != "DaemonSet":
+    if drain_filters.IGNORE_DAEMON_SETS not in flags:
         return Treatment.EVICTS, None
     daemon_set = Ref(kind, name, pod.namespace)
     exists = cluster.inventory.exists(kind, pod.namespace, name)

@@ -77,6 +77,7 @@ class Why(Enum):
     )
     FORBIDDEN_ROOT = "the container {data[0]} of {0} never starts: it has runAsUser: 0 under runAsNonRoot: true"
     OUTSIDE_LIMIT_RANGE = "LimitRange/{0} refuses new pods: {data[0]}"
+    INVALID_PODS = "the API server refuses each new pod of {0}: {data[0]}"
     NEEDS_BROKEN = "it needs {0}, which never answers ({evidence})"
     PROXY_BROKEN = "its proxy {0} never answers"
     BLOCKED = "the NetworkPolicy {0} blocks the connection to {1}"

@@ -1,14 +1,12 @@
 """Workloads whose pods never start, for reasons that the manifests show and the simulation does not."""
 
 from collections.abc import Iterator
-from itertools import product
 
 from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
-from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits, ratio_violations
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 
@@ -17,11 +15,12 @@ def failing_starts(application: Application, startup_seconds: int | None) -> Ite
     for workload in application.workloads:
         if why := _why_never_started(workload, startup_seconds):
             yield Cut(full_name(workload), Purpose.START, why)
-    for by, workload in product(application.as_written.limit_ranges, workloads_of(application.as_written)):
-        is_near = by.metadata.namespace == workload.metadata.namespace
-        spec = template_of(workload).spec
-        if is_near and (refusals := (*pod_validate_limits(spec, by.items), *ratio_violations(spec, by))):
-            why = Reason(Why.OUTSIDE_LIMIT_RANGE, (Ref.to(by),), data=refusals[:1], source=by.source)
+    for workload in workloads_of(application.as_written):
+        for each in template_of(workload).spec.refusals[:1]:
+            if each.by.kind == "LimitRange":
+                why = Reason(Why.OUTSIDE_LIMIT_RANGE, (each.by,), data=(each.why,), source=each.source)
+            else:
+                why = Reason(Why.INVALID_PODS, (Ref.to(workload), each.by), data=(each.why,), source=workload.source)
             yield Cut(full_name(workload), Purpose.START, why)
 
 

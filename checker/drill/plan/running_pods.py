@@ -9,7 +9,7 @@ from clusterproof.checker.drill.plan.real_workloads import pods_by_workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.status import Identity, PodStatus
-from clusterproof.models.kubernetes.setup.constants.sets import identity_labels
+from clusterproof.models.kubernetes.decisions.statefulset import identity_labels
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,

@@ -8,6 +8,7 @@ from clusterproof.checker.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Clause, Line, Premise, Reason, Why
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.explain.diagnosis.admission import against_refusal
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice
 from clusterproof.models.kubernetes.explain.diagnosis.starting import NOT_AS_ROOT, OWN_VOLUMES, longer_start
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import change
@@ -71,6 +72,8 @@ def _advice(reason: Reason) -> Iterator[str]:
             yield _filled("renew the certificate in the Secret {0}", reason)
         case Why.OUTSIDE_LIMIT_RANGE, _:
             yield placed("change its amounts, or write requests and limits that it allows into the containers")
+        case Why.INVALID_PODS, _:
+            yield placed(against_refusal(reason.about[1]))
         case Why.KILLED_WHILE_STARTING, (str(probe), *_, threshold):
             yield placed(longer_start(probe, threshold))
         case Why.FORBIDDEN_ROOT, (container,):

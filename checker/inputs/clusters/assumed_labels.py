@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed, term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.decisions.scheduling.volume_zone import TOPOLOGY_LABELS, volume_topologies
 from clusterproof.models.kubernetes.manifests.names import LABEL_KEY
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
@@ -137,6 +138,7 @@ def wanted_labels(manifests: api.Manifests) -> Iterator[LabelRequirement]:
     if claims or any(each.volume_claim_templates for each in manifests.stateful_sets):
         for volume in manifests.persistent_volumes:
             yield from _term_requirements(volume.nodes)
+            yield from ((TOPOLOGY_LABELS[key], values) for key, values in volume_topologies(volume))
         for storage_class in manifests.storage_classes:
             yield from _term_requirements(storage_class.allowed_nodes)
 

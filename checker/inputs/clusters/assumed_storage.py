@@ -6,7 +6,7 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.storage import StorageClass
-from clusterproof.models.kubernetes.setup.constants.sets import claims_of_pod
+from clusterproof.models.kubernetes.decisions.statefulset import claims_of_pod
 from clusterproof.models.kubernetes.setup.constants.storage import Storage, build_storage, claims_given
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_each_workload, with_pod_spec
 from clusterproof.models.kubernetes.state.names import PodId

@@ -30,7 +30,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread imp
     pod_topology_spread,
 )
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
-from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
+from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 
 _POD_FILTERS = (node_ports, pod_topology_spread, inter_pod_affinity)
@@ -59,7 +59,7 @@ def shortage(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> Shortag
     Large pods are placed first, each on the node with the most free memory. If pods are left over, the result names
     those with the lowest priority, because the others would preempt them.
     """
-    admitted = with_limit_ranges(manifests, ranges_of([manifests]))
+    admitted = with_admitted_pods(manifests)
     cluster = _Cluster(WorkloadIndex(each for each in workloads_of(admitted) if replicas_of(each)), nodes)
     pods = sorted(cluster.pods, key=_size, reverse=True)
     with_all_nodes = _unplaced(pods, cluster)

@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity impo
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
-from clusterproof.models.kubernetes.setup.constants.sets import identity_labels
+from clusterproof.models.kubernetes.decisions.statefulset import identity_labels
 from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of, template_of
 
 MAX_ORDINALS = 10_000

@@ -97,7 +97,7 @@ class LimitRangeItem:
     """Defaults and limits for each container in a namespace, or for each pod."""
 
     type: str
-    """Container or Pod."""
+    """Container, Pod or PersistentVolumeClaim."""
     default: Mapping[str, int] = Factory(dict)
     """The limits of containers that set none."""
     default_request: Mapping[str, int] = Factory(dict)
@@ -117,5 +117,6 @@ class LimitRange:
     other_limits: tuple[str, ...] = ()
     """The parts that are not modelled."""
     ratios: Mapping[str, Mapping[str, int]] = Factory(dict)
-    """The maxLimitRequestRatio of each type and resource, in thousandths. The model's admission ignores it."""
+    """The maxLimitRequestRatio of each type and resource, in thousandths."""
+    of_claims: LimitRangeItem | None = None
     source: Source

@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.api.scheduling import (
     WeightedPodAffinityTerm,
 )
 from clusterproof.models.kubernetes.api.security import Violation
+from clusterproof.models.kubernetes.api.starts import PodRefusal, Stated
 
 REPLACED_ONCE, REPLACED_TWICE = 2, 3
 """The pods for each replica: the current one, and one or two replaced pods that still exist."""
@@ -154,6 +155,9 @@ class PodSpec:
     overhead: Mapping[str, int] = Factory(dict)
     not_modelled: tuple[tuple[str, str], ...] = field(default=(), repr=False)
     """Its other fields as (path, value). They only distinguish templates."""
+    stated: Stated = field(factory=Stated, eq=False, repr=False)
+    refusals: tuple[PodRefusal, ...] = field(default=(), eq=False, repr=False)
+    """Empty until `with_admitted_pods` has judged it."""
     startup_seconds: int | None = None
     """How long after their start its containers listen. No manifest says this; None means as in the scope."""
     memory_use: MemoryUse | None = field(default=None, repr=False)

@@ -9,9 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Literal
 
+from attrs import field
+
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import LabelSelector, ObjectMeta, Source
 from clusterproof.models.kubernetes.api.scheduling import NodeSelectorTerm
+from clusterproof.models.kubernetes.api.starts import Unjudged
 
 StorageKind = Literal["local disk", "network disk"]
 """What a cluster's default StorageClass is taken to create."""
@@ -42,6 +45,8 @@ class PersistentVolumeClaim:
     """None for the default class, empty for no class."""
     volume_name: str = ""
     selector: LabelSelector | None = None
+    is_block: bool = field(default=False, repr=False)
+    gates: tuple[Unjudged, ...] = field(default=(), eq=False, repr=False)
     source: Source
 
 
@@ -53,6 +58,7 @@ class PersistentVolume:
     access_modes: tuple[str, ...] = ("ReadWriteOnce",)
     storage_bytes: int = 0
     storage_class: str = ""
+    is_block: bool = field(default=False, repr=False)
     claim: tuple[str, str] | None = None
     """The namespace and name of the only claim that may use it."""
     driver: str = ""

@@ -1,16 +1,14 @@
 """Admission control: the checks of the API server before it stores or deletes an object.
 
-Nothing is read or written in a cluster without quotas, LimitRanges, webhooks, Pod Security and deletable namespaces.
+Nothing is read or written in a cluster without quotas, webhooks, restrictions on pods and deletable namespaces.
 Source: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/
 """
 
 from __future__ import annotations
 
 from clusterproof import require
-from clusterproof.models.kubernetes.api import Labels, PodSpec
+from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.components import namespaces, quotas, webhooks
-from clusterproof.models.kubernetes.decisions import pod_security_admission as pod_security
-from clusterproof.models.kubernetes.decisions.limit_range import pod_validate_limits
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId
@@ -20,7 +18,7 @@ from clusterproof.models.kubernetes.state.template_hashes import hash_label
 def may_refuse(c: Cluster) -> bool:
     """Whether the cluster has anything that could refuse a request."""
     scope = c.scope
-    return bool(scope.quotas or scope.webhooks or scope.namespaces or scope.limit_ranges or scope.enforces_pod_security)
+    return bool(scope.quotas or scope.webhooks or scope.namespaces or scope.restricts_pods)
 
 
 def admit_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> None:
@@ -29,8 +27,7 @@ def admit_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> None:
         return
     template, namespace = c.scope.template(p, owner), c.scope.namespace(p, owner)
     namespaces.admit(c, namespace)
-    require(not pod_validate_limits(template.spec, c.scope.limit_ranges.get(namespace, ())))
-    require(not forbidden(c, template.spec, namespace))
+    require(not template.spec.refusals)
     webhooks.admit(c, "CREATE", "Pod", namespace, labels_of(c, p, owner))
     quotas.charge(c, namespace, pod_compute_usage(template.spec), template.spec)
 
@@ -38,11 +35,6 @@ def admit_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> None:
 def labels_of(c: Cluster, p: PodId, owner: OwnerId | None) -> Labels:
     """The labels that the objectSelector of a webhook sees."""
     return {**c.scope.template(p, owner).labels, **hash_label(c.scope, owner)}
-
-
-def forbidden(c: Cluster, spec: PodSpec, namespace: str) -> str:
-    """Why the Pod Security level of the namespace refuses a pod."""
-    return pod_security.refusal(spec, c.scope.namespace_labels.get(namespace, {}), c.scope.kubernetes_version)
 
 
 def admit_deletion(c: Cluster, p: PodId) -> None:
@@ -75,8 +67,7 @@ def refusals_of_pod(c: Cluster, p: PodId, owner: OwnerId | None) -> list[str]:
     by_quotas = (quotas.refusal(c, q, usage, template.spec) for q in quotas.of_namespace(c, namespace))
     return [
         *([by_namespace] if by_namespace else []),
-        *pod_validate_limits(template.spec, c.scope.limit_ranges.get(namespace, ())),
-        *filter(None, [forbidden(c, template.spec, namespace)]),
+        *(each.why for each in template.spec.refusals),
         *webhooks.refusals(c, "CREATE", "Pod", namespace, labels_of(c, p, owner)),
         *(reason for reason in by_quotas if reason),
     ]

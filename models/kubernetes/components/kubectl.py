@@ -28,6 +28,7 @@ from clusterproof.models.kubernetes.decisions import eviction as eviction_decisi
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.decisions.deployment import Rollback
 from clusterproof.models.kubernetes.decisions.disruption import DELETION_TIMEOUT_SECONDS
+from clusterproof.models.kubernetes.decisions.drain_filters import needed_flags
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling
 from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod
 from clusterproof.models.kubernetes.state.names import BudgetId, DeploymentId, NodeId, PodId, pod_name
@@ -312,16 +313,15 @@ def drain(c: Cluster, n: NodeId) -> None:
 
 
 def missing_flag(c: Cluster, p: PodId, pod: Pod) -> str:
-    """The missing flag for this pod, without which kubectl does not drain its node; empty if none is missing.
-
-    Source: staging/src/k8s.io/kubectl/pkg/drain/filters.go (daemonSetFilter, localStorageFilter, unreplicatedFilter)
-    """
-    if not c.scope.user.missing_flags or pod.phase in ENDED:
+    """The missing flag for this pod, without which kubectl does not drain its node; empty if none is missing."""
+    if not c.scope.user.missing_flags:
         return ""
-    needed = ["--ignore-daemonsets"] if is_skipped_by_drain(c, pod) else []
-    if not needed:
-        needed += ["--delete-emptydir-data"] if c.scope.template(p, pod.owner).spec.has_empty_dir else []
-        needed += ["--force"] if pod.owner is None else []
+    needed = needed_flags(
+        has_ended=pod.phase in ENDED,
+        of_daemon_set=is_skipped_by_drain(c, pod),
+        has_controller=pod.owner is not None,
+        has_empty_dir=c.scope.template(p, pod.owner).spec.has_empty_dir,
+    )
     return next((flag for flag in needed if flag in c.scope.user.missing_flags), "")
 
 

@@ -10,8 +10,12 @@ from collections.abc import Iterable, Sequence
 from typing import Literal
 
 from clusterproof.data_classes import define, frozen
-from clusterproof.models.kubernetes.api import IntOrPercent
+from clusterproof.models.kubernetes.api import IntOrPercent, Labels
+from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
+
+POD_NAME = "statefulset.kubernetes.io/pod-name"
+"""The label with which a Service selects one pod of a StatefulSet."""
 
 
 @frozen(kw_only=True)
@@ -235,3 +239,19 @@ def update_status(view: StatefulSetView, pods: Iterable[StatefulPod]) -> Statefu
         updated_replicas=updated,
         current_revision=current,
     )
+
+
+def claims_of_pod(templates: Iterable[PersistentVolumeClaim], pod: str) -> tuple[str, ...]:
+    """The names of the claims that a StatefulSet creates for a pod. Source: getPersistentVolumeClaimName"""
+    return tuple(f"{template.metadata.name}-{pod}" for template in templates)
+
+
+def identity_labels(stateful_set: str, ordinal: int) -> Labels:
+    """The labels that identify a pod of a StatefulSet.
+
+    Source: stateful_set_utils.go, initIdentity (pod-name) and newStatefulSetPod (pod-index)
+    """
+    return {
+        POD_NAME: f"{stateful_set}-{ordinal}",
+        "apps.kubernetes.io/pod-index": str(ordinal),
+    }

@@ -1,14 +1,17 @@
-"""The requests for which a webhook is called.
+"""The requests for which a webhook is called, or an admission policy.
 
 Source: staging/src/k8s.io/apiserver/pkg/admission/plugin/webhook/{rules/rules,generic/webhook}.go
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from typing import NamedTuple
+
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Labels
-from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
-from clusterproof.models.kubernetes.api.selectors import matches
+from clusterproof.models.kubernetes.api.admission import Namespace, Webhook, WebhookRule
+from clusterproof.models.kubernetes.api.selectors import matches, requirement_matches
 
 NAME_LABEL = "kubernetes.io/metadata.name"
 """A label that every namespace has. Source: plugin/pkg/admission/namespace, KEP-2161"""
@@ -25,10 +28,27 @@ class AdmissionRequest:
     version: str = "v1"
 
 
-def rule_matches(rule: WebhookRule, request: AdmissionRequest) -> bool:
+CREATE = AdmissionRequest(operation="CREATE", group="", resource="pods")
+BIND = AdmissionRequest(operation="CREATE", group="", resource="pods/binding")
+REPORT = AdmissionRequest(operation="UPDATE", group="", resource="pods/status")
+
+
+class Attributes(NamedTuple):
+    """A request with what selectors see of it."""
+
+    request: AdmissionRequest
+    namespace: str
+    """Empty for a Node."""
+    manifest: Namespace | None
+    """That of the namespace, if it was read."""
+    labels: Labels
+    """Those of the object that is sent. An Eviction and a Binding have none."""
+
+
+def rule_matches(rule: WebhookRule, request: AdmissionRequest, *, is_namespaced: bool = True) -> bool:
     """Whether a rule matches a request. Source: Matcher.Matches"""
     return (
-        rule.scope != "Cluster"
+        rule.scope != ("Cluster" if is_namespaced else "Namespaced")
         and _is_in(request.operation, rule.operations)
         and _is_in(request.group, rule.api_groups)
         and _is_in(request.version, rule.api_versions)
@@ -53,6 +73,34 @@ def should_call_hook(webhook: Webhook, request: AdmissionRequest, namespace: Lab
         and matches(webhook.namespace_selector, namespace)
         and matches(webhook.object_selector, labels)
     )
+
+
+def may_call_hook(webhook: Webhook, sent: Attributes) -> bool | None:
+    """The same; None if that depends on an expression, or on a Namespace that was not read."""
+    has_rule = any(rule_matches(each, sent.request, is_namespaced=bool(sent.namespace)) for each in webhook.rules)
+    if not (has_rule and matches(webhook.object_selector, sent.labels)):
+        return False
+    is_selected = _selects_namespace(webhook, sent) if sent.namespace else True
+    return None if is_selected and webhook.conditional else is_selected
+
+
+def _selects_namespace(webhook: Webhook, sent: Attributes) -> bool | None:
+    selector = webhook.namespace_selector
+    labels = namespace_labels(sent.namespace, sent.manifest.metadata.labels if sent.manifest else {})
+    keys = {*selector.match_labels, *(each.key for each in selector.match_expressions)}
+    if sent.manifest or keys <= {NAME_LABEL}:
+        return matches(selector, labels)
+    by_name = (each for each in selector.match_expressions if each.key == NAME_LABEL)
+    return None if all(requirement_matches(each, labels) for each in by_name) else False
+
+
+def policy_may_apply(policy: Webhook | None, bindings: Iterable[Webhook], sent: Attributes) -> bool:
+    """Whether an admission policy may see a request. policy: None if it was not read.
+
+    Source: staging/src/k8s.io/apiserver/pkg/admission/plugin/policy/generic/policy_matcher.go
+    """
+    is_bound = any(may_call_hook(each, sent) is not False for each in bindings)
+    return is_bound and (policy is None or may_call_hook(policy, sent) is not False)
 
 
 def namespace_labels(name: str, labels: Labels) -> dict[str, str]:

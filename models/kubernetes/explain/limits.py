@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import cached_property, partial
-from itertools import product
 from typing import Any, NamedTuple
 
 from clusterproof import Property
@@ -16,12 +15,10 @@ from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
-from clusterproof.models.kubernetes.decisions.limit_range import ratio_violations
 from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import possible_pods_of
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
 from clusterproof.models.kubernetes.setup.constants.later_versions import later_versions
-from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.setup.workloads import pods_of, template_of, workloads_of
 from clusterproof.models.kubernetes.state import names
 from clusterproof.models.kubernetes.state.names import PodId, WorkloadId
@@ -57,15 +54,6 @@ class ObjectLimit(NamedTuple):
 def unmet_need(client: Ref, detail: str, *, pods_stay_ready: bool = False) -> ObjectLimit:
     """The limit for something that an object has in the model, and lacks in a real cluster."""
     return ObjectLimit(client, Limit(LimitKind.UNMODELLED_INPUT, str(client), detail), pods_stay_ready)
-
-
-def refused_by_ratios(applied: Sequence[api.Manifests]) -> Iterator[ObjectLimit]:
-    """The workloads and Jobs whose pods exceed the maxLimitRequestRatio of a LimitRange."""
-    ranges = [each for manifests in applied for each in manifests.limit_ranges]
-    for manifests in applied:
-        for by, (owner, spec) in product(ranges, _specs(with_limit_ranges(manifests, ranges_of(applied)))):
-            if by.metadata.namespace == owner.namespace and (why := next(ratio_violations(spec, by), "")):
-                yield unmet_need(owner, f"{Ref.to(by)} ({by.source}), which refuses its pods: {why}")
 
 
 def _specs(manifests: api.Manifests) -> Iterator[tuple[Ref, api.PodSpec]]:
@@ -176,7 +164,7 @@ class ClusterLimits:
                 yield _Reach(limit, pods_of(self.constants, workload))
 
     def _of_objects(self) -> Iterator[_Reach]:
-        for each in (*refused_by_ratios(self.applied), *self.further()):
+        for each in self.further():
             reach = partial(_Reach, each.limit, concerns=each.concerns)
             if each.about.kind == ADDRESS:
                 yield reach(address=each.about.name)

@@ -25,6 +25,8 @@ class Document:
     """The values of the fields that are not modelled, by their path."""
     read_names: set[str] = field(init=False, factory=set)
     """The names of all fields that the readers asked for, anywhere in the object."""
+    invalid_in_pods: list[tuple[str, str]] = field(init=False, factory=list)
+    """The path of a template's spec, and a rule that its pods break."""
     _notes: list[tuple[int, str]] = field(init=False, factory=list)
     _remarks: dict[Remark, str] = field(init=False, factory=dict)
     """Each remark, with the name of the field that was probably meant instead of an unknown one."""

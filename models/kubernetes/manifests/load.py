@@ -13,6 +13,7 @@ from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import (
     ConfigMap,
     Manifests,
+    Pod,
     Service,
     Source,
 )
@@ -25,6 +26,7 @@ from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
 from clusterproof.models.kubernetes.api.remarks import Remark
 from clusterproof.models.kubernetes.api.setters import setter_of
+from clusterproof.models.kubernetes.api.starts import Stated
 from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, canonical, plain
 from clusterproof.models.kubernetes.api.yaml_nodes import Node
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
@@ -41,11 +43,11 @@ from clusterproof.models.kubernetes.manifests.lists import flatten, text_at
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, read_policy
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import GeneratedObjects, generate_objects
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table
-from clusterproof.models.kubernetes.manifests.priorities import with_priorities
+from clusterproof.models.kubernetes.manifests.priorities import with_pod_classes
 from clusterproof.models.kubernetes.manifests.resources import Resource, with_text
 from clusterproof.models.kubernetes.manifests.routes import missing_backends
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
-from clusterproof.models.kubernetes.manifests.status import StatusReader
+from clusterproof.models.kubernetes.manifests.status import TIMELESS, StatusReader
 from clusterproof.models.kubernetes.manifests.stored import StoredObjects, is_dump
 from clusterproof.wording import listed
 
@@ -163,7 +165,7 @@ class _Loader:
         self.secrets.learn([resource])
         key = resource.group, resource.kind, resource.namespace or self.namespace or "default", resource.name
         self.reported.pop(key, None)
-        if has_present or resource.kind in ("Node", "Secret"):  # repositories keep these for what they contain
+        if has_present or resource.kind in TIMELESS:
             self.reported[key] = resource
         if (resource.group, resource.kind) == ("", "Node") and resource.keys("status"):
             self.nodes[resource.name] = resource
@@ -232,6 +234,8 @@ class _Loader:
     def _parsed(self, resource: Resource, *, is_stored: bool = False) -> Parsed:
         top = Fields.of(resource.node, "", Document(resource.file, f"{resource.kind}/{resource.name}"))
         read = read_object(top, self.custom)
+        if is_stored and isinstance(read, Pod):  # admission wrote its priority and overhead, maybe under older classes
+            read = evolve(read, spec=evolve(read.spec, stated=Stated(gates=read.spec.stated.gates)))
         written = WrittenObject(
             api_version=resource.text("apiVersion"),
             kind=resource.kind,
@@ -330,4 +334,4 @@ class _Loader:
             nodes=tuple(self.nodes.values()),
             secret_values=frozenset(self.secrets.values),
         )
-        return with_filled_keys(with_priorities(read))
+        return with_filled_keys(with_pod_classes(read))

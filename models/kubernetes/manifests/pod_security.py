@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 
 from clusterproof.models.kubernetes.api import Labels, Manifests
 from clusterproof.models.kubernetes.api.security import LEVELS
@@ -10,7 +10,6 @@ from clusterproof.models.kubernetes.decisions.pod_security_admission import (
     ENFORCE,
     ENFORCE_VERSION,
     POLICY_VERSION,
-    refusal,
 )
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -26,10 +25,10 @@ def refuse_unknown_policy(metadata: Fields, labels: Labels) -> None:
         metadata.fail("labels", f"{ENFORCE_VERSION} is {quoted(version)}; write latest or for example v1.35")
 
 
-def refuse_forbidden_pods(applied: Iterable[Manifests], namespaces: Mapping[str, Labels], version: str) -> None:
-    """Raises ManifestError for the first bare pod that its namespace refuses in this Kubernetes version."""
-    for manifests in applied:
-        for pod in manifests.pods:
-            why = refusal(pod.spec, namespaces.get(pod.metadata.namespace, {}), version)
-            if why:
-                raise ManifestError(pod.source.file, pod.source.line, "spec", f"{why}; change the pod or the namespace")
+def refuse_forbidden_pods(admitted: Iterable[Manifests]) -> None:
+    """Raises ManifestError for the first bare pod that its namespace refuses."""
+    for pod in (pod for manifests in admitted for pod in manifests.pods):
+        for each in pod.spec.refusals:
+            if each.by.kind == "Namespace":
+                message = f"{each.why}; change the pod or the namespace"
+                raise ManifestError(pod.source.file, pod.source.line, "spec", message)

@@ -14,9 +14,11 @@ from attrs import evolve
 from clusterproof.models.kubernetes.api import Container, PodSpec
 from clusterproof.models.kubernetes.api.other import KeyRef
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
+from clusterproof.models.kubernetes.api.starts import Stated
 from clusterproof.models.kubernetes.api.status import ContainerResources, ContainerStatus, PodStatus
-from clusterproof.models.kubernetes.api.written import POD_DEFAULTS, canonical, plain
+from clusterproof.models.kubernetes.api.written import plain
 from clusterproof.models.kubernetes.api.yaml_nodes import node_at
+from clusterproof.models.kubernetes.decisions.admission.ledger import POD_SPEC, gates_of_fields
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.manifests.containers import read_ports, read_resource_amounts
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -32,8 +34,8 @@ PHASES = ("Pending", "Running", "Succeeded", "Failed", "Unknown")
 
 MIRROR = "kubernetes.io/config.mirror"
 """The annotation of the pod that shows a static pod."""
-NEEDS_A_CONTROLLER = ("readinessGates", "resourceClaims", "schedulerName")
-"""With one of these fields, a controller that is not modelled has a say in whether a pod starts."""
+_GATED = ("readinessGates", "resourceClaims", "schedulerName")
+"""The fields with a gate that webhooks add to pods, so that a template may lack them."""
 
 _CONTAINER: Parts = {
     **dict.fromkeys(("name", "ports", "resources", "restartPolicy"), True),
@@ -60,7 +62,7 @@ POD_PARTS: Mapping[str, Parts] = {
         **dict.fromkeys(("nodeName", "overhead", "priority", "resources", "restartPolicy", "tolerations"), True),
         **dict.fromkeys(("affinity", "nodeSelector", "preemptionPolicy", "topologySpreadConstraints"), True),
         **dict.fromkeys(("priorityClassName", "runtimeClassName", "serviceAccountName"), True),
-        **dict.fromkeys(("terminationGracePeriodSeconds", *NEEDS_A_CONTROLLER), True),
+        **dict.fromkeys(("terminationGracePeriodSeconds", *_GATED), True),
         **dict.fromkeys(("containers", "initContainers"), _CONTAINER),
         "volumes": _VOLUME,
     },
@@ -150,7 +152,7 @@ def _with_needs(pod: PodStatus, spec: Fields) -> PodStatus:
     objects = [f"ConfigMap/{name}" for each in references if (name := each.text("name", "")) != ROOT_CERTIFICATE]
     objects += (f"{kind}/{name}" for field, kind in CLASSES if (name := spec.text(field, "")))
     keys = (KeyRef("ConfigMap", each.text("name", ""), each.text("key", "")) for each in references if each.has("key"))
-    others = {name: plain(spec.node.entries[name].node) for name in NEEDS_A_CONTROLLER if spec.has(name)}
+    others = {name: plain(spec.node.entries[name].node) for name in _GATED if spec.has(name)}
     whole = evolve(
         read_affinity(spec),
         containers=pod.spec.containers,
@@ -169,9 +171,7 @@ def _with_needs(pod: PodStatus, spec: Fields) -> PodStatus:
         has_empty_dir=any(each.has("emptyDir") for each in volumes),
         required_objects=tuple(dict.fromkeys(objects)),
         required_keys=tuple(keys),
-        not_modelled=tuple(
-            (f".{name}", canonical(value)) for name, value in others.items() if value != POD_DEFAULTS.get(name)
-        ),
+        stated=Stated(runtime_class=spec.text("runtimeClassName", ""), gates=gates_of_fields(others, POD_SPEC)),
     )
     return evolve(pod, spec=whole)
 

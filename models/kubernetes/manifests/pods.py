@@ -12,15 +12,19 @@ from contextlib import contextmanager
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Container, Pod, PodSpec, PodTemplate, defaults
+from clusterproof.models.kubernetes.api.starts import Stated
 from clusterproof.models.kubernetes.api.written import plain
+from clusterproof.models.kubernetes.decisions.admission.ledger import POD_METADATA, POD_SPEC, gates_of_fields
+from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
 from clusterproof.models.kubernetes.decisions.failing_starts import verify_run_as_non_root
 from clusterproof.models.kubernetes.decisions.pod_security import evaluate_annotations, evaluate_pod
 from clusterproof.models.kubernetes.manifests.containers import read_container, read_container_amounts, read_resources
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata, read_template_metadata
 from clusterproof.models.kubernetes.manifests.names import DNS_SUBDOMAIN, LABEL_KEY, read_labels
-from clusterproof.models.kubernetes.manifests.priorities import POLICIES, SYSTEM_PRIORITIES
+from clusterproof.models.kubernetes.manifests.priorities import POLICIES
 from clusterproof.models.kubernetes.manifests.probes import check_pre_stop_sleep
 from clusterproof.models.kubernetes.manifests.references import with_references
 from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
@@ -83,6 +87,8 @@ def read_pod_template(
         words = " or ".join(restart_policies)
         spec_fields.fail("restartPolicy", f"is {spec.restart_policy}; write {words}, no other is allowed here")
     template.close()
+    if gates := gates_of_fields(plain(template.fields_or_empty("metadata").node), POD_METADATA):
+        spec = evolve(spec, stated=evolve(spec.stated, gates=(*gates, *spec.stated.gates)))
     return PodTemplate(labels=labels, annotations=annotations, spec=spec)
 
 
@@ -120,9 +126,21 @@ def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collec
     spec.close(NOT_MODELLED)
     written = plain(spec.node)
     written = written if isinstance(written, dict) else {}
-    read = evolve(read, forbidden_root=verify_run_as_non_root(written))
+    read = evolve(read, forbidden_root=verify_run_as_non_root(written), stated=_stated(spec, read, written))
     security = (*evaluate_pod(written), *evaluate_annotations(annotations))
     return with_references(evolve(read, not_modelled=spec.not_modelled(), security=security), spec, made_claims)
+
+
+def _stated(spec: Fields, read: PodSpec, written: object) -> Stated:
+    return Stated(
+        priority=spec.integer("priority", None),
+        preemption_policy=read.preemption_policy if spec.has("preemptionPolicy") else None,
+        runtime_class=text_at(spec.node, "runtimeClassName") or "",
+        overhead=read.overhead,
+        node_selector=read.node_selector,
+        invalid=tuple(why for path, why in spec.document.invalid_in_pods if path == spec.path),
+        gates=gates_of_fields(written, POD_SPEC),
+    )
 
 
 def read_grace(spec: Fields) -> int:
@@ -156,6 +174,10 @@ def _read_containers(spec: Fields, *, host_network: bool) -> tuple[tuple[Contain
     _refuse_same_host_port(all_fields, containers)
     for fields, container in zip(init_fields, init_containers, strict=True):
         _refuse_same_host_port([fields], [container])
+    for fields, container in zip((*all_fields, *init_fields), (*containers, *init_containers), strict=True):
+        if container.image != container.image.strip():  # Source: validateContainerOnlyForPod
+            with _only_for_pods(spec):
+                fields.fail("image", "begins or ends with white space; remove it")
     if host_network:
         containers = tuple(map(_on_host_network, all_fields, containers))
         init_containers = tuple(map(_on_host_network, init_fields, init_containers))
@@ -173,6 +195,8 @@ def _only_for_pods(spec: Fields) -> Generator[None, None, None]:
         if not spec.path.endswith("template.spec"):
             raise
         spec.document.warn(error.line, error.field, f"makes Kubernetes refuse every pod: {error.message}")
+        field = error.field.removeprefix(f"{spec.path}.")
+        spec.document.invalid_in_pods.append((spec.path, f"{field}: {error.message}"))
 
 
 def _refuse_same_host_port(all_fields: Sequence[Fields], containers: Sequence[Container]) -> None:

@@ -6,21 +6,16 @@ plugin/pkg/admission/priority/admission.go and pkg/apis/scheduling/validation/va
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
 from attrs import evolve
 
-from clusterproof.models.kubernetes.api import Manifests, PodSpec
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.admission import PriorityClass
+from clusterproof.models.kubernetes.decisions.admission.pod_creation import with_classes
+from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
+from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs, with_pod_specs
-
-SYSTEM_PRIORITIES: Mapping[str, int] = {
-    "system-cluster-critical": 2_000_000_000,
-    "system-node-critical": 2_000_001_000,
-}
-"""Classes that exist in every cluster. Source: pkg/apis/scheduling/types.go"""
 
 MAX_USER_PRIORITY = 1_000_000_000
 """The highest priority that a user may define."""
@@ -46,11 +41,14 @@ def read_priority_class(top: Fields) -> PriorityClass:
     return read
 
 
-def with_priorities(manifests: Manifests) -> Manifests:
-    """Manifests whose pods have the priorities that admission gives them. Unknown classes are reported."""
-    classes = {each.metadata.name: each for each in manifests.priority_classes}
-    default = next((each for each in manifests.priority_classes if each.global_default), None)
-    if not classes and not any(spec.priority_class_name for _, spec in pod_specs(manifests)):
+def with_pod_classes(manifests: Manifests) -> Manifests:
+    """Manifests whose pods have what their PriorityClass and RuntimeClass add, which the choice of nodes needs.
+
+    Unknown PriorityClasses are reported.
+    """
+    around = Surroundings([manifests])
+    classes = around.priority_classes
+    if not (classes or around.runtime_classes or any(spec.priority_class_name for _, spec in pod_specs(manifests))):
         return manifests
     missing = dict.fromkeys(
         f"PriorityClass/{name} is not in the manifests: its pods are assumed to have the priority that they state, or "
@@ -58,13 +56,5 @@ def with_priorities(manifests: Manifests) -> Manifests:
         for name in (spec.priority_class_name for _, spec in pod_specs(manifests))
         if name and name not in classes and name not in SYSTEM_PRIORITIES
     )
-    admitted = with_pod_specs(manifests, lambda spec, _: _admitted(spec, classes, default))
+    admitted = with_pod_specs(manifests, lambda spec, _: with_classes(spec, around))
     return evolve(admitted, not_modelled=(*manifests.not_modelled, *missing))
-
-
-def _admitted(spec: PodSpec, classes: Mapping[str, PriorityClass], default: PriorityClass | None) -> PodSpec:
-    """The spec with the priority of its class, or of the default class."""
-    found = classes.get(spec.priority_class_name) if spec.priority_class_name else default
-    if found is None or (not spec.priority_class_name and spec.priority):
-        return spec
-    return evolve(spec, priority=found.value, preemption_policy=found.preemption_policy)

@@ -44,6 +44,7 @@ def read_limit_range(top: Fields) -> LimitRange:
     items: list[LimitRangeItem] = []
     others: list[str] = []
     ratios: dict[str, dict[str, int]] = {}
+    of_claims = None
     for fields in spec.items("limits"):
         custom = fields.text("type", "")
         if "/" in custom:  # Kubernetes does not enforce a custom type
@@ -51,10 +52,10 @@ def read_limit_range(top: Fields) -> LimitRange:
             continue
         kind = fields.required_choice("type", TYPES, "Container or Pod")
         ratio = read_resource_amounts(fields, "maxLimitRequestRatio", lambda _, text: cpu_millicores(text))
-        others += [f"maxLimitRequestRatio of a {kind}"] if ratio else []
         item = _read_item(fields, kind)
         if kind == "PersistentVolumeClaim":
             others.append("limits of a PersistentVolumeClaim")
+            of_claims = item
         else:
             items.append(item)
             ratios[kind] = ratio
@@ -63,7 +64,12 @@ def read_limit_range(top: Fields) -> LimitRange:
     spec.close()
     top.close()
     return LimitRange(
-        metadata=metadata, items=tuple(items), other_limits=tuple(others), ratios=ratios, source=top.source
+        metadata=metadata,
+        items=tuple(items),
+        other_limits=tuple(others),
+        ratios=ratios,
+        of_claims=of_claims,
+        source=top.source,
     )
 
 

@@ -39,6 +39,8 @@ from clusterproof.models.kubernetes.manifests.stored import is_stored
 PRESSURES = ("MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable")
 WITHOUT_STATUS = ("Secret", "PodMetrics", "CSINode", "Lease", "RuntimeClass", "VolumeAttachment", *POLICIES, *BINDINGS)
 """The kinds that are read although nothing shows that they come from a cluster."""
+TIMELESS = ("Node", "Secret", "CSINode", "RuntimeClass", *POLICIES, *BINDINGS)
+"""The kinds that are read even from a repository, which keeps them for what they contain."""
 
 
 @define(slots=False)

@@ -17,9 +17,11 @@ from clusterproof.models.kubernetes.api.storage import (
     allows_several_nodes,
 )
 from clusterproof.models.kubernetes.api.written import at, plain
+from clusterproof.models.kubernetes.decisions.admission.ledger import CLAIM_SPEC, gates_of_fields
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata
 from clusterproof.models.kubernetes.manifests.names import DNS_SUBDOMAIN, LABEL_KEY
 from clusterproof.models.kubernetes.manifests.provisioners import kind_made_by
@@ -87,10 +89,16 @@ def _read_claim_spec(top: Fields, metadata: ObjectMeta) -> PersistentVolumeClaim
         storage_class=spec.text("storageClassName", None) and DNS_SUBDOMAIN.optional(spec, "storageClassName"),
         volume_name=spec.text("volumeName", ""),
         selector=read_label_selector(spec, "selector"),
+        is_block=_is_block(spec),
+        gates=gates_of_fields(plain(spec.node), CLAIM_SPEC),
         source=top.source,
     )
     spec.close(("dataSource", "dataSourceRef", "volumeAttributesClassName", "volumeMode"))
     return claim
+
+
+def _is_block(spec: Fields) -> bool:
+    return text_at(spec.node, "volumeMode") == "Block"
 
 
 def _read_access_modes(spec: Fields) -> tuple[str, ...]:
@@ -128,6 +136,7 @@ def read_volume(top: Fields) -> PersistentVolume:
         storage_bytes=capacity,
         storage_class=DNS_SUBDOMAIN.optional(spec, "storageClassName"),
         claim=None if claim is None else (claim.text("namespace", "") or "default", claim.text("name", "")),
+        is_block=_is_block(spec),
         driver=driver,
         attached=one_of(spec, VOLUME_SOURCES) in DISKS and kind != "shared",
         nodes=terms,

@@ -16,11 +16,9 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.admission import LimitRangeItem
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Difference, has
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
-from clusterproof.models.kubernetes.decisions.pod_security_admission import ENFORCE
 from clusterproof.models.kubernetes.decisions.probes import ProbeKind
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.decisions.service_ports import Target
@@ -118,7 +116,8 @@ class ClusterScope:
     budgets: Mapping[BudgetId, api.PodDisruptionBudget] = Factory(dict)
     autoscalers: Mapping[AutoscalerId, AutoscalerScope] = Factory(dict)
     quotas: Mapping[QuotaId, QuotaScope] = Factory(dict)
-    limit_ranges: Mapping[str, tuple[LimitRangeItem, ...]] = Factory(dict)
+    restricts_pods: bool = False
+    """Whether there are LimitRanges, levels of Pod Security, or other reasons for the `refusals` of a template."""
     webhooks: tuple[WebhookScope, ...] = ()
     """The webhooks whose failure could block requests."""
     pods_of_namespace: Mapping[NamespaceId, tuple[PodId, ...]] = Factory(dict)
@@ -309,11 +308,6 @@ class ClusterScope:
         """The pods that run to completion: those of Jobs, and bare ones whose restartPolicy is not Always."""
         bare = (p for p, pod in self.bare_pods.items() if pod.spec.restart_policy != "Always")
         return frozenset((*bare, *self.job_of))
-
-    @cached_property
-    def enforces_pod_security(self) -> bool:
-        """Whether the labels of some namespace restrict its pods."""
-        return any(ENFORCE in labels for labels in self.namespace_labels.values())
 
     @cached_property
     def rejectable_pods(self) -> tuple[PodId, ...]:

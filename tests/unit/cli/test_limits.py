@@ -214,9 +214,9 @@ def test_the_ratio_of_a_limit_range(verdicts, limit, is_refused):
     """A check and a drill agree."""
     resources = {"requests": {"memory": "100Mi"}, "limits": {"memory": limit} if limit else {}}
     objects = [app(container={"resources": resources}), limit_range(maxLimitRequestRatio={"memory": "1.5"})]
-    verdict = "UNDETERMINED Deployment/web: the model leaves out LimitRange/small" if is_refused else "PROVED"
+    verdict = "REFUTED" if is_refused else "PROVED"
 
-    assert verdicts("service-available", objects)["web"].startswith(verdict)
+    assert verdicts("replicas-converge", objects)["web"].startswith(verdict)
     assert ("LimitRange/small refuses" in drill_cells("rollout", *objects).said) == is_refused
 
 

@@ -161,7 +161,9 @@ NODE_PREFERENCE = (
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("specs", [("", "", ""), ("", PREFERS, ""), ("overhead: {cpu: 2}", "", PREFERS)])
+@pytest.mark.parametrize(
+    "specs", [("", "", ""), ("", PREFERS, ""), ("runtimeClassName: heavy, overhead: {cpu: 2}", "", PREFERS)]
+)
 def test_scores_do_not_tell_alike_workers_apart(specs: tuple[str, ...], monkeypatch: pytest.MonkeyPatch) -> None:
     """With scores, exchanging equal workers gives the same placements as a search that does not use their equality."""
     names = ["w1", "w2", "w3", "w4"]

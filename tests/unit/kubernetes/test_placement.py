@@ -55,7 +55,7 @@ def test_a_pod_that_names_its_node_passes_cordons() -> None:
     ("spec", "reason"),
     [
         (f"{NAMED}, nodeSelector: {{disk: ssd}}", "node(s) didn't match Pod's node affinity/selector"),
-        (f"{NAMED}, overhead: {{cpu: 5}}", "Insufficient cpu"),
+        (f"{NAMED}, runtimeClassName: heavy, overhead: {{cpu: 5}}", "Insufficient cpu"),
     ],
 )
 def test_the_kubelet_rejects_what_the_scheduler_was_not_asked_about(spec: str, reason: str) -> None:

@@ -16,8 +16,8 @@ from clusterproof.models.kubernetes.api import (
     Source,
     Toleration,
 )
+from clusterproof.models.kubernetes.decisions.admission.default_tolerations import default_toleration_seconds
 from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
-from clusterproof.models.kubernetes.manifests.admission import default_toleration_seconds
 
 NOT_READY = Toleration(
     key="node.kubernetes.io/not-ready", operator="Exists", effect="NoExecute", toleration_seconds=300

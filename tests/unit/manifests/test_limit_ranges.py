@@ -20,12 +20,12 @@ def test_defaults_come_from_one_another(load):
 
 
 def test_what_is_not_looked_at_is_known_by_name(load):
-    """Limits of volumes, and ratios, are listed only by name."""
+    """Limits of volumes are listed only by name."""
     ratio = "type: Pod, max: {cpu: 2}, maxLimitRequestRatio: {cpu: 2}"
     (read,) = load(limit_range(ratio, "type: PersistentVolumeClaim, max: {storage: 1Gi}")).limit_ranges
 
     assert [(item.type, dict(item.maximum), dict(item.default)) for item in read.items] == [("Pod", {"cpu": 2000}, {})]
-    assert read.other_limits == ("maxLimitRequestRatio of a Pod", "limits of a PersistentVolumeClaim")
+    assert read.other_limits == ("limits of a PersistentVolumeClaim",)
 
 
 @pytest.mark.parametrize(

@@ -36,8 +36,8 @@ from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
+from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.constants.limit_ranges import ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
@@ -167,7 +167,7 @@ def applications(
     kinds: the operator kinds with which the manifests were read; default: the built-in ones.
     """
     scaled = scalers(manifests)
-    written = with_limit_ranges(with_min_replicas(manifests, scaled), ranges_of([manifests]))
+    written = with_admitted_pods(with_min_replicas(manifests, scaled))
     served = services_by_workload(written)
     running = [each for each in workloads_of(written) if _wants_pods(each, manifests) and runs_permanently(each)]
     index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))

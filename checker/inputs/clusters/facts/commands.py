@@ -25,15 +25,20 @@ class Command:
         for fact in facts:
             if fact.kind not in self.honours:
                 voids = fact.is_declared and fact.kind not in self.excepts and stopped_pods > fact.spare_pods
-                kind = LimitKind.DECLARED_FACT if voids else LimitKind.UNMODELLED_PROGRAM
-                yield fact, Limit(kind, str(fact.about), fact.assumed)
+                yield fact, _limit(fact, voids=voids)
+
+
+def _limit(fact: Fact, *, voids: bool) -> Limit:
+    if voids and fact.kind not in DRILL.honours:  # the sentence of a declared fact recommends the drill
+        return Limit(LimitKind.UNMODELLED_INPUT, str(fact.about), f"whether its pods {fact.assumed}")
+    return Limit(LimitKind.DECLARED_FACT if voids else LimitKind.UNMODELLED_PROGRAM, str(fact.about), fact.assumed)
 
 
 CHECK = Command(
-    honours={FactKind.UNDECLARED_PORT, FactKind.PROGRAM},
+    honours={FactKind.UNDECLARED_PORT, FactKind.PROGRAM, FactKind.UNENFORCED_QUOTA},
     excepts={FactKind.AUTOSCALER, FactKind.NEED_OF_REQUESTS, FactKind.NEED_OF_PODS},
 )
-"""`check`, `explore` and pytest. In the model, nothing listens on an undeclared port, and it names programs itself."""
+"""`check`, `explore` and pytest. In the model, nothing listens on an undeclared port. It names the other two itself."""
 
 OVERLAPS = Command(
     honours={FactKind.QUORUM, FactKind.LEADER, FactKind.AUTOSCALER, FactKind.SCALED_OBJECT, FactKind.SIDECAR_PROBE}

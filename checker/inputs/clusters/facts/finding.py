@@ -1,10 +1,11 @@
 """Finds the facts of every kind in some manifests."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
+from clusterproof.checker.inputs.clusters.facts.gates import gates_in
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
@@ -24,8 +25,11 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 from clusterproof.wording import counted
 
 
-def facts_in(manifests: api.Manifests, dependencies: Dependencies) -> list[Fact]:
-    """All facts. Guessed dependencies are none, because they change the answer of no command."""
+def facts_in(manifests: api.Manifests, dependencies: Dependencies, applied: Sequence[api.Manifests] = ()) -> list[Fact]:
+    """All facts. Guessed dependencies are none, because they change the answer of no command.
+
+    applied: the whole manifests of each `kubectl apply`, if `manifests` merges some of their objects.
+    """
     return [
         *_quorums(manifests, dependencies),
         *_leaders(manifests),
@@ -33,6 +37,7 @@ def facts_in(manifests: api.Manifests, dependencies: Dependencies) -> list[Fact]
         *_ports(manifests),
         *_needs(manifests, dependencies),
         *_of_templates(manifests),
+        *gates_in(applied or [manifests]),
     ]
 
 

@@ -35,7 +35,7 @@ def limits_of_check(whole: Inputs, request: Request, scope: Scope, objects: Coll
     manifests = merged_manifests(whole.applied)
     dependencies = find_dependencies(manifests, request, with_guesses=False)
     yield from unmet_needs(whole, dependencies, scope, objects)
-    for fact, limit in _ignored(facts_in(manifests, dependencies), request, scope):
+    for fact, limit in _ignored(facts_in(manifests, dependencies, whole.applied), request, scope):
         if str(fact.about) in objects:
             yield ObjectLimit(fact.about, limit, fact.stake is Stake.SERVICES, partial(_is_at_stake, fact.stake))
 
@@ -43,7 +43,7 @@ def limits_of_check(whole: Inputs, request: Request, scope: Scope, objects: Coll
 def with_ignored_facts(inputs: Inputs, request: Request, scope: Scope, properties: Sequence[Property[Any]]) -> Inputs:
     """Add the limits to the assumptions, for random walks, which have no proof that could name them."""
     manifests = merged_manifests(inputs.applied)
-    facts = facts_in(manifests, find_dependencies(manifests, request, with_guesses=False))
+    facts = facts_in(manifests, find_dependencies(manifests, request, with_guesses=False), inputs.applied)
     relevant = (each for each in facts if any(_is_at_stake(each.stake, prop) for prop in properties))
     lines = (SpecificAssumption(limit) for _, limit in _ignored(relevant, request, scope))
     return attrs.evolve(inputs, assumed=(*lines, *inputs.assumed))

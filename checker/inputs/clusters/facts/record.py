@@ -25,6 +25,10 @@ class FactKind(Enum):
     """A probe or the start needs a Service or a quorum."""
     PROGRAM = auto()
     """Another scheduler, or the controller of a readiness gate."""
+    GATE = auto()
+    """A check of new pods that is not modelled."""
+    UNENFORCED_QUOTA = auto()
+    """A quota with scopes, or on storage or objects, that the manifests may exceed."""
 
 
 class Stake(Flag):

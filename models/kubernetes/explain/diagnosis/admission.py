@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import (
     admission,
     daemonset_controller,
@@ -65,13 +66,24 @@ def pods_refused(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosi
         yield Diagnosis(happened=tuple(happened), change=tuple(dict.fromkeys(_changes(c, targets, p, owner))))
 
 
+def against_refusal(by: Ref) -> str:
+    """What to change in a workload whose pods an object refuses."""
+    match by.kind:
+        case "Namespace":
+            return "change these fields of the pods, or lower the level in the labels of the Namespace"
+        case "LimitRange":
+            return f"write requests and limits that {by} allows into the containers, or change its amounts"
+        case "PriorityClass":
+            return "remove priority and preemptionPolicy from the pods, which get them from their class"
+    return "change that field. kubectl apply accepts it, because the rule applies only to pods"
+
+
 def _changes(c: Cluster, targets: Targets, p: PodId, owner: OwnerId) -> Iterator[str]:
     """The fixes for each part of admission that refuses a pod."""
     spec, namespace = c.scope.template(p, owner).spec, c.scope.namespace(p, owner)
     workload = workload_of(c.scope, p, owner)
     of_pods = workload.change if workload else str
-    if admission.forbidden(c, spec, namespace):
-        yield of_pods("change these fields of the pods, or lower the level in the labels of the Namespace")
+    yield from (of_pods(against_refusal(each.by)) for each in spec.refusals)
     for scope in webhooks.refusing(c, "CREATE", "Pod", namespace, admission.labels_of(c, p, owner)):
         target = targets(workload.name) if workload else None
         own = [each.name for one in target.webhooks for each in one.webhooks] if target else []

@@ -15,13 +15,13 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.percent import max_unavailable
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
+from clusterproof.models.kubernetes.decisions.statefulset import POD_NAME
 from clusterproof.models.kubernetes.explain.catalogue import budgets, nodes, readiness, replicas, rollouts, spread
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import ADD_WORKER
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, workload_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.constants.sets import POD_NAME
 from clusterproof.models.kubernetes.setup.workloads import template_of
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId

@@ -10,6 +10,7 @@ from attrs import evolve
 from clusterproof.models.kubernetes.api import Deployment as Manifest
 from clusterproof.models.kubernetes.api import PodTemplate
 from clusterproof.models.kubernetes.components import deployment_controller, ownership
+from clusterproof.models.kubernetes.decisions.admission.default_tolerations import without_default_tolerations
 from clusterproof.models.kubernetes.decisions.deletion import (
     PropagationPolicy,
     deletion_finalizers_for_garbage_collection,
@@ -21,7 +22,6 @@ from clusterproof.models.kubernetes.kubectl.api_objects.metadata import deletion
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_template
 from clusterproof.models.kubernetes.kubectl.api_objects.replica_sets import REVISION
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
-from clusterproof.models.kubernetes.manifests.admission import without_default_tolerations
 from clusterproof.models.kubernetes.state import Cluster, Deployment
 from clusterproof.models.kubernetes.state.names import DeploymentId
 

@@ -8,6 +8,7 @@ from typing import Any
 import attrs
 
 from clusterproof.models.kubernetes.components import ownership
+from clusterproof.models.kubernetes.decisions.admission.default_tolerations import without_default_tolerations
 from clusterproof.models.kubernetes.decisions.deletion import FOREGROUND_FINALIZER
 from clusterproof.models.kubernetes.kubectl.api_objects.deployment_conditions import replica_failure
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import counted, given
@@ -20,7 +21,6 @@ from clusterproof.models.kubernetes.kubectl.api_objects.metadata import (
 )
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import pod_template
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
-from clusterproof.models.kubernetes.manifests.admission import without_default_tolerations
 from clusterproof.models.kubernetes.state import ReplicaSet
 from clusterproof.models.kubernetes.state.names import ReplicaSetId
 from clusterproof.models.kubernetes.state.template_hashes import hash_label, replica_set_selector

@@ -14,10 +14,11 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, stages
 from clusterproof.models.kubernetes.components.prober import probes_of
+from clusterproof.models.kubernetes.decisions.admission.default_tolerations import default_toleration_seconds
+from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.node_lifecycle import node_monitor_grace_seconds, zone_key
 from clusterproof.models.kubernetes.decisions.preemption import NEVER
 from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS
-from clusterproof.models.kubernetes.manifests.admission import default_toleration_seconds
 from clusterproof.models.kubernetes.manifests.disabled_fields import without_disabled_fields
 from clusterproof.models.kubernetes.manifests.limits import (
     Owner,
@@ -34,7 +35,9 @@ from clusterproof.models.kubernetes.setup.constants.admission import (
     build_webhooks,
     labels_of_namespaces,
     pods_of_namespaces,
+    restricts_pods,
 )
+from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.constants.autoscalers import Target, build_autoscalers, largest_sizes
 from clusterproof.models.kubernetes.setup.constants.config_maps import build_config_maps
 from clusterproof.models.kubernetes.setup.constants.documents import document_count, documents_of, name_of, versions_of
@@ -46,7 +49,6 @@ from clusterproof.models.kubernetes.setup.constants.jobs import (
     job_pool_size,
 )
 from clusterproof.models.kubernetes.setup.constants.later_versions import changed_services
-from clusterproof.models.kubernetes.setup.constants.limit_ranges import Ranges, ranges_of, with_limit_ranges
 from clusterproof.models.kubernetes.setup.constants.needs import asking_pods, build_needed
 from clusterproof.models.kubernetes.setup.constants.neighbours import neighbours_of
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pool_of, revisions_of
@@ -113,7 +115,7 @@ def build_scope(
     scheduler: see `ClusterScope.scheduler`.
     for_check: False for a simulation, which has no size limits.
     """
-    everything, ranges = _accepted([*applied, *custom.known], topology.kubernetes_version)
+    everything = _accepted([*applied, *custom.known], topology.kubernetes_version)
     scope = attrs.evolve(_only_nodes(topology), user=actions, custom_objects=custom.custom_objects)
     autoscalers = build_autoscalers(everything, actions.demands, _user_sizes(actions))
     scaled = largest_sizes(autoscalers.values())
@@ -125,7 +127,7 @@ def build_scope(
     scope = _with_workloads(scope, everything, scaled, running)
     possible_pods, existing = with_own_templates(possible_pods_of(scope), running)
     namespaces = labels_of_namespaces(everything)
-    refuse_forbidden_pods(everything, namespaces, topology.kubernetes_version)
+    refuse_forbidden_pods(everything)
     storage = build_storage(everything, topology, possible_pods)
     scope = _with_selected_pods(scope, everything, possible_pods, len(scope.nodes) if for_check else 0)
     return attrs.evolve(
@@ -133,7 +135,7 @@ def build_scope(
         existing_pods=existing,
         autoscalers=autoscalers,
         quotas=build_quotas(everything, possible_pods),
-        limit_ranges=ranges,
+        restricts_pods=restricts_pods(everything, possible_pods),
         webhooks=build_webhooks(everything, scope.services, namespaces),
         namespace_labels=namespaces,
         claims=storage.claims,
@@ -149,13 +151,12 @@ def build_scope(
     )
 
 
-def _accepted(known: Sequence[api.Manifests], version: str) -> tuple[list[api.Manifests], Ranges]:
-    """The manifests as the API server stores them, and their LimitRanges. Raises ManifestError for a refused update."""
-    ranges = ranges_of(known)
-    stored = (without_disabled_fields(manifests, version) for manifests in known)
-    everything = [with_limit_ranges(manifests, ranges) for manifests in stored]
+def _accepted(known: Sequence[api.Manifests], version: str) -> list[api.Manifests]:
+    """The manifests as the API server stores them and their pods. Raises ManifestError for a refused update."""
+    around = Surroundings(known, version)
+    everything = [with_admitted_pods(without_disabled_fields(manifests, version), around) for manifests in known]
     refuse_changed_fields(everything, version)
-    return everything, ranges
+    return everything
 
 
 def _only_nodes(topology: api.Topology) -> ClusterScope:

@@ -12,6 +12,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.api.starts import Gate
 from clusterproof.models.kubernetes.decisions.resource_quota import ENFORCED, pod_compute_usage
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import possible_pods_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -34,13 +35,15 @@ def quotas_at_risk(
         pods = grouped(
             (p, each.spec) for p, there, each in possible_pods_of(scope) if there == quota.metadata.namespace
         )
-        with_claims = {p for p, specs in pods.items() if any(e.claims or _has_ephemeral_claim(e) for e in specs)}
-        for key in _keys_at_risk(quota, applied, pods):
-            yield quota, key, with_claims if _is_about_claims(key) else set(pods)
+        for key, affected in keys_at_risk(quota, applied, pods):
+            yield quota, key, affected
 
 
-def _keys_at_risk(quota: ResourceQuota, applied: Sequence[api.Manifests], pods: Specs) -> Iterator[str]:
-    """The keys of `spec.hard` that the model drops, although they may refuse something."""
+def keys_at_risk(
+    quota: ResourceQuota, applied: Sequence[api.Manifests], pods: Specs
+) -> Iterator[tuple[str, set[PodId]]]:
+    """The keys of `spec.hard` that the model drops although they may refuse something, with the affected pods."""
+    with_claims = {p for p, specs in pods.items() if any(e.claims or _has_ephemeral_claim(e) for e in specs)}
     namespace = quota.metadata.namespace
     for key, allowed in {**quota.hard, **quota.other_resources}.items():
         if _is_about_claims(key):
@@ -54,7 +57,7 @@ def _keys_at_risk(quota: ResourceQuota, applied: Sequence[api.Manifests], pods: 
         else:
             continue
         if may_refuse:
-            yield key
+            yield key, with_claims if _is_about_claims(key) else set(pods)
 
 
 def _is_about_claims(key: str) -> bool:
@@ -79,7 +82,7 @@ def _used_by_claims(key: str, namespace: str, applied: Sequence[api.Manifests], 
 
 def _has_ephemeral_claim(spec: api.PodSpec) -> bool:
     """Whether a pod has a generic ephemeral volume, for which Kubernetes creates a claim."""
-    return any('"volumeClaimTemplate"' in value for _, value in spec.not_modelled)
+    return any(each.gate is Gate.EPHEMERAL_VOLUME for each in spec.stated.gates)
 
 
 def _object_count(key: str, namespace: str, applied: Sequence[api.Manifests]) -> int:

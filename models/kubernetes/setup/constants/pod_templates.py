@@ -9,8 +9,8 @@ import attrs
 
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.pods import REPLACED_ONCE
+from clusterproof.models.kubernetes.decisions.admission.default_tolerations import default_toleration_seconds
 from clusterproof.models.kubernetes.decisions.deployment import equal_ignore_hash
-from clusterproof.models.kubernetes.manifests.admission import default_toleration_seconds
 from clusterproof.models.kubernetes.manifests.limits import pool_size
 from clusterproof.models.kubernetes.state.names import PodId
 

@@ -7,13 +7,13 @@ from collections.abc import Iterable, Mapping, Sequence
 import attrs
 
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions.daemonset import (
     add_or_update_daemon_pod_tolerations,
     node_should_run_daemon_pod,
     replace_daemon_set_pod_node_name_node_affinity,
 )
 from clusterproof.models.kubernetes.decisions.daemonset_update import allows_surge
+from clusterproof.models.kubernetes.decisions.statefulset import claims_of_pod, identity_labels
 from clusterproof.models.kubernetes.setup.constants.documents import versions_of
 from clusterproof.models.kubernetes.setup.constants.existing_pods import ByWorkload, ordinals_by_pod
 from clusterproof.models.kubernetes.setup.constants.pod_templates import admitted, pod_names, revisions_of
@@ -31,9 +31,6 @@ from clusterproof.models.kubernetes.state.workload_scopes import (
     DaemonSetScope,
     StatefulSetScope,
 )
-
-POD_NAME = "statefulset.kubernetes.io/pod-name"
-"""The label with which a Service selects one pod of a StatefulSet."""
 
 PODS_PER_ORDINAL = 2
 """The number of pod ids for each ordinal: one for the current pod, and one for a deleted pod that is referenced."""
@@ -94,22 +91,6 @@ def _pods_of_ordinals(
 ) -> dict[Ordinal, tuple[PodId, ...]]:
     again = [""] + [f"#{number}" for number in range(2, PODS_PER_ORDINAL + 1)]
     return {n: tuple(PodId(f"{s}-{n}{suffix}") for suffix in again) for n in ordinals_of(versions, sizes)}
-
-
-def claims_of_pod(templates: Iterable[PersistentVolumeClaim], pod: str) -> tuple[str, ...]:
-    """The names of the claims that a StatefulSet creates for a pod. Source: getPersistentVolumeClaimName"""
-    return tuple(f"{template.metadata.name}-{pod}" for template in templates)
-
-
-def identity_labels(stateful_set: str, ordinal: int) -> api.Labels:
-    """The labels that identify a pod of a StatefulSet.
-
-    Source: stateful_set_utils.go, initIdentity (pod-name) and newStatefulSetPod (pod-index)
-    """
-    return {
-        POD_NAME: f"{stateful_set}-{ordinal}",
-        "apps.kubernetes.io/pod-index": str(ordinal),
-    }
 
 
 def _stateful_revision(

@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.api.storage import (
 )
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import term_matches
+from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import can_use_volume, volume_satisfies_claim
 from clusterproof.models.kubernetes.manifests.provisioners import kind_of_usual_class
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
@@ -77,6 +78,14 @@ def assumed_claim(claim: ClaimId) -> PersistentVolumeClaim:
     return PersistentVolumeClaim(metadata=api.ObjectMeta(name=claim), source=source)
 
 
+def class_of(claim: PersistentVolumeClaim, applied: Sequence[api.Manifests]) -> StorageClass | None:
+    """The class of a claim, if the manifests have it."""
+    classes = [each for manifests in applied for each in manifests.storage_classes]
+    if claim.storage_class is None:
+        return next((each for each in reversed(classes) if each.is_default), None)
+    return next((each for each in classes if each.metadata.name == claim.storage_class), None)
+
+
 @define
 class _Builder:
     applied: Sequence[api.Manifests]
@@ -85,7 +94,7 @@ class _Builder:
 
     def claim(self, c: ClaimId, given: PersistentVolumeClaim, pods: tuple[PodId, ...]) -> ClaimScope:
         """The scope of a claim, with the existing volumes that fit, or else the volumes that its class provisions."""
-        storage_class = self._class_of(given)
+        storage_class = class_of(given, self.applied)
         volumes = self._given_volumes(c, given, storage_class)
         if not volumes and given.storage_class != "" and not given.volume_name:
             volumes = self._provisioned(given, storage_class)
@@ -133,12 +142,6 @@ class _Builder:
         )
         return claim.one_pod or not claim.volumes or not all(free)
 
-    def _class_of(self, claim: PersistentVolumeClaim) -> StorageClass | None:
-        classes = [each for manifests in self.applied for each in manifests.storage_classes]
-        if claim.storage_class is None:
-            return next((each for each in reversed(classes) if each.is_default), None)
-        return next((each for each in classes if each.metadata.name == claim.storage_class), None)
-
     def _given_volumes(
         self, c: ClaimId, claim: PersistentVolumeClaim, storage_class: StorageClass | None
     ) -> list[VolumeId]:
@@ -153,15 +156,14 @@ class _Builder:
                 continue
             if volume.claim is not None and qualified(*volume.claim) != c:
                 continue
-            fits = volume.storage_bytes >= claim.storage_bytes and set(claim.access_modes) <= set(volume.access_modes)
             selected = claim.selector is None or matches(claim.selector, volume.metadata.labels)
-            if fits and selected:
+            if selected and volume_satisfies_claim(volume, claim):
                 found.append(self._add_given(volume))
         return found
 
     def _add_given(self, volume: PersistentVolume) -> VolumeId:
         v = VolumeId(f"PersistentVolume/{volume.metadata.name}")
-        nodes = self._nodes(volume.nodes)
+        nodes = tuple(NodeId(each.name) for each in self.topology.nodes if can_use_volume(each, volume))
         self.volumes[v] = VolumeScope(
             nodes=nodes,
             reach="node" if volume.is_local and len(nodes) > 1 else "cluster",

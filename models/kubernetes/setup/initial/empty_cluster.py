@@ -127,8 +127,7 @@ def _unused(quota: QuotaScope) -> ResourceQuota:
 
 
 def _may_be_refused(scope: ClusterScope, document: Document) -> bool:
-    limits_pods = bool(scope.limit_ranges) or scope.enforces_pod_security
-    return bool(scope.quotas or scope.webhooks) or (document.kind == "Pod" and limits_pods)
+    return bool(scope.quotas or scope.webhooks) or (document.kind == "Pod" and scope.restricts_pods)
 
 
 def _is_applied(scope: ClusterScope, m: ConfigMapId) -> bool:

@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.components.endpoints import is_answered
 from clusterproof.models.kubernetes.components.wanted_pods import is_wanted
-from clusterproof.models.kubernetes.explain.limits import ObjectLimit, refused_by_ratios, unmet_need
+from clusterproof.models.kubernetes.explain.limits import ObjectLimit, unmet_need
 from clusterproof.models.kubernetes.manifests.certificates import is_among_hosts, served_secrets
 from clusterproof.models.kubernetes.setup.initial.groups import Group, independent_groups, names_in, restricted
 from clusterproof.models.kubernetes.state import Cluster
@@ -101,7 +101,7 @@ class _Release:
     @cached_property
     def _failing(self) -> set[str]:
         """The workloads that fail although they work in the model."""
-        return {str(each.about) for each in (*self._blocked, *refused_by_ratios(self.applied))}
+        return {str(each.about) for each in self._blocked}
 
     def _is_down(self, service: str, seen: set[str]) -> bool:
         """Whether a Service, or one that its workloads need, fails without any fault."""

@@ -1,9 +1,11 @@
-"""Applies the DefaultTolerationSeconds admission plugin to a pod spec.
+"""The tolerations that admission adds to a pod.
 
 Source: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#defaulttolerationseconds
 """
 
 from __future__ import annotations
+
+from collections.abc import Collection
 
 from attrs import evolve
 
@@ -36,3 +38,8 @@ def without_default_tolerations(spec: PodSpec) -> PodSpec:
     """The spec as in a workload's template, without the tolerations that admission adds."""
     added = default_toleration_seconds(PodSpec()).tolerations
     return evolve(spec, tolerations=tuple(each for each in spec.tolerations if each not in added))
+
+
+def is_for_extended_resource(toleration: Toleration, requests: Collection[str]) -> bool:
+    """Whether a request explains a toleration. Source: plugin/pkg/admission/extendedresourcetoleration"""
+    return toleration.key in requests
