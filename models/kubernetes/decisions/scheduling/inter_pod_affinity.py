@@ -92,9 +92,10 @@ def _satisfies_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[Node
 def _satisfies_anti_affinity(pod: PlacedPod, node: NodeInfo, all_nodes: Sequence[NodeInfo]) -> bool:
     """No pod in the domain matches one of the incoming pod's terms. Source: filtering.go, satisfyPodAntiAffinity"""
     return not any(
-        _same_domain(term.topology_key, node.spec.labels, info.spec.labels) and term_matches(pod, term, other)
+        term_matches(pod, term, other)
         for term in pod.spec.required_pod_anti_affinity
         for info in all_nodes
+        if _same_domain(term.topology_key, node.spec.labels, info.spec.labels)
         for other in info.pods
     )
 
@@ -104,7 +105,7 @@ def _satisfies_existing_anti_affinity(pod: PlacedPod, node: NodeInfo, all_nodes:
     return not any(
         _same_domain(term.topology_key, node.spec.labels, info.spec.labels) and term_matches(other, term, pod)
         for info in all_nodes
-        for other in info.pods
+        for other in info.pods_with_required_anti_affinity
         for term in other.spec.required_pod_anti_affinity
     )
 

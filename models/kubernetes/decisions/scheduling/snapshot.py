@@ -78,6 +78,11 @@ class NodeInfo:
         """The sum of its pods' requests for scores. Source: NodeInfo.NonZeroRequested"""
         return sum_requests(pod.nonzero_requests for pod in self.pods)
 
+    @cached_property
+    def pods_with_required_anti_affinity(self) -> tuple[PlacedPod, ...]:
+        """The few pods that the filter of every other node asks. Source: NodeInfo.PodsWithRequiredAntiAffinity"""
+        return tuple(pod for pod in self.pods if pod.spec.required_pod_anti_affinity)
+
     def with_sums(self, requested: Mapping[str, int], nonzero_requested: Mapping[str, int]) -> NodeInfo:
         """Set the cached sums of requests to values that the caller has already, and return the node."""
         object.__setattr__(self, "requested", dict(requested))
