@@ -98,6 +98,8 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
         Answer.LIMITED,
     ),
     FactKind.PROGRAM: (CRASH, [web(pod={"schedulerName": "other"}), service()], Answer.LIMITED),
+    FactKind.GATE: (CRASH, [web(pod={"hostUsers": False}), service()], Answer.LIMITED),
+    FactKind.UNENFORCED_QUOTA: (CRASH, [web(), service(), quota({"pods": 1}, scopes=["BestEffort"])], Answer.NONE),
 }
 """For each kind, an event for which it matters, manifests, and the answer of `check`."""
 
@@ -225,6 +227,15 @@ def test_overlaps_can_say_yes() -> None:
     in_place = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 
     assert overlapped([workload(replicas=3, pod=apart(), strategy=in_place), service(), budget()]) is Answer.YES
+
+
+def test_refused_pods_survive_nothing() -> None:
+    """The same pods never exist if they contradict their PriorityClass."""
+    in_place = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+    refused = workload(replicas=3, pod=apart() | {"priorityClassName": "high", "priority": 1}, strategy=in_place)
+    high = thing("PriorityClass", "high", "scheduling.k8s.io/v1", value=2)
+
+    assert agreeing_answers([refused, service(), budget(), high], CRASH)["drill"] is Answer.NO
 
 
 @pytest.mark.parametrize(
