@@ -5,13 +5,16 @@ Source: https://kubernetes.io/docs/tasks/debug/debug-cluster/#cluster-failure-mo
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from clusterproof import Claims, StepInfo, Whenever, claim, leads_to, step
+from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.equal_names import ignores_names
-from clusterproof.models.kubernetes.components import apiserver, etcd, node_objects
+from clusterproof.models.kubernetes.components import apiserver, etcd, kubelet, node_objects
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import (
     AutoscalerId,
@@ -28,6 +31,7 @@ from clusterproof.models.kubernetes.state.names import (
     StatefulSetId,
 )
 from clusterproof.models.kubernetes.state.pods import ENDED
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, ETCD
 
 SURVIVE = "running-workloads-survive-control-plane-loss"
@@ -45,16 +49,43 @@ def _is_degraded(c: Cluster) -> bool:
 def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: PodId) -> Claims:
     """While the control plane is down, containers stop only through faults, failed probes or earlier deletions.
 
-    A container that runs to completion may also have finished.
+    A container that runs to completion may also have finished. Pods on a stopped control-plane node stop with it.
+
+    For lack of the API server, no probe may kill a container or fail its readiness, and no requests may fail.
 
     With several control-plane nodes, this applies as soon as one of them lacks a part, even if others answer.
     """
+    if p in after.scope.api_clients and not apiserver.is_serving(after):
+        yield from _does_without_api_server(before, after, by, p)
     if not _is_degraded(before) or not runs(before, p):
         return
     if p in after.scope.ending_pods and (k := after.containers.get(p)) and k.state is ContainerState.COMPLETED:
         return
     says = "without a control plane a running container stops only by a fault or when its kubelet knows it is to go"
     yield claim(by.fault or runs(after, p) or (by.component == "kubelet" and _is_to_stop(before, p)), says, p)
+
+
+def _does_without_api_server(before: Cluster, after: Cluster, by: StepInfo, p: PodId) -> Claims:
+    effects = after.scope.api_clients[p]
+    if "requests" in effects:
+        yield claim(not runs(after, p), "a running pod answers its requests without the API server", p)
+    if by.component != "kubelet" or p not in by.arguments or p not in before.scope.asking_pods:
+        return
+    missed = effects.intersection(before.missed[p])
+    if by.action == kubelet.kill_unhealthy_container.name:
+        yield claim(
+            missed.isdisjoint(("liveness", "startup")), "no probe kills a container for lack of the API server", p
+        )
+    elif by.action == kubelet.become_unready.name:
+        yield claim("readiness" not in missed, "a ready pod stays ready without the API server", p)
+
+
+def excused_workloads(scope: ClusterScope) -> Iterator[SpecificAssumption]:
+    """A line for each workload whose pods may stop with a control-plane node. A managed control plane is no node."""
+    nodes = [node for n, node in scope.nodes.items() if n in scope.control_planes]
+    for pool in pod_pools(scope):
+        if any(may_run_on(each.spec, node) for each in pool.templates for node in nodes):
+            yield SpecificAssumption(f"pods of {pool.name} on a stopped control-plane node need not survive")
 
 
 def _is_to_stop(c: Cluster, p: PodId) -> bool:

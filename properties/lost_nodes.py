@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from clusterproof import Claims, Whenever, claim, eventually_always, leads_to
 from clusterproof.models.kubernetes.components import node_objects, statefulset_controller
+from clusterproof.models.kubernetes.components.endpoints import really_ready
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, RemovableNodeId, StatefulSetId
-from clusterproof.properties.workloads import really_ready
 
 REPLACED = "lost-pods-are-replaced"
 GIVING_UP = "delete_node or taint_out_of_service"

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from clusterproof import Claims, Whenever, always, claim, leads_to
 from clusterproof.models.kubernetes.components import deployment_controller
+from clusterproof.models.kubernetes.components.endpoints import really_ready
 from clusterproof.models.kubernetes.state import Cluster, Deployment
 from clusterproof.models.kubernetes.state.deployment_state import ProgressReason
 from clusterproof.models.kubernetes.state.names import DeadlineDeploymentId, PodId, ReplicaSetId
-from clusterproof.properties.workloads import really_ready
 
 
 def _is_unready(p: PodId, c: Cluster, r: ReplicaSetId) -> bool:

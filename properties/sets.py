@@ -9,12 +9,13 @@ from __future__ import annotations
 from clusterproof import Claims, StepInfo, always, claim, eventually_always, step
 from clusterproof.models.kubernetes.components import daemonset_controller, statefulset_controller
 from clusterproof.models.kubernetes.components.container_runtime import runs
+from clusterproof.models.kubernetes.components.endpoints import really_ready
 from clusterproof.models.kubernetes.decisions.statefulset import get_stateful_set_max_unavailable
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import DaemonSetId, Ordinal, PodId, StatefulSetId
 from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.properties.excuses import lost_workers
-from clusterproof.properties.workloads import CONVERGE, really_available, really_ready, was_created
+from clusterproof.properties.workloads import CONVERGE, really_available, was_created
 
 FLOOR = "rollout-keeps-its-floor"
 ORDER = "ordinals-in-order"

@@ -8,7 +8,8 @@ from __future__ import annotations
 from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import deployment_controller, ownership
-from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
+from clusterproof.models.kubernetes.components.endpoints import really_ready
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     BareReplicaSetId,
     DeploymentId,
@@ -22,14 +23,6 @@ from clusterproof.properties.excuses import is_excused, lost_workers
 
 CONVERGE = "replicas-converge"
 _CONTROLLERS = ("deployment-controller", "replicaset-controller")
-
-
-def really_ready(c: Cluster, p: PodId, pod: Pod) -> bool:
-    """Whether the pod is not terminating, and its container runs and is ready, whatever its status says."""
-    container = c.containers.get(p)
-    if pod.deleting or container is None:
-        return False
-    return container.state is ContainerState.RUNNING and container.ready
 
 
 def was_refused(c: Cluster, workload: str) -> bool:

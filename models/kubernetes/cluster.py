@@ -199,7 +199,7 @@ def cluster_system(
             draw = partial(any_state_after_apply, start, applied[: scope.deployed], without_faults)
             initial = Representatives(initial, draw, run=searches.at_random)
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
-    budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=bool(constants.needed)), **further}
+    budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=constants.has_needs), **further}
     small = {} if found is None else {"also_small": found.has_small_pools, "few_nodes": found.has_few_nodes}
     common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, **small)
     exchanged = _exchanged(constants, initial, **small) if scope.start == "deployed" and found else {}

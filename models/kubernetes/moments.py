@@ -42,5 +42,7 @@ def _outage_starts_no_timer(cluster: ClusterScope) -> bool:
     """Whether the control plane can stop and start without any timer in a converged group."""
     if len(cluster.control_planes) > 1 or cluster.autoscalers or cluster.deployments_with_deadline:
         return False
+    if cluster.asking_pods:  # a probe that asks the API server counts its failures
+        return False
     nodes = [node for n, node in cluster.nodes.items() if n in cluster.control_planes]  # a managed one is no node
     return not any(may_run_on(spec, node) for spec in possible_specs(cluster) for node in nodes)

@@ -146,6 +146,15 @@ _CODES = (
         remedy="Let one of them start and become ready without the others.",
     ),
     Code(
+        name="needs-api-server",
+        rank=Rank.SEVERAL_PODS,
+        summary="Pods fail with the API server",
+        title="{name} needs the API server for its {value}",
+        explanation="Running pods need no control plane, unless their probes or their requests ask it. Then all "
+        "replicas fail together.",
+        remedy="Let probes ask only their own container, and answer requests from a cache.",
+    ),
+    Code(
         name="ordered-start",
         rank=Rank.ENDLESS,
         summary="A quorum cannot form with OrderedReady",

@@ -6,6 +6,8 @@ of the simulated workload that acts in this kind of event. Without either, it is
 
 from collections.abc import Mapping
 
+import attrs
+
 from clusterproof.checker.drill.model.causes import Cause
 from clusterproof.checker.drill.model.events import NODE_FAULTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
@@ -13,6 +15,7 @@ from clusterproof.checker.drill.model.scripts.workloads import pulls_always
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.facts.applications import Application
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice
 from clusterproof.checker.inputs.clusters.facts.storage import disk_users
@@ -20,6 +23,7 @@ from clusterproof.checker.inputs.clusters.programs import application_containers
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.api.written import WrittenObject
@@ -67,6 +71,8 @@ class Suspect:
         if self._row.is_address:
             return self._of_address(event)
         if found := self._of_remedy(event, fact.remedy):
+            return found
+        if event.kind is Kind.CONTROL_PLANE and (found := self._without_api_server()):
             return found
         if event.release != "none":
             return self._of_release()
@@ -122,6 +128,12 @@ class Suspect:
         waits_for_peers = any(each.target == self._name for each in self._cluster.needs.get(self._name, ()))
         if is_ordered and waits_for_peers and remedy.kind is Why.ACT and event.release == "none":
             return self._cause("ordered-start", "spec.podManagementPolicy")
+        return None
+
+    def _without_api_server(self) -> Cause | None:
+        for need in self._cluster.dependencies:
+            if (need.workload, need.service) == (self._name, API_SERVER) and need.purpose is not Purpose.START:
+                return attrs.evolve(self._cause("needs-api-server", value=need.purpose.value), source=need.source)
         return None
 
     def _of_address(self, event: Event) -> Cause | None:

@@ -69,6 +69,9 @@ dependency-cycle:
           spec: {containers: [{name: db, image: "db:1", readinessProbe: {httpGet: {port: 80}}}]}
     - &db-service {apiVersion: v1, kind: Service, metadata: {name: db}, spec: {selector: {app: db}, ports: [{port: 80}]}}
   options: --event all-pods-restart
+needs-api-server:
+  container: {livenessProbe: {exec: {command: [kubectl, get, --raw, /livez]}}}
+  options: --event control-plane-away
 ordered-start:
   workload:
     kind: StatefulSet

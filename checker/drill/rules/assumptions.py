@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import O
 from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
@@ -174,8 +175,9 @@ def failover(facts: Facts) -> Iterator[Note]:
 )
 def outside_service(facts: Facts) -> Iterator[Note]:
     """Each with the first workload that needs it."""
+    drilled = {*facts.rows, API_SERVER}
     edges = (
-        e for e in reversed(facts.dependencies.edges) if e.service not in facts.rows and e.origin is not Origin.WEBHOOK
+        e for e in reversed(facts.dependencies.edges) if e.service not in drilled and e.origin is not Origin.WEBHOOK
     )
     for service, each in sorted({each.service: each for each in edges}.items()):
         about, case = (Ref.named(service), Ref.named(each.workload)), "" if each.is_certain else "guess"

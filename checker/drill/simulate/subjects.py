@@ -11,11 +11,18 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.components.addresses import address_availability
-from clusterproof.models.kubernetes.components.endpoints import Availability, availability, listens
+from clusterproof.models.kubernetes.components.endpoints import (
+    Availability,
+    availability,
+    has_quorum,
+    is_ready,
+    listens,
+    serves,
+)
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of, waits_for_deletion
-from clusterproof.models.kubernetes.state import Cluster, ContainerState
-from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import AddressId, ServiceId
 
 
 @frozen(kw_only=True)
@@ -106,7 +113,7 @@ def _service(service: api.Service, behind: list[Workload], application: Applicat
     needed, failover = max((each.needed for each in quorums), default=1), application.failover(service)
 
     def running(c: Cluster) -> int:
-        return sum(_runs(c, p) for p in c.scope.pods_of_service[s])
+        return sum(is_ready(c, p) for p in c.scope.pods_of_service[s])
 
     def current(c: Cluster) -> Availability:
         lost = not all(_has_quorum(c, each) for each in quorums)
@@ -134,10 +141,10 @@ def _without_service(workload: Workload, application: Application) -> Subject:
     name, quorum = full_name(workload), application.quorum_for(workload)
 
     def running(c: Cluster) -> int:
-        return sum(_runs(c, p) for p in pods_of(c.scope, workload))
+        return sum(is_ready(c, p) for p in pods_of(c.scope, workload))
 
     def current(c: Cluster) -> Availability:
-        answers = running(c) > 0 and (quorum is None or _has_quorum(c, quorum))
+        answers = any(serves(c, p) for p in pods_of(c.scope, workload)) and (quorum is None or _has_quorum(c, quorum))
         return Availability.ANSWERED if answers else Availability.NONE_ANSWERED
 
     return Subject(
@@ -162,9 +169,4 @@ def _keeps_its_pods(workload: Workload, application: Application) -> bool:
 
 
 def _has_quorum(c: Cluster, quorum: Quorum) -> bool:
-    return sum(_runs(c, p) for each in quorum.voters for p in pods_of(c.scope, each)) >= quorum.needed
-
-
-def _runs(c: Cluster, p: PodId) -> bool:
-    container = c.containers.get(p)
-    return container is not None and container.state is ContainerState.RUNNING and container.ready
+    return has_quorum(c, (p for each in quorum.voters for p in pods_of(c.scope, each)), quorum.needed)

@@ -46,6 +46,7 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
     without_services,
 )
 from clusterproof.properties.catalogue import CATALOGUE, CLUSTER_WIDE, OPT_IN
+from clusterproof.properties.control_plane_loss import SURVIVE, excused_workloads
 from clusterproof.properties.own import workload_of
 from clusterproof.properties.shares import is_about_services, keeps_to_its_share, never_waits_for_resources
 from clusterproof.system import Bounds, System
@@ -252,12 +253,17 @@ class _Cluster:
         assumptions = (*system.assumptions, *self.inputs.assumed)
         if self.scope.asks_for_recovery:  # the first screen has only the first ones
             assumptions = (*self.inputs.assumed, *system.assumptions)
-        system = attrs.evolve(system, assumptions=assumptions)
+        system = attrs.evolve(system, assumptions=(*assumptions, *self._excused(system)))
         if found is None:
             return self._subject_of(system, start_text(self.scope.start, len(system.initial_states)))
         start = start_text(self.scope.start, len(found.states), complete=found.complete)
         incomplete = _why_incomplete(found, preparation, sampled=self.scope.start == "sampled")
         return attrs.evolve(self._subject_of(system, start), incomplete=incomplete, unstarted=not found.states)
+
+    def _excused(self, system: System[Any]) -> Iterator[str]:
+        may_stop = self.scope.fault_budgets()["stop-control-plane"].budget != 0
+        if may_stop and system.initial_states and any(each.name == SURVIVE for each in self.properties):
+            yield from excused_workloads(system.initial_states[0].scope)
 
     def divided(self, groups: Sequence[ObjectGroup], *, for_walks: bool) -> Subject:
         """A subject with a part for each independent group of objects.

@@ -1,4 +1,4 @@
-"""The dependencies of a pod: the Services and quorums that its probes and its start need."""
+"""The dependencies of a pod: the Services, quorums and API server that its probes and its start need."""
 
 from __future__ import annotations
 
@@ -6,11 +6,15 @@ from typing import Literal
 
 from clusterproof.data_classes import frozen
 
-Effect = Literal["startup", "liveness", "readiness", "init-waits", "init-fails", "exits"]
+Effect = Literal["startup", "liveness", "readiness", "init-waits", "init-fails", "exits", "requests"]
 """The effect while a dependency is down.
 
-A probe fails, an init container waits or fails, or the application exits as soon as it starts.
+A probe fails, an init container waits or fails, or the application exits as soon as it starts. Only the API server has
+the effect "requests": the pod stays ready, and answers nothing.
 """
+
+API_SERVER = "Service/kubernetes"
+"""The Service that every cluster has in the namespace `default`."""
 
 
 @frozen(kw_only=True)

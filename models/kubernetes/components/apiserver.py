@@ -49,6 +49,12 @@ def is_reachable_from(c: Cluster, n: NodeId) -> bool:
     return is_serving(c) and c.machines[n].up and c.machines[n].link
 
 
+def is_reachable_by(c: Cluster, p: PodId) -> bool:
+    """Whether the containers of a pod can talk to the apiserver. They must exist."""
+    n = c.containers[p].node
+    return n is not None and is_reachable_from(c, n)
+
+
 def update(c: Cluster, written: _Stored, *, read: int | None = None) -> None:
     """Commit an update of an object, after the caller has assigned its fields.
 

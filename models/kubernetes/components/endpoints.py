@@ -1,12 +1,17 @@
-"""Whether a Service answers: which endpoints the nodes really reach, and whether an application listens there."""
+"""When a pod counts, and whether a Service answers: which endpoints the nodes really reach, and what listens there.
+
+Every command counts pods with these functions, which look at the containers and not at the pod's status. `is_ready` is
+the kubelet's view, `listens` is a client's, and `serves` needs both.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from enum import Enum
 
+from clusterproof.models.kubernetes.components import apiserver
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
-from clusterproof.models.kubernetes.state import Cluster, ContainerState
+from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId, TargetGroupId
 from clusterproof.models.kubernetes.state.traffic import TargetState
 
@@ -46,12 +51,35 @@ def listens(c: Cluster, p: PodId) -> bool:
     """Whether the application of a pod listens: its containers run, and have started up.
 
     A readiness probe succeeds only if something listens. Without one, a pod is ready earlier. An application that fails
-    its probe answers no connections either.
+    its probe, or lacks the API server for its requests, answers no connections either.
     """
     container = c.containers.get(p)
     if container is None or container.state is not ContainerState.RUNNING or container.startup.armed:
         return False
+    if "requests" in c.scope.api_clients.get(p, ()) and not apiserver.is_reachable_by(c, p):
+        return False
     return "readiness" not in container.silent and (container.ready or p in c.scope.published_pods)
+
+
+def is_ready(c: Cluster, p: PodId) -> bool:
+    """Whether the containers of a pod run, and its kubelet takes them for ready."""
+    container = c.containers.get(p)
+    return container is not None and container.state is ContainerState.RUNNING and container.ready
+
+
+def really_ready(c: Cluster, p: PodId, pod: Pod) -> bool:
+    """Whether a pod counts as a replica: it is ready, and not terminating."""
+    return not pod.deleting and is_ready(c, p)
+
+
+def serves(c: Cluster, p: PodId) -> bool:
+    """Whether a pod does its work: it is ready, and listens. A terminating pod may still do so."""
+    return listens(c, p) and c.containers[p].ready
+
+
+def has_quorum(c: Cluster, members: Iterable[PodId], needed: int) -> bool:
+    """Whether enough members serve."""
+    return sum(serves(c, p) for p in members) >= needed
 
 
 def port_targets(c: Cluster, p: PodId, s: ServiceId) -> tuple[Target, ...]:

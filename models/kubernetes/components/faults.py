@@ -188,7 +188,7 @@ def fail_probe(c: Cluster, p: ProbedPodId, kind: ProbeKind) -> None:
 def answer_probe(c: Cluster, p: ProbedPodId, kind: ProbeKind) -> None:
     """The application answers again, by itself."""
     container = require(c.containers.get(p))
-    require(kind in container.silent and not needs.unavailable(c, _spec(c, p), kind))
+    require(kind in container.silent and not needs.unavailable(c, p, _spec(c, p), kind))
     prober.answer_again(container, _spec(c, p), kind)
 
 

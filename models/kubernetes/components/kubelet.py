@@ -121,7 +121,7 @@ def _start(c: Cluster, p: PodId, pod: Pod) -> None:
     if initialization.is_over(container, spec):
         require(images.can_start(c, p, pod, spec.containers))
         container_runtime.start(c, p, configuration=configuration)
-        if needs.unavailable(c, spec, "exits") or failing_pods.crash_loop(c.scope, spec):
+        if needs.unavailable(c, p, spec, "exits") or failing_pods.crash_loop(c.scope, spec):
             container_runtime.exit_container(c, p)
             return
         application.start(c, p, spec)
@@ -147,10 +147,10 @@ def finish_init_container(c: Cluster, n: NodeId, p: InitPodId) -> None:
     spec = spec_of(c, p, pod)
     require(initialization.starts_next(container, spec))
     name = initialization.current(container, spec).name
-    if needs.unavailable(c, spec, "init-fails", name):
+    if needs.unavailable(c, p, spec, "init-fails", name):
         container_runtime.exit_init_container(container)
         return
-    require(not needs.unavailable(c, spec, "init-waits", name))
+    require(not needs.unavailable(c, p, spec, "init-waits", name))
     if initialization.seconds_until_next(container, spec, c.scope.startup_seconds_of(spec)):
         require(prober.is_result_due(container))
         container.probe = Timer()

@@ -3,19 +3,21 @@
 A Service is down for all pods at once, and only while it answers no connection. One action for each Service records
 this in the state, so that a pod reads one field and not the rules of every node. The kubelet has the guards for the
 start.
+
+The API server needs no such record. So it connects no workloads, and a node that is cut off can lack it alone.
 """
 
 from __future__ import annotations
 
 from clusterproof import Component, require, weak
 from clusterproof.models.kubernetes.api import PodSpec
-from clusterproof.models.kubernetes.api.needs import Effect
-from clusterproof.models.kubernetes.components import prober
+from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect
+from clusterproof.models.kubernetes.components import apiserver, prober
 from clusterproof.models.kubernetes.components.container_runtime import runs
-from clusterproof.models.kubernetes.components.endpoints import is_answered
+from clusterproof.models.kubernetes.components.endpoints import has_quorum, is_answered
 from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS, ProbeKind
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import AskingPodId, NeededId
+from clusterproof.models.kubernetes.state.names import AskingPodId, NeededId, PodId
 from clusterproof.models.kubernetes.state.needs import Presence
 
 dependency = Component("dependency", fair=weak)
@@ -23,17 +25,23 @@ dependency = Component("dependency", fair=weak)
 _PROBING = ("missed", "containers.silent", "containers.liveness", "containers.probe")
 
 
-def unavailable(c: Cluster, spec: PodSpec, effect: Effect, container: str = "") -> list[NeededId]:
+def unavailable(c: Cluster, p: PodId, spec: PodSpec, effect: Effect, container: str = "") -> list[NeededId]:
     """The dependencies with this effect that are down. `container` names the init container that has them."""
     targets = (NeededId(need.target) for need in spec.needs if (need.effect, need.container) == (effect, container))
-    return [target for target in targets if target in c.scope.needed and c.needed[target] is Presence.AWAY]
+    return [target for target in targets if _is_away(c, p, target)]
+
+
+def _is_away(c: Cluster, p: PodId, target: NeededId) -> bool:
+    if target == API_SERVER:
+        return not apiserver.is_reachable_by(c, p)
+    return target in c.scope.needed and c.needed[target] is Presence.AWAY
 
 
 def _is_available(c: Cluster, target: NeededId) -> bool:
     needed = c.scope.needed[target]
     if needed.service is None:
         return sum(runs(c, p) for p in needed.pods) >= needed.least
-    enough = needed.least == 1 or sum(runs(c, p) and c.containers[p].ready for p in needed.pods) >= needed.least
+    enough = needed.least == 1 or has_quorum(c, needed.pods, needed.least)
     return enough and is_answered(c, needed.service)
 
 
@@ -57,7 +65,7 @@ def fail_probes(c: Cluster, p: AskingPodId) -> None:
     container, pod = require(c.containers.get(p)), require(c.pods.get(p))
     spec = c.scope.template(p, pod.owner).spec
     for kind in PROBE_KINDS:
-        asks = unavailable(c, spec, kind) and prober.probes_of(spec, kind) and prober.is_probing(container, kind)
+        asks = unavailable(c, p, spec, kind) and prober.probes_of(spec, kind) and prober.is_probing(container, kind)
         if asks and kind not in container.silent:
             prober.stop_answering(container, spec, kind)
             c.missed[p] = tuple(sorted({*c.missed[p], kind}))
@@ -73,7 +81,7 @@ def answer_probes(c: Cluster, p: AskingPodId) -> None:
         return
     spec = c.scope.template(p, pod.owner).spec
     silent: list[ProbeKind] = [kind for kind in c.missed[p] if kind in container.silent]  # a restart ends the others
-    c.missed[p] = tuple(kind for kind in silent if unavailable(c, spec, kind))
+    c.missed[p] = tuple(kind for kind in silent if unavailable(c, p, spec, kind))
     for kind in silent:
         if kind not in c.missed[p]:
             prober.answer_again(container, spec, kind)

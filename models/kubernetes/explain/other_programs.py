@@ -8,13 +8,15 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
 from clusterproof.models.kubernetes.api import Container, PodSpec
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 
 Role = Literal["scheduler", "readiness-gate", "leader-election"]
 
 ASSUMED_TO: dict[Role, str] = {
     "scheduler": "be placed as by the default scheduler (schedulerName: {name})",
     "readiness-gate": "pass the readiness gate {name} at once",
-    "leader-election": "keep running without the API server, although a leader exits then ({name})",
+    "leader-election": "keep running without the API server, although a leader exits then ({name}). "
+    'To count that, declare clusterproof/needs: "kubernetes: requests"',
 }
 """For each role, the words after "is assumed to"."""
 
@@ -40,6 +42,8 @@ def other_programs(spec: PodSpec) -> Iterator[OtherProgram]:
     for gate in re.findall(r'"conditionType": "([^"]+)"', written.get(".readinessGates", "")):
         if not gate.startswith(_GATES_OF_LOAD_BALANCERS):
             yield OtherProgram("readiness-gate", gate)
+    if any(need.target == API_SERVER and need.effect in ("requests", "liveness") for need in spec.needs):
+        return  # the model already takes its pods down with the API server
     if switch := next(filter(None, map(_election_switch, (*spec.containers, *spec.init_containers))), ""):
         yield OtherProgram("leader-election", switch)
 

@@ -16,6 +16,7 @@ from attrs import Factory
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import Effect
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Difference, has
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
@@ -186,8 +187,10 @@ class ClusterScope:
     """For each kind of probe, the pods that may have one."""
     needed: Mapping[NeededId, NeededScope] = Factory(dict)
     """The Services and quorums that probes or the start of pods need."""
+    api_clients: Mapping[PodId, frozenset[Effect]] = Factory(dict)
+    """The pods whose containers need the API server, with the effects. Init containers do not count."""
     asking_pods: tuple[PodId, ...] = ()
-    """The pods whose probes depend on one of these."""
+    """The pods whose probes depend on a Service, a quorum or the API server."""
     documents: tuple[Document, ...] = ()
     batches: tuple[int, ...] = ()
     """The number of applied documents after each `kubectl apply -f`."""
@@ -221,9 +224,14 @@ class ClusterScope:
         return len(self.control_planes) > 1
 
     @property
+    def has_needs(self) -> bool:
+        """Whether probes may fail and containers may exit because a dependency is down."""
+        return bool(self.needed or self.api_clients)
+
+    @property
     def may_exit_often(self) -> bool:
         """Whether a container may exit more than once: by faults, or because a dependency is down."""
-        return self.back_off_grows or bool(self.needed)
+        return self.back_off_grows or self.has_needs
 
     @property
     def may_miss_probes(self) -> bool:

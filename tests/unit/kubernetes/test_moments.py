@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes.builder import app, probe
 from support.kubernetes.group_manifests import autoscaler, workload
 
 from clusterproof.checker.inputs.targets.request import FaultChoice, Request
@@ -25,6 +26,8 @@ NO_FAULTS = {"stop-control-plane": 0, "crash-container": 0}
         (TWO, {**NO_FAULTS, "crash-node": 1}, {"start": "apply"}, True),
         (TWO, {**NO_FAULTS, "reboot-node": 1}, {}, True),
         ((workload("web"), workload("db", spec="tolerations: [{operator: Exists}]")), {}, {}, True),
+        ((app("web", probe("liveness", "kubectl", "version")) + "\n", workload("db")), {}, {}, True),
+        ((app("web", needs="kubernetes") + "\n", workload("db")), {}, {}, False),
         ((workload("web", cpu="100m"), autoscaler("web"), workload("db")), {}, {}, True),
     ],
 )

@@ -17,6 +17,7 @@ from clusterproof.checker.inputs.clusters.programs import probed_sidecars
 from clusterproof.checker.inputs.clusters.selecting import selected, selects
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.operators import LEADER, QUORUM
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent
@@ -103,7 +104,7 @@ def _ports(manifests: api.Manifests) -> Iterator[Fact]:
 
 def _needs(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:
     """Webhooks and the API server are parts of the model, so every command follows them."""
-    services = set(map(service_name, manifests.services))
+    services = set(map(service_name, manifests.services)) - {API_SERVER}
     for each in dependencies.edges:
         if each.is_certain and each.origin is not Origin.WEBHOOK and each.service in services:
             kind, stake = FactKind.NEED_OF_PODS, Stake.ALL

@@ -76,6 +76,8 @@ def diagnose(c: Cluster, broken: BrokenClaim, targets: Targets = no_targets) -> 
         found += wrong_references(c, cast("ServiceId", broken.about[0]), broken.about[1:])
     elif broken.property_name == "apply-keeps-min-replicas":
         found += replicas_beside_autoscaler(c, cast("AutoscalerId", broken.about[0]))
+    elif broken.property_name == "running-workloads-survive-control-plane-loss" and c.scope.api_clients:
+        found += pods_without_dependencies(c)
     elif not broken.property_name.startswith("no-"):
         found += workloads_held_up(c, targets)
         if not found and broken.property_name == "rollouts-meet-their-deadline":

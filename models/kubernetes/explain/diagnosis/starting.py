@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from clusterproof.models.kubernetes.api import PodSpec
-from clusterproof.models.kubernetes.api.needs import Effect, Need
+from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect, Need
 from clusterproof.models.kubernetes.components import kubelet_admission, prober, volumes
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop
 from clusterproof.models.kubernetes.components.needs import unavailable
+from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice
@@ -28,6 +29,7 @@ _SYMPTOMS: Mapping[Effect, str] = {
     "init-waits": "waits in an init container",
     "init-fails": "fails in an init container",
     "exits": "exits at its start",
+    "requests": "answers no requests",
 }
 
 
@@ -99,8 +101,6 @@ def pods_never_ready(c: Cluster) -> Iterator[Diagnosis]:
 
 def pods_without_dependencies(c: Cluster, pods: Iterable[PodId] | None = None) -> Iterator[Diagnosis]:
     """A diagnosis for every workload that an unavailable dependency affects. pods: None for all pods."""
-    if not c.scope.needed:
-        return
     reported: set[tuple[str | None, Need]] = set()
     for p in c.pods if pods is None else pods:
         pod, container = c.pods.get(p), c.containers.get(p)
@@ -108,16 +108,25 @@ def pods_without_dependencies(c: Cluster, pods: Iterable[PodId] | None = None) -
             continue
         spec = c.scope.template(p, pod.owner).spec
         for need in spec.needs:
-            is_unavailable = need.target in unavailable(c, spec, need.effect, need.container)
+            is_unavailable = need.target in unavailable(c, p, spec, need.effect, need.container)
             if is_unavailable and _is_affected(container, need) and (pod.owner, need) not in reported:
                 reported.add((pod.owner, need))
-                what = need.target if need.target.startswith("Service/") else f"{need.pods} running pods"
-                yield about_pod(c, p, f"{_SYMPTOMS[need.effect]}, because it needs {what}", _change(need))
+                yield about_pod(c, p, f"{_SYMPTOMS[need.effect]}, because it needs {_target(need)}", _change(need))
 
 
 def _is_affected(container: Container, need: Need) -> bool:
-    return container.state is not ContainerState.RUNNING or need.effect in container.silent
+    return container.state is not ContainerState.RUNNING or need.effect in (*container.silent, "requests")
+
+
+def _target(need: Need) -> str:
+    if need.target == API_SERVER:
+        return "the API server"
+    return need.target if need.target.startswith("Service/") else f"{need.pods} running pods"
 
 
 def _change(need: Need) -> str:
-    return f"let livenessProbe ask only the container, not {need.target}" if need.effect == "liveness" else ""
+    if need.effect == "requests":
+        return "let the application answer from a cache while the API server is away"
+    if need.effect == "liveness" or (need.target == API_SERVER and need.effect in PROBE_KINDS):
+        return f"let {need.effect}Probe ask only the container, not {_target(need)}"
+    return ""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect
 from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS
 from clusterproof.models.kubernetes.setup.constants.selected_pods import PossiblePod
 from clusterproof.models.kubernetes.state.names import NeededId, PodId, ServiceId
@@ -33,6 +34,17 @@ def build_needed(
 
 
 def asking_pods(possible_pods: Sequence[PossiblePod], needed: Mapping[NeededId, NeededScope]) -> tuple[PodId, ...]:
-    """The pods with a probe that checks one of these dependencies."""
+    """The pods with a probe that checks one of these dependencies, or the API server."""
+    targets = {*needed, API_SERVER}
     needs = ((p, need) for p, _, template in possible_pods for need in template.spec.needs)
-    return tuple(dict.fromkeys(p for p, need in needs if need.effect in PROBE_KINDS and need.target in needed))
+    return tuple(dict.fromkeys(p for p, need in needs if need.effect in PROBE_KINDS and need.target in targets))
+
+
+def api_clients(possible_pods: Sequence[PossiblePod]) -> dict[PodId, frozenset[Effect]]:
+    """The pods whose containers need the API server, each with the effects of its absence."""
+    found: dict[PodId, frozenset[Effect]] = {}
+    for p, _, template in possible_pods:
+        for need in template.spec.needs:
+            if need.target == API_SERVER and not need.container:
+                found[p] = frozenset((*found.get(p, ()), need.effect))
+    return found

@@ -1,6 +1,7 @@
 """The connections that NetworkPolicies block: from a proxy to its pods, and from a pod to a Service or to DNS.
 
-The policies in the manifests are assumed to be all, and the network plugin to enforce them.
+The policies in the manifests are assumed to be all, and the network plugin to enforce them. The address of the API
+server is unknown, so connections to it are not judged.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -15,6 +16,7 @@ from clusterproof.checker.inputs.clusters.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, labels_of_pods
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.network_policies import NetworkPolicy
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
@@ -79,7 +81,7 @@ def blocks_in(manifests: api.Manifests, backends: Sequence[Backend], needs: Sequ
     if not policies:
         return []
     network = _Network(manifests, policies)
-    calls = [each for each in needs if each.origin not in _WITHOUT_CONNECTION]
+    calls = [each for each in needs if each.origin not in _WITHOUT_CONNECTION and each.service != API_SERVER]
     found = [*network.to_backends(backends), *(block for each in calls for block in network.to_needed(each))]
     if any(map(is_of_plugin, manifests.written)):
         return [evolve(each, doubt=Doubt.PLUGIN) if each.doubt is Doubt.NONE else each for each in found]

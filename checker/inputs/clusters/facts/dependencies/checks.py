@@ -1,4 +1,4 @@
-"""Dependencies in `check` and `explore`, where they are off unless the user asks for them."""
+"""Dependencies in `check` and `explore`, which follow only those on the API server unless the user asks for all."""
 
 from __future__ import annotations
 
@@ -9,11 +9,12 @@ import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
-from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import needs_of, with_needs
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import needs_of, with_api_needs, with_needs
 from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 SETTING = "dependencies"
@@ -43,8 +44,12 @@ def with_dependencies(inputs: Inputs, request: Request) -> Inputs:
     of_services = {service: pods for name, pods in quorums.items() for service in found.services_of[name]}
     needs = needs_of(everything, found, quorums | of_services)
     if not is_on:
-        unmet = (f"{name} has what its probes and its start need, unless you --set {SETTING}=on" for name in needs)
-        return attrs.evolve(inputs, assumed=(*inputs.assumed, *map(SpecificAssumption, unmet)))
+        ignored = (name for name, own in needs.items() if any(each.target != API_SERVER for each in own))
+        lines = [f"{name} has what its probes and its start need, unless you --set {SETTING}=on" for name in ignored]
+        if any(service == API_SERVER for _, service in found.declared):
+            lines += found.warnings
+        applied = tuple(with_api_needs(each, found) for each in inputs.applied)
+        return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *map(SpecificAssumption, lines)))
     assumed = [
         "a needed Service is away for all pods at once, and only while it answers no connection",
         *map(SpecificAssumption, found.warnings),

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from attrs import evolve, field
 
+from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import API_HOST
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.setters import setter_of
@@ -168,6 +169,8 @@ def _expanded(text: str, variables: Mapping[str, Setting]) -> str:
         name = match[1] or match[2] or match[4]
         if name in variables and 0 < len(variables[name].text) <= _MAX_VALUE_LENGTH:
             return variables[name].text
+        if name == "KUBERNETES_SERVICE_HOST":  # pods of every namespace get this one
+            return API_HOST
         link = _LINK.fullmatch(name)
         return link[1].lower().replace("_", "-") if link else match[3] or match[0]
 

@@ -22,6 +22,7 @@ from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
@@ -54,6 +55,8 @@ def find_dependencies(manifests: api.Manifests, request: Request, *, with_guesse
     for each in declarations(written, request, is_partial=is_partial):
         declared.add(each)
     named = [*named_by_containers(written, manifests.written, hosts, own, with_guesses=with_guesses)]
+    # Many settings name the API server, and most of its clients go on with their caches.
+    named = [each for each in named if each.is_certain or each.service != API_SERVER]
     by_name = namesakes(manifests, workloads, {each.service for each in named if each.purpose is Purpose.REQUESTS})
     named += (each for each in by_name if each.workload in written and each.service not in own[each.workload])
     calls = [*declared.edges(), *filter(declared.keeps, named)]
@@ -100,6 +103,8 @@ class _ResolvedDeclarations:
         service = self._hosts.service(name, namespace[-1] if namespace else workload.metadata.namespace)
         if service is not None:
             self.pairs[declaration.workload, service_name(service)] = declaration
+        elif f"Service/{name}" == API_SERVER and not namespace:
+            self.pairs[declaration.workload, API_SERVER] = declaration
         elif declaration.service == QUORUM:
             self.quorums[declaration.workload] = Purpose.READINESS in declaration.purposes
         elif declaration.purposes:

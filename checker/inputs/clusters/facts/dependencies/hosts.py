@@ -48,6 +48,17 @@ _WAITS_FOR_FAILURE = re.compile(rf"\b(?:while|until\s+!)\s+(?:{_CLIENTS.pattern}
 _STOPS_ON_FAILURE = re.compile(r"(?:set|sh) -[a-z]{0,8}e|errexit|exit [1-9$]|\bbreak\b")
 """Without one of these, a shell goes on after a command has failed."""
 _LOOP = re.compile(r"\b(?:until|while)\b|wait.?for|wait4x")
+_FILE_CONTENT = re.compile(r"\$\(cat [^\s()]{1,200}\)")
+"""Matches a token or a password in the middle of a command, which must not end that command."""
+_KUBECTL_REQUEST = re.compile(
+    r"\s(?:get|describe|wait|rollout|auth|cluster-info|version|api-resources|api-versions|apply|create|patch|label"
+    r"|annotate|delete|exec|logs|top|scale)(?!\S)"
+)
+_KUBECTL_ELSEWHERE = re.compile(r"\s(?:--(?:client|local|dry-run|help|kubeconfig|context|server)|-s)\b|KUBECONFIG=")
+"""With these options, kubectl may ask another cluster, or none."""
+
+API_HOST = "kubernetes.default.svc"
+_API_SERVICE = api.Service(metadata=api.ObjectMeta(name="kubernetes"), source=api.Source("", 0))
 
 
 @frozen
@@ -60,10 +71,10 @@ class Call:
 
 
 class Hosts:
-    """The Services of a cluster by their names in DNS."""
+    """The Services of a cluster by their names in DNS. That of the API server always exists."""
 
     def __init__(self, services: Iterable[api.Service]) -> None:
-        self._services = {(each.metadata.namespace, each.metadata.name): each for each in services}
+        self._services = {(each.metadata.namespace, each.metadata.name): each for each in (_API_SERVICE, *services)}
 
     def service(self, host: str, namespace: str) -> api.Service | None:
         """The Service that a host name means in a namespace, also through an ExternalName or the name of a pod."""
@@ -101,6 +112,7 @@ class Hosts:
     def called(self, script: str, namespace: str) -> Iterator[Call]:
         """The Services that a script connects to, or at least names as hosts."""
         script = _COMMENT.sub("", _OWN_NAMESPACE.sub(namespace, script)).replace("\\\n", " ")
+        script = _FILE_CONTENT.sub("$FILE", script)
         statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
         for number, statement in enumerate(statements, 1):
             sets_exit_code = stops_on_failure or number == len(statements) or waits(statement)
@@ -113,6 +125,8 @@ class Hosts:
                 yield from self._called(program, command, namespace, is_certain=is_certain)
 
     def _called(self, program: str, command: str, namespace: str, *, is_certain: bool) -> Iterator[Call]:
+        if program == "kubectl" and _KUBECTL_REQUEST.search(command) and not _KUBECTL_ELSEWHERE.search(command):
+            yield Call(_API_SERVICE, is_certain=is_certain)
         is_lookup = _LOOKUPS.fullmatch(program)
         if not (is_lookup or _CLIENTS.fullmatch(program) or "/dev/tcp/" in command):
             named = () if program in ("echo", "printf") else self.named("", command, namespace)

@@ -10,6 +10,7 @@ from attrs import evolve
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.api.written import WrittenObject
@@ -39,7 +40,7 @@ def needs_of_dns(dns: str, calls: Iterable[Dependency], workloads: Mapping[str, 
     """
     clients = {name: each for name, each in workloads.items() if dns and uses_cluster_dns(each)}
     for call in calls:
-        if call.service != dns and call.workload in clients:
+        if call.service not in (dns, API_SERVER) and call.workload in clients:  # clients get its IP address
             is_certain = call.is_certain and call.purpose is Purpose.REQUESTS
             evidence = f"looks up {bare_name(call.service)}"
             found = evolve(call, service=dns, purpose=Purpose.REQUESTS, origin=Origin.DNS, container="")

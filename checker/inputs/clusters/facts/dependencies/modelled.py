@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.needs import Effect, Need
+from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect, Need
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
@@ -37,6 +37,8 @@ def effect_of(dependency: Dependency) -> Effect | None:
     """The effect of a dependency in the model; None if the model ignores it."""
     if not dependency.is_certain:
         return None
+    if dependency.service == API_SERVER and dependency.purpose is Purpose.REQUESTS:
+        return "requests"
     is_start = dependency.purpose is Purpose.START
     return _START_EFFECTS.get(dependency.origin) if is_start else _PROBE_EFFECTS.get(dependency.purpose)
 
@@ -65,6 +67,13 @@ def needs_of(
             pods = quorums.get(name, workload.replicas // 2 + 1)
             found[name].append(Need(target=name, effect="readiness", pods=pods))
     return {name: tuple(needs) for name, needs in found.items()}
+
+
+def with_api_needs(manifests: api.Manifests, dependencies: Dependencies) -> api.Manifests:
+    """Add only the needs of the API server, which every command follows."""
+    needs = needs_of(manifests, dependencies, {})
+    own = {name: tuple(each for each in found if each.target == API_SERVER) for name, found in needs.items()}
+    return with_needs(manifests, own)
 
 
 def with_needs(manifests: api.Manifests, needs: Mapping[str, tuple[Need, ...]]) -> api.Manifests:

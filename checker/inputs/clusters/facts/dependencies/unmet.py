@@ -17,6 +17,7 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.check_scope import Scope
@@ -68,8 +69,8 @@ class _Release:
 
     @cached_property
     def _needs(self) -> list[Dependency]:
-        """The model itself calls webhooks."""
-        names = names_in(self.applied)
+        """The model itself calls webhooks and the API server."""
+        names = names_in(self.applied) - {API_SERVER}
         edges = (each for each in self.dependencies.edges if each.origin is not Origin.WEBHOOK)
         return [each for each in edges if {each.workload, each.service} <= names]
 
