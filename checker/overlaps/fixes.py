@@ -10,19 +10,20 @@ from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, is_worse
-from clusterproof.checker.drill.model.events import EVENTS, Event, Kind
+from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
-from clusterproof.checker.overlaps.clusters import usable_workers, with_workers
-from clusterproof.checker.overlaps.events import DRAIN, ROLLOUT
+from clusterproof.checker.overlaps.clusters import application_of, usable_workers, with_workers
+from clusterproof.checker.overlaps.pairs import DRAIN, ROLLOUT
 from clusterproof.checker.overlaps.result import Harm, TriedFix
 from clusterproof.checker.overlaps.sweep import Sweep
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.versions import CHANGED_IN, Difference, has
 from clusterproof.models.kubernetes.explain.catalogue import replicas
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 GATE: Difference = "MaxUnavailableStatefulSet"
 VERSION_WITH_GATE = CHANGED_IN[GATE][-1]
@@ -41,11 +42,14 @@ def candidates(sweep: Sweep, harms: Sequence[Harm]) -> Iterator[TriedFix]:
     keep the others from ever starting: https://github.com/nats-io/k8s/issues/594
     """
     cluster = sweep.cluster
-    (application,) = cluster.applications
-    kinds = {event.kind for _, pair in harms for event in pair}
+    kinds = {BY_NAME[event].kind for _, pair in harms for event in pair}
     rules = [rule for rule in FIX_RULES if rule.make not in _MORE_PODS and not kinds.isdisjoint(rule.helps)]
     workloads = dict.fromkeys(each for name, _ in harms for each in sweep.subjects[name].workloads)
-    for name in (each for each in workloads if each not in application.makers):
+    needed = [full_name(each) for one in cluster.applications[1:] for each in one.workloads]
+    for name in (*workloads, *needed):
+        application = application_of(cluster, name)
+        if name in application.makers:
+            continue
         for rule in rules:
             fix = rule.fix_for(application, name)
             if fix and (fixed := patched(application, name, fix)):
@@ -53,7 +57,9 @@ def candidates(sweep: Sweep, harms: Sequence[Harm]) -> Iterator[TriedFix]:
                     workload=name,
                     fix=fix,
                     cause=cause_of(fix, name, application, fixed),
-                    cluster=cluster.with_applications([fixed]),
+                    cluster=cluster.with_applications(
+                        fixed if each is application else each for each in cluster.applications
+                    ),
                     needs_room=rule.reach is Reach.CAPACITY,
                 )
         if any(pair == (ROLLOUT, DRAIN) for _, pair in harms):
@@ -61,7 +67,7 @@ def candidates(sweep: Sweep, harms: Sequence[Harm]) -> Iterator[TriedFix]:
 
 
 def _with_gate(cluster: DrilledCluster, name: str) -> Iterator[TriedFix]:
-    workload = cluster.applications[0].workload(name)
+    workload = application_of(cluster, name).workload(name)
     is_parallel = isinstance(workload, api.StatefulSet) and workload.pod_management_policy == "Parallel"
     if is_parallel and not has(cluster.topology.kubernetes_version, GATE):
         newer = attrs.evolve(cluster, topology=attrs.evolve(cluster.topology, kubernetes_version=_TRIED_VERSION))

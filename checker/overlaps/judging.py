@@ -16,8 +16,8 @@ from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.overlaps.clusters import cluster_of
-from clusterproof.checker.overlaps.events import DRAIN, NODE_FAILURE, Event, Pair, pairs_of
 from clusterproof.checker.overlaps.fixes import candidates, tried
+from clusterproof.checker.overlaps.pairs import DRAIN, NODE_FAILURE, Pair, is_planned, pairs_of
 from clusterproof.checker.overlaps.result import ApplicationResult, Finding, Harm, Obstacle, TriedFix
 from clusterproof.checker.overlaps.sweep import OutOfTimeError, Sweep, is_replicated
 from clusterproof.checker.overlaps.traces import trace_of_case
@@ -25,13 +25,13 @@ from clusterproof.checker.search.simulator import LimitError
 from clusterproof.groups import grouped
 
 
-def untried(application: Application, events: Sequence[Event], obstacle: Obstacle) -> ApplicationResult:
+def untried(application: Application, events: Sequence[str], obstacle: Obstacle) -> ApplicationResult:
     """The result in which no pair has an answer."""
     names = [each.name for each in subjects_of(application) if is_replicated(each) and not each.is_address]
     return ApplicationResult(untried={(name, pair): obstacle for name in names for pair in pairs_of(events)})
 
 
-def judged(application: Application, whole: Player, events: Sequence[Event], deadline: float) -> ApplicationResult:
+def judged(application: Application, whole: Player, events: Sequence[str], deadline: float) -> ApplicationResult:
     """The answers for one application. A pair counts as not tried until it has one."""
     result = untried(application, events, Obstacle.TIME)
     if time.monotonic() > deadline:
@@ -68,7 +68,7 @@ def _judge(sweep: Sweep, result: ApplicationResult) -> None:
             result.findings += _findings(sweep, ended, fix)
             harms = [each for each in harms if each not in ended]
             _answered(result, ended)
-    planned = [(name, pair) for name, pair in harms if pair[1].is_planned]
+    planned = [(name, pair) for name, pair in harms if is_planned(pair[1])]
     result.findings += _findings(sweep, planned, None)
     result.needing_pods = [each for each in _answered(result, harms) if each not in planned]
 

@@ -16,7 +16,7 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.overlaps.clusters import counted_workloads, size_of, usable_workers, with_workers
-from clusterproof.checker.overlaps.events import NODE_FAILURE, Pair
+from clusterproof.checker.overlaps.pairs import NODE_FAILURE, Pair, action_name, is_planned
 from clusterproof.checker.overlaps.result import TriedFix
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -48,7 +48,7 @@ def workers_of_proof(fix: TriedFix) -> int:
 def verdict_of(fix: TriedFix, subject: Subject, pair: Pair, deadline: float) -> Verdict:
     """Check a pair of events from every placement that the scheduler may choose."""
     cluster = with_workers(fix.cluster, fix.workload, workers_of_proof(fix))
-    has_needs = any(name in cluster.needs for name in subject.workloads)
+    has_needs = len(cluster.applications) > 1 or any(name in cluster.needs for name in subject.workloads)
     if cluster.background or has_needs or size_of(cluster) > MAX_SIZE or time.monotonic() > deadline:
         return Verdict.UNDETERMINED
     running = attrs.evolve(cluster.manifests, services=(), webhook_configurations=())
@@ -56,8 +56,8 @@ def verdict_of(fix: TriedFix, subject: Subject, pair: Pair, deadline: float) -> 
     lacks_scores = why_not_scored(len(cluster.topology.nodes), cluster.topology.kubernetes_version)
     scope = Scope(
         default_faults=False,
-        faults={each.action_name: FaultBudget() for each in pair if not each.is_planned},
-        actions={each.action_name: 1 for each in pair if each.is_planned},
+        faults={action_name(each): FaultBudget() for each in pair if not is_planned(each)},
+        actions={action_name(each): 1 for each in pair if is_planned(each)},
         user_actions=UserActions(drains=tuple(workers_of(cluster.topology.nodes)), pods_per_replica=names),
         scheduler="any-feasible-node" if lacks_scores else "highest-score",
         startup_seconds=cluster.startup_seconds,

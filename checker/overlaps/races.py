@@ -13,9 +13,9 @@ from hypothesis import strategies
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.explore.configs import drawn_examples, drawn_option
 from clusterproof.checker.overlaps.clusters import WORST, size_of
-from clusterproof.checker.overlaps.events import ACTIONS, Event, Pair, orders_of, strikes_in
+from clusterproof.checker.overlaps.pairs import ACTIONS, Pair, is_planned, orders_of, starts_in
 from clusterproof.checker.overlaps.result import ApplicationResult
-from clusterproof.checker.overlaps.sweep import OutOfTimeError, Sweep, ready_pods, tolerated_seconds
+from clusterproof.checker.overlaps.sweep import OutOfTimeError, Sweep, ready_pods, tolerated_seconds, with_called
 from clusterproof.checker.overlaps.traces import compiled_from, trace_of_path
 from clusterproof.checker.search.replay.building import seconds_of
 from clusterproof.checker.search.shared.breadth_first import Path
@@ -36,7 +36,7 @@ ORDERS = 2**16
 class _Draw:
     """One random run."""
 
-    events: Sequence[Event]
+    events: Sequence[str]
     moment: int
     """The last event starts right after the number of ready pods has changed this often, before controllers know it."""
     order: int
@@ -64,7 +64,7 @@ def add_races(sweep: Sweep, result: ApplicationResult, examples: int, seed: int)
 
 @strategies.composite
 def _draws(draw: strategies.DrawFn, pairs: Sequence[Pair]) -> tuple[Pair, _Draw]:
-    planned = [each for each in pairs if each[1].is_planned]  # both ask controllers, so they race most often
+    planned = [each for each in pairs if is_planned(each[1])]  # both ask controllers, so they race most often
     pair = drawn_option(draw, [*pairs, *planned, *planned])
     events = drawn_option(draw, orders_of(pair))
     return pair, _Draw(events=events, moment=drawn_option(draw, MOMENTS), order=drawn_option(draw, range(ORDERS)))
@@ -110,11 +110,11 @@ class _Racer:
         has_ended = not (todo or urgent or clock or possible.exhausted)
         return path, self._harmed(path) if has_ended else set()
 
-    def _strikes(self, event: Event, row: str, steps: Sequence[Step]) -> list[Step]:
+    def _strikes(self, event: str, row: str, steps: Sequence[Step]) -> list[Step]:
         """The steps that start an event. One that has a target hits a ready pod."""
         c = self.compiled.schema.state(row)
         ready = {name for p, pod in c.pods.items() if pod.ready and not pod.deleting for name in (p, pod.node)}
-        targets = {each.arguments for each in strikes_in(c, event) if ready.issuperset(each.arguments)}
+        targets = {each.arguments for each in starts_in(c, event) if ready.issuperset(each.arguments)}
         return [each for each in steps if each.instance.action is ACTIONS[event] and each.instance.arguments in targets]
 
     def _harmed(self, path: Path) -> set[str]:
@@ -124,8 +124,11 @@ class _Racer:
         harmed = set()
         for row, seconds in (*waits, (path.rows[-1], FOREVER)):
             c = self.compiled.schema.state(row)
+            failing = {
+                n for n, each in self.world.subjects.items() if each.availability(c) is Availability.NONE_ANSWERED
+            }
             for name, subject in self.sweep.subjects.items():
-                down[name] = down[name] + seconds if subject.availability(c) is Availability.NONE_ANSWERED else 0
+                down[name] = 0 if failing.isdisjoint(with_called(self.sweep.cluster, name)) else down[name] + seconds
                 if down[name] > tolerated_seconds(subject):
                     harmed.add(name)
         return harmed

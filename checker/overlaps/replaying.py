@@ -12,9 +12,9 @@ from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.inputs.targets.request import Request, is_number
 from clusterproof.checker.inputs.targets.resolving import expanded
-from clusterproof.checker.overlaps.clusters import cluster_of, size_of
+from clusterproof.checker.overlaps.clusters import cluster_of, cluster_of_older_trace, size_of
 from clusterproof.checker.overlaps.run import planned_overlaps
-from clusterproof.checker.overlaps.traces import MAX_SIZE, compiled_from, trace_of_path
+from clusterproof.checker.overlaps.traces import MAX_SIZE, WITH_NEEDS, compiled_from, trace_of_path
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.reports.acceptance import OVERLAP
 from clusterproof.checker.results.trace import DRILL, Trace
@@ -33,8 +33,9 @@ def played_again(recorded: Trace, request: Request) -> tuple[Trace, Run]:
     if not isinstance(recorded.run[DRILL], Mapping) or OVERLAP not in recorded.run[DRILL]:
         return drill_traces.played_again(recorded, request)
     name = recorded.object_name
+    is_older = Reader(recorded.run[DRILL], repr(DRILL)).inner(OVERLAP).get(WITH_NEEDS) is None
     try:
-        world, placement = first_state_of(recorded, _cluster_with(name, request))
+        world, placement = first_state_of(recorded, _cluster_with(name, request, is_older=is_older))
     except LimitError:
         raise ReplayError(f"{name} cannot be deployed, {_CHANGED}") from None
     compiled = compiled_from(world)
@@ -57,11 +58,11 @@ def first_state_of(trace: Trace, cluster: DrilledCluster) -> tuple[World, Placem
     return Player(cluster).deployed(placement, spare_names=spare_names), placement
 
 
-def _cluster_with(name: str, request: Request) -> DrilledCluster:
+def _cluster_with(name: str, request: Request, *, is_older: bool) -> DrilledCluster:
     whole = planned_overlaps(expanded(request)).facts.cluster
     for application in whole.applications:
         if any(each.name == name and not each.is_address for each in subjects_of(application)):
-            cluster = cluster_of(application, Player(whole))
+            cluster = (cluster_of_older_trace if is_older else cluster_of)(application, Player(whole))
             if size_of(cluster) <= MAX_SIZE:
                 return cluster
     raise ReplayError(f"{name} is gone or too large for a trace, {_CHANGED}")

@@ -8,7 +8,7 @@ from enum import Enum, auto
 from attrs import Factory
 
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.overlaps.events import Event, Pair
+from clusterproof.checker.overlaps.pairs import Pair
 from clusterproof.checker.overlaps.sweep import Window
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -68,6 +68,8 @@ class Obstacle(Enum):
     UNHEALTHY = auto()
     NO_WORKER = auto()
     """No pod is on a node that is drained or fails."""
+    FACT = auto()
+    """The user has declared something that overlaps do not simulate."""
 
 
 @define(kw_only=True)
@@ -76,7 +78,7 @@ class ApplicationResult:
 
     cluster: DrilledCluster | None = None
     """The cluster in which it was simulated."""
-    stopped_by: Mapping[str, Sequence[Event]] = Factory(dict)
+    stopped_by: Mapping[str, Sequence[str]] = Factory(dict)
     findings: list[Finding] = Factory(list)
     harmless: list[Harm] = Factory(list)
     needing_pods: list[Harm] = Factory(list)

@@ -16,13 +16,15 @@ from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects, 
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import is_cluster
-from clusterproof.checker.overlaps.events import EVENTS, Event, pairs_of
 from clusterproof.checker.overlaps.judging import judged, untried
+from clusterproof.checker.overlaps.limits import limits_by_subject
+from clusterproof.checker.overlaps.pairs import EVENTS, action_name, pairs_of
 from clusterproof.checker.overlaps.proofs import verdict_of
 from clusterproof.checker.overlaps.result import ApplicationResult, Finding, Obstacle
 from clusterproof.checker.overlaps.sweep import Sweep, is_replicated
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
+from clusterproof.limits import Effect, Limit
 
 EXAMPLES = 60
 """The random runs for each application."""
@@ -47,12 +49,17 @@ class OverlapPlan:
     """A search that is ready to run."""
 
     facts: Facts
-    events: Sequence[Event]
+    events: Sequence[str]
 
     @cached_property
     def subjects(self) -> Mapping[str, Subject]:
         """The Services, and the workloads that have none, by name."""
         return {each.name: each for each in all_subjects(self.facts.applications) if not each.is_address}
+
+    @cached_property
+    def limits(self) -> Mapping[str, tuple[Limit, ...]]:
+        """What the answer about each replicated subject leaves out."""
+        return limits_by_subject(self.facts)
 
     def run(self, effort: Effort) -> OverlapResult:
         """Search. After Ctrl-C, the result has what was found until then."""
@@ -66,6 +73,7 @@ class OverlapPlan:
         for application in replicated:
             obstacle = Obstacle.INTERRUPTED if application in simulated else Obstacle.SIZE
             results.append(found.get(application) or untried(application, self.events, obstacle))
+            self._void(results[-1])
         for row in cluster.unsimulated:
             if row.broken and not row.is_address:  # a Service with a wrong selector is in no application
                 harms = ((row.name, pair) for pair in pairs_of(self.events))
@@ -78,6 +86,13 @@ class OverlapPlan:
         except KeyboardInterrupt:
             effort.runner.interrupted = True
         return OverlapResult(plan=self, applications=results, effort=effort)
+
+    def _void(self, result: ApplicationResult) -> None:
+        """No pair is known to be harmless if a declared fact was left out."""
+        for name, pair in [*result.harmless]:
+            if any(each.kind.effect is Effect.VOIDS for each in self.limits[name]):
+                result.harmless.remove((name, pair))
+                result.untried[name, pair] = Obstacle.FACT
 
     def _prove(self, findings: Sequence[Finding], effort: Effort) -> None:
         deadline = _after_share(effort.deadline, SHARE_OF_PROOFS)
@@ -129,4 +144,4 @@ def planned_overlaps(request: Request) -> OverlapPlan:
     choice = attrs.evolve(request.drill or DrillChoice(), events=(), healthy=True)
     facts = planned_drill(attrs.evolve(request, drill=choice)).facts
     off = {name for name, fault in request.faults.items() if fault.budget == 0}
-    return OverlapPlan(facts=facts, events=[each for each in EVENTS if each.action_name not in off])
+    return OverlapPlan(facts=facts, events=[each for each in EVENTS if action_name(each) not in off])

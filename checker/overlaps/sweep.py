@@ -9,18 +9,30 @@ import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 
+import attrs
+
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import FOREVER, Placement
 from clusterproof.checker.drill.model.script import Script
-from clusterproof.checker.drill.outcomes.facts import UNNOTICED_SECONDS, defects_of
+from clusterproof.checker.drill.outcomes.facts import UNNOTICED_SECONDS, Fact, RunOutcomes, defects_of
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
+from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
-from clusterproof.checker.drill.simulate.timeline import DOWN, Span
-from clusterproof.checker.drill.simulate.world import World
+from clusterproof.checker.drill.simulate.timeline import Span
+from clusterproof.checker.drill.simulate.world import Run, World
 from clusterproof.checker.overlaps.clusters import placements_of
-from clusterproof.checker.overlaps.events import ROLLOUT, Event, Pair, Strike, orders_of, pairs_of, strikes_in
+from clusterproof.checker.overlaps.pairs import (
+    ACTIONS,
+    ROLLOUT,
+    Pair,
+    Start,
+    orders_of,
+    pairs_of,
+    starts_in,
+)
 from clusterproof.checker.search.simulator import OutOfIdsError
+from clusterproof.checker.search.simulator.simulator import StepLimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.endpoints import listens
 from clusterproof.models.kubernetes.state import Cluster, DrainState
@@ -39,15 +51,20 @@ class Case:
     """One run: an event, and perhaps a second one at the start of one of its waits."""
 
     placement: Placement
-    first: Strike
-    second: Strike | None = None
+    first: Start
+    second: Start | None = None
     wait: Span = Span(0, 0)
+    applied_at: int = 0
+    """The second of the first event's last step. It is late if a release waits until the pods of a hook are gone."""
 
-    @property
-    def script(self) -> Script:
+    def script(self, world: World) -> Script:
         """The steps for the simulator."""
-        later = self.second.script(self.wait.begins) if self.second else ()
-        return *self.first.script(), *later
+        first = self.first.script(world)
+        if self.second is None:
+            return first
+        if self.wait.begins < self.applied_at:
+            return *first[:-1], *self.second.script(world, self.wait.begins), first[-1]
+        return *first, *self.second.script(world, self.wait.begins - self.applied_at)
 
 
 @frozen(kw_only=True)
@@ -73,7 +90,7 @@ class _Rest:
     seconds: int
     pods: object
     """It changes whenever a pod does."""
-    strikes: Mapping[Event, Sequence[Strike]]
+    starts: Mapping[str, Sequence[Start]]
     is_over: bool
 
 
@@ -87,22 +104,29 @@ def tolerated_seconds(subject: Subject) -> int:
     return 0 if subject.takes_requests else UNNOTICED_SECONDS
 
 
+def with_called(cluster: DrilledCluster, name: str) -> list[str]:
+    """A subject, and then those with which all its requests fail."""
+    return [name, *cluster.calls.certain(name, Share.ALL)]
+
+
 class Sweep:
     """The runs of one application. Each is simulated once. Every method may raise LimitError and OutOfTimeError.
 
     deadline: a time of `time.monotonic`.
     """
 
-    def __init__(self, cluster: DrilledCluster, events: Sequence[Event], deadline: float = FOREVER) -> None:
+    def __init__(self, cluster: DrilledCluster, events: Sequence[str], deadline: float = FOREVER) -> None:
         self.cluster = cluster
         self.deadline = deadline
-        self.subjects = {each.name: each for each in all_subjects(cluster.simulated) if is_replicated(each)}
-        has_rollouts = not all(each.has_own_releases for each in self.subjects.values())
+        self.subjects = {each.name: each for each in all_subjects(cluster.simulated[:1]) if is_replicated(each)}
+        needed = all_subjects(cluster.simulated[1:])
+        has_rollouts = not all(each.has_own_releases for each in (*self.subjects.values(), *needed))
         self.events = [each for each in events if each != ROLLOUT or has_rollouts]
         self.placements = placements_of(cluster)
         self._players = {each: Player(cluster) for each in self.placements}
         self._outages: dict[Case, dict[str, float]] = {}
         self._rests: dict[Case, list[_Rest]] = {}
+        self._applied_at: dict[Case, int] = {}
         self._spare_names: dict[Case, int] = {}
 
     @property
@@ -125,9 +149,12 @@ class Sweep:
 
     @cached_property
     def unhealthy(self) -> set[str]:
-        """The subjects that lack pods before any event."""
+        """The subjects that lack pods before any event, or call a Service that never answers."""
         self.require_time()
-        return {name for each in self.placements for name in defects_of(self.deployed(each)) if name in self.subjects}
+        defects = [item for each in self.placements for item in defects_of(self.deployed(each)).items()]
+        down = {name for name, defect in defects if defect.is_down}
+        callers = {name for name in self.subjects if not down.isdisjoint(with_called(self.cluster, name))}
+        return callers | {name for name, _ in defects if name in self.subjects}
 
     @cached_property
     def off_workers(self) -> set[str]:
@@ -140,9 +167,9 @@ class Sweep:
         return names
 
     @cached_property
-    def stopped_by(self) -> Mapping[str, Sequence[Event]]:
+    def stopped_by(self) -> Mapping[str, Sequence[str]]:
         """For each healthy subject, the events that take it down alone."""
-        found: dict[str, list[Event]] = {name: [] for name in self.subjects if name not in self.unhealthy}
+        found: dict[str, list[str]] = {name: [] for name in self.subjects if name not in self.unhealthy}
         for event in self.events if found else ():
             harmed = {name for case in self._alone(event) for name in self._outages_in(case)}
             for name in harmed & found.keys():
@@ -180,25 +207,28 @@ class Sweep:
                 waits = max(windows, key=lambda spans: sum(each.seconds for each in spans))
                 yield Window(order=order, waits=waits, outage_seconds=outages[worst], worst=worst)
 
-    def _firsts(self, event: Event) -> list[Case]:
-        return [Case(at, each) for at in self.placements for each in strikes_in(self.deployed(at).state, event)]
+    def _firsts(self, event: str) -> list[Case]:
+        return [Case(at, each) for at in self.placements for each in starts_in(self.deployed(at).state, event)]
 
-    def _alone(self, event: Event) -> Iterator[Case]:
+    def _alone(self, event: str) -> Iterator[Case]:
         """An event by itself. As in a drill, it also strikes where a finished rollout has left the pods."""
         yield from self._firsts(event)
         for rollout in self._firsts(ROLLOUT) if event != ROLLOUT and ROLLOUT in self.events else ():
             last = self._rests_of(rollout)[-1]
             if last.is_over and not self._outages_in(rollout):
                 wait = Span(last.seconds, FOREVER)
-                yield from (Case(rollout.placement, rollout.first, each, wait) for each in last.strikes[event])
+                yield from (self._joined(rollout, each, wait) for each in last.starts[event])
 
     def _with(self, first: Case, order: Pair) -> Iterator[Case]:
         """The second event in each wait of the first. If the first never ends, its last wait does not either."""
         rests = self._rests_of(first)
         for rest, ends in zip(rests, [*(each.seconds for each in rests[1:]), FOREVER], strict=True):
             if ends < FOREVER or not rest.is_over:
-                for strike in rest.strikes[order[1]]:
-                    yield Case(first.placement, first.first, strike, Span(rest.seconds, ends))
+                for start in rest.starts[order[1]]:
+                    yield self._joined(first, start, Span(rest.seconds, ends))
+
+    def _joined(self, first: Case, second: Start, wait: Span) -> Case:
+        return attrs.evolve(first, second=second, wait=wait, applied_at=self._applied_at[first])
 
     def _rests_of(self, case: Case) -> list[_Rest]:
         """The rests of an event, up to the last change of a pod."""
@@ -211,7 +241,9 @@ class Sweep:
             def observe(seconds: int) -> None:
                 found[seconds] = _rest(world.state, seconds, self.events, ready)
 
-            self._play(world, case, observe)
+            run = self._play(world, case, observe)
+            applied = (each.time - run.began for each in run.history if each.action is ACTIONS[ROLLOUT])
+            self._applied_at[case] = next(applied, 0)
             rests = [*found.values()]
             while len(rests) > 1 and rests[-1].pods == rests[-2].pods:
                 rests.pop()
@@ -224,18 +256,29 @@ class Sweep:
         while case not in self._outages:
             self._spare_names[case] = next(attempts)
             try:
-                self._outages[case] = self._play(self.before(case), case)
+                world = self.before(case)
+                self._outages[case] = self._read(self._play(world, case), world)
             except OutOfIdsError:
                 if self._spare_names[case] == SPARE_NAMES[-1]:
                     raise
         return self._outages[case]
 
-    def _play(self, world: World, case: Case, observe: Callable[[int], None] | None = None) -> dict[str, float]:
+    def _play(self, world: World, case: Case, observe: Callable[[int], None] | None = None) -> Run:
         self.require_time()
-        run = world.play(WITH_RELEASE, case.script, {}, observe)
+        run = world.play(WITH_RELEASE, case.script(world), {}, observe)
         run.require_end()
-        gaps = {name: each.longest(DOWN).seconds for name, each in run.timelines.items() if name in self.subjects}
-        return {name: seconds for name, seconds in gaps.items() if seconds > tolerated_seconds(self.subjects[name])}
+        return run
+
+    def _read(self, run: Run, world: World) -> dict[str, float]:
+        # A release has no outcome for the pods of an operator, but the other event may hit them.
+        run.event = attrs.evolve(run.event, release="none")
+        found: dict[str, float] = {}
+        for name, fact, outcome in RunOutcomes(run, world).facts():
+            if name in self.subjects and fact is Fact.UNKNOWN:
+                raise StepLimitError  # a step of the script waits for ever
+            if name in self.subjects and outcome.seconds > found.get(name, 0):
+                found[name] = outcome.seconds
+        return found
 
 
 def ready_pods(c: Cluster) -> int:
@@ -243,11 +286,11 @@ def ready_pods(c: Cluster) -> int:
     return sum(pod.ready and is_active(pod) for pod in c.pods.values())
 
 
-def _rest(c: Cluster, seconds: int, events: Sequence[Event], ready_before: int) -> _Rest:
+def _rest(c: Cluster, seconds: int, events: Sequence[str], ready_before: int) -> _Rest:
     is_whole = ready_pods(c) >= ready_before and all(pod.ready for pod in c.pods.values() if is_active(pod))
     return _Rest(
         seconds=seconds,
         pods=[(p, pod.owner, pod.node, pod.ready, pod.deleting, listens(c, p)) for p, pod in c.pods.items()],
-        strikes={event: strikes_in(c, event) for event in events},
+        starts={event: starts_in(c, event) for event in events},
         is_over=is_whole and DrainState.DRAINING not in c.drains.values(),
     )

@@ -7,8 +7,8 @@ import attrs
 from clusterproof.checker.drill.model.outcome import Placement
 from clusterproof.checker.drill.simulate.world import World
 from clusterproof.checker.overlaps.clusters import counted_workloads, size_of
-from clusterproof.checker.overlaps.events import ACTIONS
-from clusterproof.checker.overlaps.sweep import WITH_RELEASE, Case, Sweep
+from clusterproof.checker.overlaps.pairs import ACTIONS, ROLLOUT, Start
+from clusterproof.checker.overlaps.sweep import WITH_RELEASE, Case, Sweep, with_called
 from clusterproof.checker.reports.acceptance import OVERLAP
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.trace import DRILL, Trace
@@ -24,12 +24,14 @@ from clusterproof.runtime.compiled import Compiled
 
 MAX_SIZE = 600
 """Pods times nodes. A larger application gets no trace."""
+WITH_NEEDS = "with_needs"
+"""The key of the traces whose cluster has dependencies and the sizes of nodes."""
 
 
 def compiled_from(world: World) -> Compiled:
     """The system of a check that begins in a quiet cluster, and in which only the events of overlaps happen."""
     system = world.sim.system
-    allowed = {*ACTIONS.values(), faults.start_control_plane}
+    allowed = {*ACTIONS.values(), faults.start_control_plane, *(step.action for step in Start(ROLLOUT).script(world))}
     actions = (action for component in system.components for action in component.actions)
     unused = {action: 0 for action in actions if not action.urgent and action not in allowed}
     compiled = Compiled(attrs.evolve(system, initial=world.sim.frozen(), budgets={**system.budgets, **unused}))
@@ -42,20 +44,22 @@ def trace_of_case(sweep: Sweep, case: Case, name: str) -> Trace | None:
     if size_of(sweep.cluster) > MAX_SIZE:
         return None
     world = sweep.before(case)
-    compiled, path = world.on_rows(WITH_RELEASE, case.script)
+    compiled, path = world.on_rows(WITH_RELEASE, case.script(world))
     return trace_of_path(world, case.placement, compiled, path, name)
 
 
 def trace_of_path(world: World, placement: Placement, compiled: Compiled, path: Path, name: str) -> Trace:
     """The trace of a run that has ended, with what `replaying.py` needs to find its first state."""
     trace = build_run(compiled, path, is_replayed=False)
-    start = {OVERLAP: {"placement": placement.number, "spare_names": world.cluster.spare_names}}
+    start = {OVERLAP: {"placement": placement.number, "spare_names": world.cluster.spare_names, WITH_NEEDS: True}}
+    called = (each for each in with_called(world.cluster, name) if each in world.subjects)
+    outages = (_outage(world, compiled, path, each) for each in called)
     return attrs.evolve(
         trace,
         property_name=OVERLAP,
         object_name=name,
         says=f"{name} when two events overlap",
-        outage=_outage(world, compiled, path, name),
+        outage=next(filter(None, outages), None),
         run={**trace.run, DRILL: start},
     )
 

@@ -7,6 +7,7 @@ from xml.etree.ElementTree import Element, SubElement, indent, tostring
 from attrs import evolve
 
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.acceptance import OVERLAP
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_files import Report
@@ -37,7 +38,8 @@ def junit_text(report: Report) -> str:
             found = SubElement(case, _ELEMENTS[answer.state], {"message": printable(_message(answer))})
             found.text = "\n".join(map(printable, _lines(answer)))
         if answer.limits:
-            SubElement(case, "system-out").text = printable(f"PROVED{but(answer.limits)}")
+            yes = answer.text if answer.name == OVERLAP else "PROVED"
+            SubElement(case, "system-out").text = printable(f"{yes}{but(answer.limits)}")
     indent(root)
     return '<?xml version="1.0" encoding="utf-8"?>\n' + tostring(root, encoding="unicode") + "\n"
 

@@ -111,9 +111,9 @@ LAYERS = {
         change traces written_fixes
     """,
     "checker/overlaps": """
-        clusters events
+        clusters pairs
         sweep
-        result traces
+        limits result traces
         fixes proofs races
         judging
         run

@@ -14,10 +14,12 @@ from support.kubernetes.builder import apart, app, as_text, budget, node, pause,
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.outcomes.player import Player
+from clusterproof.checker.inputs.clusters.facts.commands import Command
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
-from clusterproof.checker.overlaps.events import CRASH, ROLLOUT
+from clusterproof.checker.overlaps import limits
 from clusterproof.checker.overlaps.judging import judged
+from clusterproof.checker.overlaps.pairs import CRASH, ROLLOUT
 from clusterproof.checker.overlaps.proofs import verdict_of
 from clusterproof.checker.overlaps.run import planned_overlaps
 from clusterproof.checker.results.verdict import Verdict
@@ -184,3 +186,60 @@ def test_the_picture_of_the_manual_is_current(checkout: Checkout) -> None:
     explored((docs / "examples/overlap/queue.yaml").read_text(encoding="utf-8"), *NO_FAULTS, "--out=out")
     drawn = Path("out/overlap-Service-queue.svg").read_text(encoding="utf-8")
     assert drawn == (docs / "pictures/outage.svg").read_text(encoding="utf-8")
+
+
+def sturdy(**fields: Any) -> str:
+    """Return an application that survives a rollout during a drain by itself."""
+    return as_text(app(replicas=2, **fields), budget())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("purpose", "stopped"), [("requests", True), ("readiness", True), ("nothing", False)])
+def test_a_service_goes_down_with_what_it_needs(purpose: str, stopped: bool) -> None:
+    """The drain of a single pod takes its clients along."""
+    _, found = explored(as_text(sturdy(needs=f"cart: {purpose}"), app("cart")), *NO_FAULTS)
+    assert found["one_event"] == ([{"object": "Service/web", "events": ["drain"]}] if stopped else [])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("purpose", ["requests", "readiness"])
+def test_an_overlap_passes_to_clients_with_its_fix(purpose: str) -> None:
+    """The cause is in the needed workload, and the client's trace replays."""
+    both = as_text(sturdy(needs=f"db: {purpose}"), app("db", kind="StatefulSet", replicas=2))
+    _, found = explored(both, *NO_FAULTS, "--out=out", "--html=page.html")
+    fixes = {each["objects"][0]: each["fix"] for each in found["findings"]}
+    assert fixes["Service/web"] == fixes["Service/db"]
+    assert main(["replay", "out/overlap-Service-web.json"]) == 0
+
+
+@pytest.mark.slow
+def test_nodes_that_are_too_small_change_nothing() -> None:
+    """If one large node is drained and the other fails, no pod is left."""
+    nodes = [node(f"n{n}", size={"cpu": cpu, "memory": "64Gi", "pods": 110}) for n, cpu in enumerate((32, 32, 1, 1))]
+    Path("nodes.yaml").write_text(as_text(*nodes), encoding="utf-8")
+    text = as_text(app("web", requests(cpu=2), replicas=3), budget())
+    _, found = explored(text, "--nodes=nodes.yaml", *NO_FAULTS[1:])
+    assert any("node failure" in each["events"] for each in (*found["few_pods"], *found["one_event"]))
+
+
+@pytest.mark.slow
+def test_a_release_deletes_a_hook() -> None:
+    """The rollout is that of the drill, so it alone is an outage, and a drain is none."""
+    _, found = explored(sturdy(container=pause(5), marks={"helm.sh/hook": "pre-upgrade"}), *NO_FAULTS)
+    assert found["one_event"] == [{"object": "Service/web", "events": ["rollout"]}]
+
+
+@pytest.mark.slow
+def test_a_guess_that_is_not_simulated_is_named(capsys: pytest.CaptureFixture[str]) -> None:
+    """The screen, the JSON and JUnit have it, and none speaks of a proof."""
+    code, found = explored(sturdy(container={"args": ["--leader-elect"]}), *NO_FAULTS, "--junit=junit.xml")
+    assert code == 0
+    for text in (capsys.readouterr().out, found["limits"][0]["text"], Path("junit.xml").read_text(encoding="utf-8")):
+        assert ("--leader-elect" in text, "PROVED" in text) == (True, False)
+
+
+@pytest.mark.slow
+def test_a_declared_fact_that_is_not_honoured_leaves_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A new kind of fact needs no code in overlaps for that."""
+    monkeypatch.setattr(limits, "OVERLAPS", Command(honours=()))
+    assert explored(QUORUM, *NO_FAULTS, "--set=kubernetes_version=1.37")[0] == 3

@@ -27,7 +27,7 @@ def answers_of(result: OverlapResult) -> Iterator[Answer]:
     for finding in result.findings:
         yield from finding_answers(finding, result.plan)
     for application in result.applications:
-        yield from _other_answers(application)
+        yield from _other_answers(application, result.plan)
     for name, subject in result.plan.subjects.items():
         if not is_replicated(subject):
             yield Answer(name=OVERLAP, about=name, state="not checked", text="it has one pod, so one event stops it")
@@ -66,7 +66,7 @@ def _source(finding: Finding, plan: OverlapPlan) -> Source:
     return next(each.source for each in plan.facts.workloads if full_name(each) in names)
 
 
-def _other_answers(found: ApplicationResult) -> Iterator[Answer]:
+def _other_answers(found: ApplicationResult, plan: OverlapPlan) -> Iterator[Answer]:
     untried = grouped(((name, why), pair) for (name, pair), why in found.untried.items())
     for (name, why), pairs in untried.items():
         text = f"not tried: {words.pairs_text(pairs)} ({words.OBSTACLES[why]})"
@@ -80,7 +80,7 @@ def _other_answers(found: ApplicationResult) -> Iterator[Answer]:
             answer = attrs.evolve(answer, state="not checked", text=f"{words.any_of(events)} alone takes it down")
         elif pairs := grouped(found.needing_pods).get(name, []):
             answer = attrs.evolve(answer, text=f"it would need more pods when {words.pairs_text(pairs)}")
-        yield answer
+        yield attrs.evolve(answer, limits=() if events else plan.limits[name])
 
 
 def gaps_of(plan: OverlapPlan, *, is_strict: bool = False) -> list[Gap]:

@@ -9,7 +9,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.model.outcome import FOREVER
-from clusterproof.checker.overlaps.events import Event
+from clusterproof.checker.overlaps.pairs import SHOWN_AS
 from clusterproof.checker.overlaps.report import words
 from clusterproof.checker.overlaps.result import Finding
 from clusterproof.checker.overlaps.run import OverlapResult
@@ -48,11 +48,12 @@ def overlaps_json(result: OverlapResult) -> dict[str, Any]:
         "few_pods": [_harm(harm) for each in found for harm in each.needing_pods],
         "not_tried": [_harm(harm) for each in found for harm in each.untried],
         "one_event": [_harm((name, events)) for each in found for name, events in each.stopped_by.items() if events],
+        "limits": [{"object": name, **each.to_json()} for name, own in result.plan.limits.items() for each in own],
     }
 
 
-def _harm(harm: tuple[str, Iterable[Event]]) -> dict[str, Any]:
-    return {"object": harm[0], "events": [each.name for each in harm[1]]}
+def _harm(harm: tuple[str, Iterable[str]]) -> dict[str, Any]:
+    return {"object": harm[0], "events": [SHOWN_AS[each] for each in harm[1]]}
 
 
 def _seconds(seconds: float) -> int | None:
@@ -62,14 +63,15 @@ def _seconds(seconds: float) -> int | None:
 def _finding(finding: Finding) -> dict[str, Any]:
     windows = [
         {
-            "events": [event.name for event in each.order],
+            "events": [SHOWN_AS[event] for event in each.order],
             "seconds": _seconds(each.seconds),
             "outage_seconds": _seconds(each.outage_seconds),
         }
         for each in finding.windows
     ]
     proofs = [
-        {"events": [event.name for event in pair], "verdict": verdict.value} for pair, verdict in finding.proofs.items()
+        {"events": [SHOWN_AS[event] for event in pair], "verdict": verdict.value}
+        for pair, verdict in finding.proofs.items()
     ]
     return {
         "objects": [*finding.subjects],

@@ -7,8 +7,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.inputs.clusters.diffs import diffs_of
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.overlaps.events import EVENTS, Event, Pair
 from clusterproof.checker.overlaps.fixes import GATE, VERSION_WITH_GATE
+from clusterproof.checker.overlaps.pairs import EVENTS, SHOWN_AS, Pair, is_planned
 from clusterproof.checker.overlaps.proofs import workers_of_proof
 from clusterproof.checker.overlaps.result import Finding, Harm, Obstacle, TriedFix
 from clusterproof.checker.overlaps.run import OverlapPlan, OverlapResult
@@ -16,7 +16,7 @@ from clusterproof.checker.overlaps.sweep import Window, is_replicated
 from clusterproof.checker.results.diff import Diff
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
-from clusterproof.wording import counted, duration, listed, series
+from clusterproof.wording import counted, duration, limited, listed, series
 
 Row = tuple[str, list[str]]
 """A heading with its lines."""
@@ -29,13 +29,14 @@ OBSTACLES: Mapping[Obstacle, str] = {
     Obstacle.LIMIT: "the simulation reached a limit of steps or pods",
     Obstacle.UNHEALTHY: "not healthy even without an event; clusterproof drill says why",
     Obstacle.NO_WORKER: "its pods run on control-plane nodes, and only workers are drained or fail",
+    Obstacle.FACT: "something that you have declared is not simulated",
 }
 _ORDINALS = {2: "second", 3: "third", 4: "fourth", 5: "fifth"}
 
 
-def any_of(events: Iterable[Event]) -> str:
+def any_of(events: Iterable[str]) -> str:
     """Such as `a drain or a crash`."""
-    return series((f"a {each.name}" for each in events), "or")
+    return series((f"a {SHOWN_AS[each]}" for each in events), "or")
 
 
 def pairs_text(pairs: Iterable[Pair]) -> str:
@@ -59,7 +60,7 @@ def window_lines(windows: Sequence[Window]) -> list[str]:
 
 def _when(window: Window) -> str:
     first = window.order[0]
-    start = f"a {first.name} starts" if first.is_planned else f"a {first.name}"
+    start = f"a {SHOWN_AS[first]} starts" if is_planned(first) else f"a {SHOWN_AS[first]}"
     begins = window.waits[0].begins
     ends = window.waits[-1].ends
     if ends == FOREVER:
@@ -159,6 +160,8 @@ def named_rows(result: OverlapResult, limit: int) -> Iterator[Row]:
     own = listed((each.name for each in subjects if is_replicated(each) and each.has_own_releases), limit)
     yield "skipped", [own and f"the rollouts of {own}: an operator or a person replaces the pods"]
     yield "survived", [listed(_survivors(result), limit)]
+    limits = dict.fromkeys(str(each) for own in result.plan.limits.values() for each in own)
+    yield "but", [*limited([*limits], len(limits) if limit >= len(subjects) else limit, "more, with -v")]
 
 
 def _survivors(result: OverlapResult) -> Iterator[str]:
@@ -174,8 +177,11 @@ def scope_rows(result: OverlapResult) -> Iterator[Row]:
     request = result.plan.facts.request
     workers = counted(len(workers_of(cluster.topology.nodes)), "node")
     start = f"pods start in {duration(cluster.startup_seconds)}"
-    yield "scope", [f"{workers}, Kubernetes {cluster.topology.kubernetes_version}, {start}; each application alone"]
-    yield "events", [", ".join(each.name for each in result.plan.events)]
+    yield (
+        "scope",
+        [f"{workers}, Kubernetes {cluster.topology.kubernetes_version}, {start}; each application with its needs"],
+    )
+    yield "events", [", ".join(SHOWN_AS[each] for each in result.plan.events)]
     runs = counted(sum(each.runs for each in result.applications), "run")
     random_runs = counted(sum(each.random_runs for each in result.applications), "random run")
     yield "searched", [f"{runs}, and {random_runs} for races (--seed {result.effort.seed})"]

@@ -41,7 +41,16 @@ CHECK = Command(
 """`check`, `explore` and pytest. In the model, nothing listens on an undeclared port. It names the other two itself."""
 
 OVERLAPS = Command(
-    honours={FactKind.QUORUM, FactKind.LEADER, FactKind.AUTOSCALER, FactKind.SCALED_OBJECT, FactKind.SIDECAR_PROBE}
+    honours={
+        FactKind.QUORUM,
+        FactKind.LEADER,
+        FactKind.AUTOSCALER,
+        FactKind.SCALED_OBJECT,
+        FactKind.SIDECAR_PROBE,
+        FactKind.HOOK,
+        FactKind.NEED_OF_REQUESTS,
+        FactKind.NEED_OF_PODS,
+    }
 )
 
 DRILL = Command(

@@ -1,0 +1,39 @@
+"""What limits the answer about each Service or workload: the facts and dependencies that overlaps do not simulate."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
+from clusterproof.checker.inputs.clusters.facts.commands import OVERLAPS
+from clusterproof.checker.inputs.clusters.facts.finding import facts_in
+from clusterproof.checker.overlaps.clusters import with_needed
+from clusterproof.checker.overlaps.sweep import is_replicated
+from clusterproof.groups import grouped
+from clusterproof.limits import Limit, LimitKind
+from clusterproof.models.kubernetes.api.needs import API_SERVER
+
+
+def limits_by_subject(facts: Facts) -> Mapping[str, tuple[Limit, ...]]:
+    """The limits about each replicated subject, its workloads, and the applications that it needs."""
+    about = grouped(_limits(facts))
+    found = {}
+    for application in facts.applications:
+        needed = all_subjects(with_needed(application, facts.cluster)[1:])
+        for subject in subjects_of(application):
+            names = (name for each in (subject, *needed) for name in (each.name, *each.workloads))
+            if is_replicated(subject) and not subject.is_address:
+                found[subject.name] = tuple(dict.fromkeys(each for name in names for each in about.get(name, ())))
+    return found
+
+
+def _limits(facts: Facts) -> Iterator[tuple[str, Limit]]:
+    for fact, limit in OVERLAPS.limits(facts_in(facts.manifests, facts.dependencies)):
+        yield str(fact.about), limit
+    cluster = facts.cluster
+    known = {API_SERVER, *cluster.dead, *(each.name for each in all_subjects(cluster.applications))}
+    for each in cluster.dependencies:
+        if each.is_certain and each.service not in known:
+            assumed = f"answer {each.workload} at all times, because it is not simulated"
+            yield each.workload, Limit(LimitKind.UNMODELLED_PROGRAM, each.service, assumed)
