@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import os
 import shutil
+import sys
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO
+
+_MARK_OF_LIVE = "clusterproof/status-only"
+"""An annotation of the Inventory that `--live` adds to its objects. No format escapes any of its characters."""
 
 
 def cache_folder() -> Path:
@@ -15,12 +19,21 @@ def cache_folder() -> Path:
     return Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")) / "clusterproof"  # noqa: PTH111 (never raises)
 
 
-def write_atomically(path: Path, text: str) -> None:
+def write_atomically(path: Path, text: str, *, is_private: bool = False) -> None:
     """Write a text file atomically, and create its folders. Raises OSError with the name of the file."""
-    write_together({path: text})
+    write_together({path: text}, is_private=is_private)
 
 
-def write_together(texts: Mapping[Path, str]) -> None:
+def write_result(path: Path, text: str) -> None:
+    """Write a dump, a trace or a report. If it has what `--live` has read, it is private, and a line says why."""
+    is_private = _MARK_OF_LIVE in text
+    write_atomically(path, text, is_private=is_private)
+    if is_private:
+        holds = "the variables and commands of containers, which may include passwords"
+        sys.stderr.write(f"{str(path)!r} has mode 0600, because it holds {holds}\n")
+
+
+def write_together(texts: Mapping[Path, str], *, is_private: bool = False) -> None:
     """Write text files that belong together: all are written before the first one replaces its predecessor.
 
     They appear in the given order. Raises OSError with the name of the file.
@@ -33,7 +46,8 @@ def write_together(texts: Mapping[Path, str]) -> None:
                     continue
                 path.parent.mkdir(parents=True, exist_ok=True)
                 # Hidden, so that nothing reads what a killed process leaves; several runs may share a folder.
-                file = stack.enter_context(atomic_writer(path, partial_name=f".{os.urandom(6).hex()}.partial"))
+                name = f".{os.urandom(6).hex()}.partial"
+                file = stack.enter_context(atomic_writer(path, partial_name=name, is_private=is_private))
                 file.write(encoded(text))
                 file.flush()
 
@@ -44,11 +58,14 @@ def encoded(text: str) -> bytes:
 
 
 @contextmanager
-def atomic_writer(path: Path, *, durable: bool = False, partial_name: str = "") -> Iterator[BinaryIO]:
+def atomic_writer(
+    path: Path, *, durable: bool = False, partial_name: str = "", is_private: bool = False
+) -> Iterator[BinaryIO]:
     """Open a temporary file that replaces `path` when it is complete, with the same permissions.
 
     durable: whether to sync it to the disk first.
     partial_name: the name of the temporary file.
+    is_private: whether only the owner may read it, from its first byte on.
 
     Raises OSError with the name of the file.
     """
@@ -56,9 +73,11 @@ def atomic_writer(path: Path, *, durable: bool = False, partial_name: str = "") 
     partial = target.with_name(partial_name or f"{target.name}.partial")
     with _named(path):
         try:
+            partial.touch(0o600 if is_private else 0o666)
             with partial.open("wb") as file:
-                with suppress(OSError):
-                    shutil.copymode(target, partial)
+                if not is_private:
+                    with suppress(OSError):
+                        shutil.copymode(target, partial)
                 yield file
                 file.flush()
                 if durable:

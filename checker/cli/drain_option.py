@@ -4,7 +4,7 @@ import argparse
 import sys
 from pathlib import Path
 
-from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.atomic_files import write_result
 from clusterproof.checker.drill.draining import drain_of
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drain
@@ -14,7 +14,7 @@ from clusterproof.checker.drill.report.json_report import FORMAT
 from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.rules.present import other_version
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.live import dump_text
+from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.destinations import inputs_of
 from clusterproof.checker.reports.report_files import Report
@@ -43,7 +43,8 @@ def refuse_conflicts(options: argparse.Namespace) -> None:
 def save_dump(options: argparse.Namespace, request: Request) -> None:
     """Write what --live has read, if the user asks for it. Raises OSError."""
     if options.save_dump:
-        write_atomically(Path(options.save_dump), dump_text(request.texts))
+        name = next(each for each in request.manifests if each.startswith(LIVE))
+        write_result(Path(options.save_dump), request.texts[name])
 
 
 def drain_report(options: argparse.Namespace, request: Request) -> Report:
@@ -51,7 +52,8 @@ def drain_report(options: argparse.Namespace, request: Request) -> Report:
     facts = planned_drain(request).facts
     stage("playing the drain")
     drain = drain_of(facts.choice.node, facts, Player(facts.cluster))
-    remarks = (*request.warnings, *map(says, other_version.notes(facts)))
+    inventory = facts.manifests.status.inventory
+    remarks = (*inventory.warnings, *map(says, other_version.notes(facts)))
     exit_code = drain_exit_code(drain, fails_on_waits=options.fail_on == "waits")
     terminal = Terminal.of(sys.stdout)
     return Report(
@@ -59,7 +61,7 @@ def drain_report(options: argparse.Namespace, request: Request) -> Report:
         result=drain,
         answers=[*drain_answers(drain, exit_code)],
         exit_code=exit_code,
-        text=drain_text(drain, terminal, verbose=options.verbose, context=options.context, remarks=remarks),
-        data=lambda: {"format": FORMAT, "drain": drain_json(drain, options.context)},
+        text=drain_text(drain, terminal, verbose=options.verbose, context=inventory.context, remarks=remarks),
+        data=lambda: {"format": FORMAT, "drain": drain_json(drain, inventory.context)},
         inputs=inputs_of(request),
     )

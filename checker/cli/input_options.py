@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.cli.shared_options import add_list
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, LiveCluster, read_cluster
+from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, nodes_in, read_cluster
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts
 from clusterproof.checker.stages import stage
 from clusterproof.wording import dashed
@@ -67,16 +67,17 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
     if settings and not described:
         settings["control_plane"] = "managed"
     with_nodes = not described and not settings
-    cluster = read_cluster(live[0], options.namespace, with_nodes=with_nodes) if live else LiveCluster()
-    if live and with_nodes and LIVE_NODES not in cluster.texts:
-        settings["control_plane"] = "managed"
-    texts = {**piped_texts(manifests), **cluster.texts}
+    texts = piped_texts(manifests)
+    for name in live:
+        texts[name] = read_cluster(name, options.namespace, with_nodes=with_nodes)
+        if nodes := nodes_in(texts[name]):
+            texts[LIVE_NODES] = nodes
+        elif with_nodes:
+            settings["control_plane"] = "managed"
     return {
         "rendering": _rendering(options, manifests),
         "manifests": manifests,
         "texts": texts,
-        "omitted": cluster.omitted,
-        "warnings": cluster.warnings,
         "namespace": options.namespace,
         "nodes": LIVE_NODES if LIVE_NODES in texts else options.nodes,
         "cluster": options.cluster,

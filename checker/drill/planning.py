@@ -80,6 +80,7 @@ def planned_drain(request: Request) -> DrillPlan:
 
 
 def _plan_with_real_pods(request: Request, inputs: Inputs) -> DrillPlan:
+    request = attrs.evolve(request, namespace=request.namespace or inputs.applied[0].status.inventory.namespace)
     running = with_injections(with_stand_ins(inputs.applied[0], request.namespace))
     return plan_of(request, attrs.evolve(inputs, applied=(running, *inputs.applied[1:])))
 

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from attrs import evolve
 
-from clusterproof.checker.atomic_files import write_atomically
+from clusterproof.checker.atomic_files import write_result
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import is_saved_dump
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
@@ -68,7 +68,7 @@ def deliver(report: Report, options: argparse.Namespace) -> int:
 
 def _write(text: str, where: str) -> None:
     if where != STANDARD_OUTPUT:
-        write_atomically(Path(where), text)
+        write_result(Path(where), text)
         return
     with suppress(AttributeError):  # the formats are UTF-8, whatever the terminal is
         sys.stdout.reconfigure(encoding="utf-8", errors="backslashreplace")  # type: ignore[union-attr]

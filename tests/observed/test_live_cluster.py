@@ -11,9 +11,10 @@ from typing import Any
 import pytest
 import yaml
 from observed.control_plane import GUEST, ControlPlane
+from support.kubernetes.builder import read
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.inputs.targets.live import LIVE, LIVE_NODES, read_cluster
+from clusterproof.checker.inputs.targets.live import LIVE, read_cluster
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.stored import STATUS_ONLY
 
@@ -155,17 +156,18 @@ def test_routes_and_operators_are_read(api_server: ControlPlane, log_in: LogIn) 
     """Each pod is described once, owners of other pods are named, and no secret value is kept."""
     log_in(api_server.kubeconfig)
 
-    read = read_cluster(LIVE, TEAM, with_nodes=True)
+    dump = read_cluster(LIVE, TEAM, with_nodes=True)
 
-    items = json.loads(read.texts[LIVE])["items"]
+    items = json.loads(dump)["items"]
     assert {f"{each['kind']}/{each['metadata']['name']}" for each in items if _is_read(each)} == {
         *(f"{kind}/web" for kind in ("Deployment", "Service", "ConfigMap", "Ingress")),
         *(f"{kind}/web" for kind in ("Route", "HTTPRoute", "VirtualService")),
         *("Prometheus/idle", "StatefulSet/prometheus-main", "Rollout/canary"),
     }
-    assert [(o.kind, o.name, o.reason) for o in read.omitted] == [("StatefulSet.example.com", "cache", Reason.OPERATOR)]
-    assert "hidden" not in read.texts[LIVE]
-    assert "live-node" in read.texts[LIVE_NODES]
+    omitted = read(dump).status.inventory.omitted
+    assert [(o.kind, o.name, o.reason) for o in omitted] == [("StatefulSet.example.com", "cache", Reason.OPERATOR)]
+    assert "hidden" not in dump
+    assert "live-node" in dump
 
 
 def test_a_change_from_the_cluster(
@@ -218,7 +220,7 @@ def test_forbidden_workloads_are_omissions(api_server: ControlPlane, log_in: Log
     """Kinds that make pods and may not be read reach the report as data."""
     log_in(api_server.guest_kubeconfig)
 
-    omitted = read_cluster(LIVE, TEAM, with_nodes=False).omitted
+    omitted = read(read_cluster(LIVE, TEAM, with_nodes=False)).omitted
 
     forbidden = {each.kind for each in omitted if each.reason is Reason.FORBIDDEN}
     assert forbidden >= {"StatefulSet", "Prometheus", "Rollout"}

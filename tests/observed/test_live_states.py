@@ -154,9 +154,9 @@ def test_no_private_key_is_read(cluster: ControlPlane, monkeypatch: pytest.Monke
         cluster.kubectl("create", "rolebinding", "read", "-n", NAMESPACE, "--role=read", f"--user={GUEST}")
         monkeypatch.setenv("KUBECONFIG", str(cluster.guest_kubeconfig))
 
-    text = read_cluster(LIVE, NAMESPACE, with_nodes=False).texts[LIVE]
+    text = read_cluster(LIVE, NAMESPACE, with_nodes=False)
 
-    assert ("CrashLoopBackOff" in text, "tls.crt" in text, KEY in text) == (True, may_read_secrets, False)
+    assert ("CrashLoopBackOff" in text, "ServedCertificate" in text, KEY in text) == (True, may_read_secrets, False)
 
 
 def test_a_user_who_may_not_list_nodes_gets_a_verdict(

@@ -71,8 +71,10 @@ def run(options: argparse.Namespace) -> int:
     try:
         with progress.stages():
             request = expanded(_request(options))
-            check_destinations(options, request)
-            save_dump(options, request)
+        progress.close()  # saving prints a line
+        check_destinations(options, request)
+        save_dump(options, request)
+        with progress.stages():
             plan = None if options.list_units else planned_drill(request)
         if plan is None:
             progress.close()
@@ -89,7 +91,7 @@ def run(options: argparse.Namespace) -> int:
     result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
     result = with_weaknesses(result, request.drill)
     summary = None if baseline is None else baseline_summary(result, baseline, options.baseline)
-    report = _report(result, summary, options, explained)
+    report = _report(result, summary, options, explained, plan.facts.manifests.status.inventory.context)
     code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
     if options.out and not is_written(partial(_save_traces, plan, result, Path(options.out))):
         return code or NOT_WRITTEN
@@ -130,23 +132,26 @@ def _drain(options: argparse.Namespace) -> int:
     """Answer --drain, and return the exit code."""
     with closing(ProgressLine()) as progress, progress.stages():
         request = expanded(_request(options))
-        check_destinations(options, request)
-        save_dump(options, request)
+    check_destinations(options, request)
+    save_dump(options, request)
+    with closing(progress), progress.stages():
         report = drain_report(options, request)
     return deliver(report, options)
 
 
 def _report(
-    result: DrillResult, summary: Summary | None, options: argparse.Namespace, explained: Sequence[str]
+    result: DrillResult,
+    summary: Summary | None,
+    options: argparse.Namespace,
+    explained: Sequence[str],
+    context: str = "",
 ) -> Report:
-    """The report. Differences stand alone, unless the user asks for more."""
+    """The report. Differences stand alone, unless the user asks for more. context: that of kubectl."""
     terminal = Terminal.of(sys.stdout)
     parts = [summary.text(terminal, is_whole=options.verbose)] if summary else []
     if result.drain is not None and not (summary or explained):
         remarks = () if options.verbose else node_remarks(result, result.drain)
-        parts.append(
-            drain_text(result.drain, terminal, verbose=options.verbose, context=options.context, remarks=remarks)
-        )
+        parts.append(drain_text(result.drain, terminal, verbose=options.verbose, context=context, remarks=remarks))
     if not (parts or result.is_change) or ((options.verbose or explained) and result.all_rows):
         parts.append(
             full_text(result, terminal, explained) if options.verbose or explained else Screen(result).text(terminal)
@@ -158,9 +163,7 @@ def _report(
         exit_code=result.exit_code,
         text="\n".join(parts),
         summary=summary,
-        data=lambda: (
-            json_report(result) | ({"drain": drain_json(result.drain, options.context)} if result.drain else {})
-        ),
+        data=lambda: json_report(result) | ({"drain": drain_json(result.drain, context)} if result.drain else {}),
         diagram=lambda: map_markdown(service_map(result)),
         document=partial(_document, result),
         comment=partial(summary_of, result),

@@ -235,5 +235,5 @@ def _without_objects(new: Side, *omitted: Omission) -> Side:
 
 
 def _read(new: Request, old: Request) -> Side:
-    fields = ("manifests", "texts", "rendered", "declarations", "omitted", "warnings", "needs")
+    fields = ("manifests", "texts", "rendered", "declarations", "needs")
     return _lenient_side(attrs.evolve(new, nodes="", cluster="", **{name: getattr(old, name) for name in fields}))

@@ -16,7 +16,6 @@ from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.deployers import Lifecycle, is_protected, ref_to
 from clusterproof.checker.drill.plan.render_errors import RenderErrors, render_errors
 from clusterproof.checker.drill.plan.version import Version
-from clusterproof.checker.inputs.targets.live import LIVE
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
@@ -24,6 +23,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, is_part_of, plain
 from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, refused_updates
+from clusterproof.models.kubernetes.manifests.withheld import digest_of
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, workloads_of
 
 Path = tuple[str, ...]
@@ -155,7 +155,7 @@ def _without_chance(
 ) -> tuple[dict[Ref, set[Path]], list[Ref], list[Ref]]:
     """The fields that differ, the objects that only the old version has, and those that only the new one has."""
     both = [ref for ref in new.objects if ref in old.objects]
-    updated = {ref: paths for ref in both if (paths := _fields(old.objects[ref].written, new.objects[ref].written))}
+    updated = {ref: paths for ref in both if (paths := _fields(old, ref, new.objects[ref].written))}
     left = [ref for ref in old.objects if ref not in new.objects]
     came = [ref for ref in new.objects if ref not in old.objects]
     if not (updated or left):
@@ -163,7 +163,7 @@ def _without_chance(
     twin = again().objects
     stems = {(ref.kind, ref.name.rpartition("-")[0]) for ref in left if ref not in twin}
     for ref in updated.keys() & twin.keys():
-        updated[ref] -= _fields(old.objects[ref].written, twin[ref].written)
+        updated[ref] -= _fields(old, ref, twin[ref].written)
     came = [ref for ref in came if (ref.kind, ref.name.rpartition("-")[0]) not in stems]
     return updated, [ref for ref in left if ref in twin], came
 
@@ -173,7 +173,7 @@ def _suspended(old: Version, new: Version, lifecycle: Lifecycle) -> list[Ref]:
     for ref, delivery in {**old.objects, **new.objects}.items():
         if ref_to(delivery.deployer) in lifecycle.suspended:
             is_in_both = ref in old.objects and ref in new.objects
-            if not is_in_both or _fields(old.objects[ref].written, delivery.written):
+            if not is_in_both or _fields(old, ref, delivery.written):
                 found.append(ref)
     return found
 
@@ -235,11 +235,12 @@ def _refused(
             yield each
 
 
-def _fields(old: WrittenObject, new: WrittenObject) -> set[Path]:
-    """The fields in which two versions of an object differ. A stored object has more than its manifest."""
+def _fields(version: Version, ref: Ref, new: WrittenObject) -> set[Path]:
+    """The fields in which an object differs from that of a version. A stored object has more than its manifest."""
+    old = version.objects[ref].written
     if old.node == new.node:
         return set()
-    is_live = old.source.file.startswith(LIVE)
+    is_live = version.manifests.status.inventory.is_recorded
     found = {*differing(plain(old.node), plain(new.node), is_stored=old.is_stored or is_live)}
     found -= {path for path in found if is_live and at(plain(old.node), *path) == ""}  # values are not read
     return {path for path in found if path != ("metadata", "namespace")}
@@ -254,8 +255,13 @@ def differing(old: Any, new: Any, path: tuple[Any, ...] = (), *, is_stored: bool
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for number, pair in enumerate(zip(old, new, strict=True)):
             yield from differing(*pair, (*path, str(number)), is_stored=is_stored)
-    elif old != new and not (is_stored and is_part_of(new, old)):
+    elif old != new and not (is_stored and is_part_of(new, old)) and not _is_withheld(old, new):
         yield path
+
+
+def _is_withheld(old: object, new: object) -> bool:
+    """Whether one value is the digest that `--live` keeps of the other."""
+    return isinstance(old, str) and isinstance(new, str) and (old == digest_of(new) or new == digest_of(old))
 
 
 def with_objects(manifests: Manifests, other: Manifests, refs: Collection[Ref]) -> Manifests:

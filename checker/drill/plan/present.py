@@ -48,7 +48,8 @@ def present_of(
     """The state of the workloads that are drilled, and of the nodes. Raises UsageError."""
     choice, status = request.drill or DrillChoice(), _joined(manifests.status, topology.status)
     date, is_now = _date(choice), bool(choice.now) or is_live(request.manifests)
-    taken = date if is_now or status.latest_time is None else min(status.latest_time, date)
+    read_at = status.inventory.time or status.latest_time
+    taken = date if is_now or read_at is None else min(read_at, date)
     workloads = [each for application in applications for each in application.workloads]
     names = {node.name for node in topology.nodes}
     dead = frozenset(name for name, node in status.nodes.items() if NOT_READY in node.problems and not choice.healthy)
@@ -60,7 +61,7 @@ def present_of(
         workloads=real,
         date=date,
         taken=taken,
-        is_dated=is_now or (status.latest_time is not None and date - taken < DAY),
+        is_dated=is_now or (read_at is not None and date - taken < DAY),
         is_exact=not choice.healthy,
         has_placement=any(not names.isdisjoint(each.nodes) for each in real.values()),
         dead_nodes=dead & names,

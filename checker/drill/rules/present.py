@@ -10,7 +10,6 @@ from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, why_unready
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked, warning
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
 from clusterproof.models.kubernetes.api.versions import NEWEST, OLDEST
@@ -294,7 +293,7 @@ def present_placement(facts: Facts) -> Iterator[Note]:
 def missing_budgets(facts: Facts) -> Iterator[Note]:
     """Only `--live` knows that there are none."""
     is_known = facts.present.status.inventory.is_complete("PodDisruptionBudget", facts.request.namespace)
-    is_known |= is_live(facts.request.manifests)
+    is_known |= facts.present.status.inventory.is_recorded
     if facts.present.has_placement and not (is_known or facts.manifests.pod_disruption_budgets):
         yield Note()
 

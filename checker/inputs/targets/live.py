@@ -1,15 +1,19 @@
 """Reads a running cluster: the objects that people and operators wrote, as far as the user may list them.
 
-It runs the user's kubectl, and `get` is the only command that it uses.
+It runs the user's kubectl, and `get` is the only command that it uses. Its only result is a dump, so a saved one
+gives the same answers.
 """
 
 from __future__ import annotations
 
 import json
+import shutil
+import subprocess
+import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import attrs
 
@@ -17,27 +21,10 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 
-if TYPE_CHECKING:
-    from clusterproof.models.kubernetes.api.omissions import Omission
-
-import shutil
-import subprocess
-
 LIVE = "--live"
 LIVE_NODES = "--live: nodes"
 CONTEXT = " --context "
 
-REQUIRED_KINDS = {
-    "Deployment": "deployments.apps",
-    "StatefulSet": "statefulsets.apps",
-    "DaemonSet": "daemonsets.apps",
-    "ReplicaSet": "replicasets.apps",
-    "Pod": "pods",
-    "Service": "services",
-    "PodDisruptionBudget": "poddisruptionbudgets.policy",
-    "HorizontalPodAutoscaler": "horizontalpodautoscalers.autoscaling",
-}
-"""The kinds without which a drill is incomplete, with their names for kubectl."""
 OPTIONAL_KINDS = {
     "CronJob": "cronjobs.batch",
     "Job": "jobs.batch",
@@ -63,7 +50,7 @@ OPTIONAL_KINDS = {
     "CSINode": "csinodes.storage.k8s.io",
     "VolumeAttachment": "volumeattachments.storage.k8s.io",
 }
-"""The other kinds of every cluster."""
+"""The kinds of every cluster besides the required ones, with their names for kubectl."""
 EXTENSIONS = {
     "argoproj.io": ("Rollout",),
     "gateway.networking.k8s.io": ("GatewayClass", "Gateway", "HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute"),
@@ -96,16 +83,6 @@ TIMEOUT_SECONDS = 180
 Object = dict[str, Any]
 
 
-@frozen(kw_only=True)
-class LiveCluster:
-    """The result of reading a cluster."""
-
-    texts: Mapping[str, str] = attrs.Factory(dict)
-    """The objects and the nodes as JSON, under the names that a request uses for them."""
-    omitted: tuple[Omission, ...] = ()
-    warnings: tuple[str, ...] = ()
-
-
 @frozen
 class _Kind:
     """A kind of object to list."""
@@ -115,10 +92,7 @@ class _Kind:
     """Its name for kubectl."""
     makes_pods: bool = False
     """Whether an operator makes pods for its objects."""
-
-    @property
-    def is_built_in(self) -> bool:
-        return self == _NODES or (REQUIRED_KINDS | OPTIONAL_KINDS).get(self.name) == self.resource
+    is_built_in: bool = True
 
 
 def is_live(manifests: Sequence[str]) -> bool:
@@ -126,12 +100,11 @@ def is_live(manifests: Sequence[str]) -> bool:
     return any(name.startswith(LIVE) for name in manifests)
 
 
-def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
-    """The cluster that `--live` names. Raises UsageError if it does not answer, or lets the user read no workload."""
+def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> str:
+    """The dump of the cluster that `--live` names. Raises UsageError if it does not answer, or shows no workload."""
     from concurrent.futures import ThreadPoolExecutor
 
-    from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-    from clusterproof.models.kubernetes.manifests.inventory import inventory_object
+    from clusterproof.models.kubernetes.manifests.inventory import Gap, Listing
     from clusterproof.models.kubernetes.manifests.live_objects import reduced, written_objects
 
     stage("asking the cluster")
@@ -160,40 +133,33 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> LiveCluster:
     with ThreadPoolExecutor(PARALLEL_CALLS) as threads:
         extras = threads.map(_if_possible, _extras(kubectl, versions, namespace))
         found |= zip(kinds, threads.map(listed, kinds), strict=True)
-    forbidden = [kind for kind, items in found.items() if items is None and kind not in errors]
-    failed = [kind for kind in found if kind in errors]
-    built_in = {kind.name: items is not None for kind, items in found.items() if kind.is_built_in}
-    _refuse_without_workloads(forbidden, namespace)
-    nodes = found.pop(_NODES, None)
-    items, of_operators = written_objects([item for items in found.values() for item in items or ()])
+    missing = [kind for kind, items in found.items() if items is None]
+    _refuse_without_workloads([kind for kind in missing if kind not in errors], namespace)
+    items, owners = written_objects([item for kind in found if kind != _NODES for item in found[kind] or ()])
     items += (item for each in extras for item in each)
-    missing = [kind.name for kind in forbidden if kind.name in REQUIRED_KINDS or kind.makes_pods]
-    omitted = [Omission(kind=kind, name="", reason=Reason.FORBIDDEN) for kind in dict.fromkeys(missing)]
-    warnings = [*_warnings([kind.name for kind in forbidden], has_no_nodes=nodes == [])]
-    omitted += (Omission(kind=each.name, name="", reason=Reason.UNAVAILABLE, detail=errors[each]) for each in failed)
-    warnings += (f"{LIVE}: {each.name} is left out: {errors[each]}" for each in failed)
     if is_confined:
         namespace = next((each for item in items if (each := item["metadata"].get("namespace"))), "of your context")
-        detail = f"you may not list all namespaces, so only the namespace {namespace} was read"
-        omitted.append(Omission(kind="Namespace", name="", reason=Reason.FORBIDDEN, detail=detail))
-        warnings.insert(0, f"{LIVE}: {detail}.")
-    complete = {kind for kind, is_listed in built_in.items() if is_listed}
-    items.append(inventory_object(complete, built_in.keys() - complete, namespace))
-    return LiveCluster(
-        texts={name: _as_list(items)} | ({LIVE_NODES: _as_list(nodes)} if nodes else {}),
-        omitted=(*omitted, *of_operators),
-        warnings=tuple(warnings),
+    listing = Listing(
+        namespace=namespace,
+        listed=sorted(each.name for each in found if each.is_built_in and each not in missing),
+        failed=sorted(each.name for each in missing if each.is_built_in),
+        gaps=[Gap(kind=each.name, makes_pods=each.makes_pods, error=errors.get(each, "")) for each in missing],
+        is_confined=is_confined,
+        unknown_owners=[*map("/".join, owners)],
+        context=kubectl.context,
+        time=int(time.time()),
     )
+    return _as_list([*items, listing.as_object(), *(found.get(_NODES) or ())])
 
 
-def dump_text(texts: Mapping[str, str]) -> str:
-    """What `--live` has read, as one file for -f. It has no Secrets, not even their certificates."""
-    items = (item for name, text in texts.items() if name.startswith(LIVE) for item in json.loads(text)["items"])
-    return _as_list([each for each in items if each["kind"] != "Secret"])
+def nodes_in(dump: str) -> str:
+    """The Nodes of a dump as a file for --nodes; empty if it has none."""
+    nodes = [each for each in json.loads(dump)["items"] if each["kind"] == _NODES.name]
+    return _as_list(nodes) if nodes else ""
 
 
 def is_saved_dump(path: Path) -> bool:
-    """Whether `dump_text` has written a file, so that a new dump may replace it."""
+    """Whether `--save-dump` has written a file, so that a new dump may replace it."""
     from clusterproof.models.kubernetes.manifests.inventory import GROUP
 
     return path.is_file() and f'\n{{"apiVersion": "{GROUP}/'.encode() in path.read_bytes()
@@ -213,13 +179,15 @@ def _versions(kubectl: Kubectl) -> dict[str, str]:
 def _kinds(versions: Mapping[str, str], *, with_nodes: bool) -> Iterator[_Kind]:
     """The kinds to ask for, Deployments first."""
     from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
+    from clusterproof.models.kubernetes.manifests.inventory import REQUIRED_KINDS
 
     yield from (_Kind(*each) for each in (REQUIRED_KINDS | OPTIONAL_KINDS).items())
     yield from [_NODES] if with_nodes else []
     for group, version in versions.items():
         with_pods = OTHERS_WITH_PODS.get(group, ())
         for kind in dict.fromkeys((*EXTENSIONS.get(group, ()), *with_pods)):
-            yield _Kind(kind, f"{kind}.{version}.{group}" if group else kind, makes_pods=kind in with_pods)
+            resource = f"{kind}.{version}.{group}" if group else kind
+            yield _Kind(kind, resource, makes_pods=kind in with_pods, is_built_in=False)
 
 
 def _extras(kubectl: Kubectl, groups: Collection[str], namespace: str) -> Iterator[Callable[[], list[Object]]]:
@@ -239,7 +207,7 @@ def _extras(kubectl: Kubectl, groups: Collection[str], namespace: str) -> Iterat
     def secrets() -> list[Object]:
         only_tls = attrs.evolve(kubectl, scope=(*kubectl.scope, "--field-selector=type=kubernetes.io/tls"))
         lines = (line.split() for line in only_tls.lines("secrets", CERTIFICATES))
-        return [live_objects.secret_with_certificate(*words) for words in lines if len(words) == 3]
+        return [live_objects.served_certificate(*words) for words in lines if len(words) == 3]
 
     yield secrets
     if kubectl == everywhere:
@@ -268,14 +236,6 @@ def _refuse_without_workloads(forbidden: Sequence[_Kind], namespace: str) -> Non
     if {"Deployment", "StatefulSet", "DaemonSet"} <= {kind.name for kind in forbidden}:
         where = f"the namespace {namespace}" if namespace else "all namespaces, or in that of your context"
         raise UsageError(f"--live: you may not list workloads in {where}; write -n NAME for one that you may read")
-
-
-def _warnings(forbidden: Sequence[str], *, has_no_nodes: bool) -> Iterator[str]:
-    if _NODES.name in forbidden or has_no_nodes:
-        why = "the cluster lists no nodes" if has_no_nodes else "you may not list the nodes"
-        yield f"{LIVE}: {why}, so only those with pods are known; --nodes describes all."
-    if others := [kind for kind in forbidden if kind != _NODES.name]:
-        yield f"{LIVE}: left out, because you may not list them: {', '.join(others)}."
 
 
 def _config_maps(lines: Sequence[str]) -> Iterator[Object]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.omissions import Omission
 
 EVERYWHERE = ""
 """Stands for all namespaces. It is also the namespace of the objects that have none."""
@@ -22,6 +23,15 @@ class Inventory:
     """The kinds that `--live` could not list."""
     is_recorded: bool = False
     """Whether `--live` says what it has listed. Otherwise that follows from the kinds that occur."""
+    context: str = ""
+    """The `--context` that was given to `--live`."""
+    namespace: str = ""
+    """The `-n` that was given to `--live`."""
+    time: int | None = None
+    """When `--live` has read the cluster, in seconds since the epoch."""
+    omitted: tuple[Omission, ...] = ()
+    """What `--live` could not read, and an answer depends on."""
+    warnings: tuple[str, ...] = ()
 
     def is_complete(self, kind: str, namespace: str = EVERYWHERE) -> bool:
         """Whether all objects of a kind in a namespace are known."""

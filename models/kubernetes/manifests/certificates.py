@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Collection, Iterator, Sequence
+from datetime import UTC, datetime
 
 from clusterproof.models.kubernetes.api.status import Certificate
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
@@ -29,6 +30,20 @@ def read_secret_certificate(top: Fields) -> Certificate | None:
         content = text.encode() if part == "stringData" else base64.b64decode(text)
     except ValueError:
         return None
+    try:
+        dates = validity_of(content)
+    except ValueError:
+        top.fields_or_empty(part).fail(CERTIFICATE_KEY, "is not a valid certificate")
+    if dates is None:
+        return None
+    start, end = (int(each.timestamp()) for each in dates)
+    is_renewed = text_at(top.node, "metadata", "annotations", RENEWED_BY) is not None
+    renewal = _default_renewal(start, end) if is_renewed else None
+    return Certificate(start_time=start, end_time=end, renewal_time=renewal, source=top.source)
+
+
+def validity_of(content: bytes) -> tuple[datetime, datetime] | None:
+    """The start and the end of the first certificate in a PEM file; None if it has none. Raises ValueError."""
     if _BEGIN not in content:
         return None
     # It takes longer to import than most manifests take to read.
@@ -37,12 +52,10 @@ def read_secret_certificate(top: Fields) -> Certificate | None:
     try:
         _, _, encoded = pem.unarmor(content[content.index(_BEGIN) :])
         read = x509.Certificate.load(encoded)
-        start, end = int(read.not_valid_before.timestamp()), int(read.not_valid_after.timestamp())
-    except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
-        top.fields_or_empty(part).fail(CERTIFICATE_KEY, "is not a valid certificate")
-    is_renewed = text_at(top.node, "metadata", "annotations", RENEWED_BY) is not None
-    renewal = _default_renewal(start, end) if is_renewed else None
-    return Certificate(start_time=start, end_time=end, renewal_time=renewal, source=top.source)
+        start, end = read.not_valid_before.timestamp(), read.not_valid_after.timestamp()
+        return datetime.fromtimestamp(start, UTC), datetime.fromtimestamp(end, UTC)
+    except (TypeError, KeyError, AttributeError, OverflowError, RecursionError) as error:
+        raise ValueError from error
 
 
 def read_managed_certificate(top: Fields, reader: StatusFields) -> Certificate | None:

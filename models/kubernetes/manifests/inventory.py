@@ -1,54 +1,161 @@
-"""Finds out which kinds a dump lists in full."""
+"""Finds out which kinds a dump lists in full, and what `--live` could not read."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+import attrs
+
+from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.inventory import EVERYWHERE, Inventory
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.api.written import ObjectKey
 from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_line, quoted
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE, STATUS_ONLY, is_stored
 
 GROUP, KIND = "clusterproof", "Inventory"
+VERSION = f"{GROUP}/v1"
+SERVED_CERTIFICATE = "ServedCertificate"
+"""The kind that stands for a TLS Secret, and has only the dates of its certificate."""
+
+REQUIRED_KINDS = {
+    "Deployment": "deployments.apps",
+    "StatefulSet": "statefulsets.apps",
+    "DaemonSet": "daemonsets.apps",
+    "ReplicaSet": "replicasets.apps",
+    "Pod": "pods",
+    "Service": "services",
+    "PodDisruptionBudget": "poddisruptionbudgets.policy",
+    "HorizontalPodAutoscaler": "horizontalpodautoscalers.autoscaling",
+}
+"""The kinds without which a drill is incomplete, with their names for kubectl."""
 
 
-def inventory_object(listed: Collection[str], failed: Collection[str], namespace: str) -> dict[str, Any]:
-    """The object in which `--live` records which kinds it has listed, so that a saved dump says the same."""
-    return {
-        "apiVersion": f"{GROUP}/v1",
-        "kind": KIND,
-        "metadata": {"name": "live", "annotations": {STATUS_ONLY: "true"}},
-        "spec": {"namespace": namespace, "listed": sorted(listed), "failed": sorted(failed)},
-    }
+@frozen(kw_only=True)
+class Gap:
+    """A kind that could not be listed."""
+
+    kind: str
+    makes_pods: bool = False
+    """Whether an operator makes pods for its objects."""
+    error: str = ""
+    """The error of the cluster; empty if the user may not list the kind."""
 
 
-def read_inventory(resources: Mapping[ObjectKey, Resource]) -> Inventory:
-    """The inventory of the built-in kinds. A file without an object from a cluster lists no kind in full."""
+@frozen(kw_only=True)
+class Listing:
+    """What `--live` has listed. This is the spec of an Inventory object, so the names of its fields are stored."""
+
+    namespace: str
+    listed: Sequence[str]
+    failed: Sequence[str]
+    """Like `listed`, it has only built-in kinds."""
+    gaps: Sequence[Gap]
+    is_confined: bool
+    """Whether the user has asked for all namespaces, and may read only one."""
+    unknown_owners: Sequence[str]
+    """The custom owners of pods that were not listed, as KIND/NAME."""
+    context: str
+    time: int | None
+
+    def as_object(self) -> dict[str, Any]:
+        """The Inventory object."""
+        metadata = {"name": "live", "annotations": {STATUS_ONLY: "true"}}
+        return {"apiVersion": VERSION, "kind": KIND, "metadata": metadata, "spec": attrs.asdict(self)}
+
+    def omissions(self) -> Iterator[Omission]:
+        """The gaps on which an answer depends."""
+        for gap in self.gaps:
+            if gap.error:
+                yield Omission(kind=gap.kind, name="", reason=Reason.UNAVAILABLE, detail=gap.error)
+            elif gap.makes_pods or gap.kind in REQUIRED_KINDS:
+                yield Omission(kind=gap.kind, name="", reason=Reason.FORBIDDEN)
+        if self.is_confined:
+            yield Omission(kind="Namespace", name="", reason=Reason.FORBIDDEN, detail=self._confinement)
+        for kind, _, name in (each.partition("/") for each in self.unknown_owners):
+            yield Omission(kind=kind, name=name, reason=Reason.OPERATOR)
+
+    def warnings(self, *, has_nodes: bool) -> Iterator[str]:
+        """The lines about all gaps."""
+        if self.is_confined:
+            yield f"{self._confinement}."
+        forbidden = [gap.kind for gap in self.gaps if not gap.error]
+        if "Node" in forbidden or ("Node" in self.listed and not has_nodes):
+            why = "you may not list the nodes" if "Node" in forbidden else "the cluster lists no nodes"
+            yield f"{why}, so only those with pods are known; --nodes describes all."
+        if others := [kind for kind in forbidden if kind != "Node"]:
+            yield f"left out, because you may not list them: {', '.join(others)}."
+        yield from (f"{gap.kind} is left out: {gap.error}" for gap in self.gaps if gap.error)
+
+    @property
+    def _confinement(self) -> str:
+        return f"you may not list all namespaces, so only the namespace {self.namespace} was read"
+
+
+def read_listing(record: Resource) -> Listing:
+    """Read an Inventory object. Raises ManifestError for an unknown version, whose gaps would go unnoticed."""
+    if (version := record.text("apiVersion")) != VERSION:
+        problem = f"{quoted(version)} is unknown; upgrade clusterproof, or save the dump again with this version"
+        raise ManifestError(record.file, record.source.line, "apiVersion", problem)
+
+    def texts(field: str) -> list[str]:
+        return [one_line(each.text()) for each in record.items("spec", field)]
+
+    time = record.value("spec", "time")
+    return Listing(
+        namespace=one_line(record.text("spec", "namespace")),
+        listed=texts("listed"),
+        failed=texts("failed"),
+        # The first dumps did not say why a kind is missing.
+        gaps=[*map(_gap, record.items("spec", "gaps"))] or [Gap(kind=each) for each in texts("failed")],
+        is_confined=record.value("spec", "is_confined") is True,
+        unknown_owners=texts("unknown_owners"),
+        context=record.text("spec", "context"),
+        time=time if type(time) is int and time > 0 else None,
+    )
+
+
+def _gap(item: Resource) -> Gap:
+    kind, error = one_line(item.text("kind")), one_line(item.text("error"))
+    return Gap(kind=kind, makes_pods=item.value("makes_pods") is True, error=error)
+
+
+def read_inventory(resources: Mapping[ObjectKey, Resource], listings: Sequence[Listing]) -> Inventory:
+    """The inventory of the built-in kinds. A file without an object from a cluster lists no kind in full.
+
+    resources: the objects whose status counts.
+    listings: those of all saved dumps among the files.
+    """
     dumps = {each.file for each in resources.values() if isinstance(each.node, MapNode) and is_stored(each.node)}
     objects = {
-        (kind, _scope(kind, namespace), name): each
+        ("Secret" if kind == SERVED_CERTIFICATE else kind, _scope(kind, namespace), name): each
         for (group, kind, namespace, name), each in resources.items()
         if "." not in group or group.endswith(".k8s.io")
     }
-    record = next((each for key, each in resources.items() if key[:2] == (GROUP, KIND)), None)
-    if record is None:
-        complete = {*_kinds_that_occur([name for name, each in objects.items() if each.file in dumps])}
-        failed = []
+    is_recorded = any(key[:2] == (GROUP, KIND) for key in resources)
+    if is_recorded:
+        complete = {(kind, _scope(kind, each.namespace)) for each in listings for kind in each.listed}
     else:
-        kinds = (each.text() for each in record.items("spec", "listed"))
-        complete = {(kind, _scope(kind, record.text("spec", "namespace"))) for kind in kinds}
-        failed = [each.text() for each in record.items("spec", "failed")]
+        complete = {*_kinds_that_occur([name for name, each in objects.items() if each.file in dumps])}
+    has_nodes = any(kind == "Node" for kind, _, _ in objects)
+    only = listings[0] if len(listings) == 1 else None
     return Inventory(
         objects=frozenset(objects),
         terminating=frozenset(name for name, each in objects.items() if each.value("metadata", "deletionTimestamp")),
         complete=frozenset(complete),
-        failed=frozenset(failed),
-        is_recorded=record is not None,
+        failed=frozenset(kind for each in listings for kind in each.failed),
+        is_recorded=is_recorded,
+        context=only.context if only else "",
+        namespace=only.namespace if only and not only.is_confined else "",
+        time=only.time if only else None,
+        omitted=tuple(dict.fromkeys(one for each in listings for one in each.omissions())),
+        warnings=tuple(f"--live: {line}" for each in listings for line in each.warnings(has_nodes=has_nodes)),
     )
 
 

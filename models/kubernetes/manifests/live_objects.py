@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
-from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.manifests.admission_policies import BINDINGS, POLICIES, POLICY_PARTS
-from clusterproof.models.kubernetes.manifests.certificates import CERTIFICATE_KEY
+from clusterproof.models.kubernetes.manifests.certificates import validity_of
+from clusterproof.models.kubernetes.manifests.inventory import SERVED_CERTIFICATE, VERSION
 from clusterproof.models.kubernetes.manifests.jobs import JOB_PARTS
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import annotations_read, fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.manifests.pod_status import MIRROR, POD_PARTS
 from clusterproof.models.kubernetes.manifests.stored import STATUS_ONLY, WORKLOADS
+from clusterproof.models.kubernetes.manifests.withheld import without_unread_texts
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
 LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
@@ -74,7 +77,7 @@ def reduced(item: Object) -> Object | None:
     if item["kind"] == "Route":
         item.get("spec", {}).pop("tls", None)  # it holds a private key
     parts = POD_PARTS["status"] if item["kind"] == "Pod" else STATUS_PARTS
-    return item | {"status": _only(item.get("status") or {}, parts)}
+    return without_unread_texts(item) | {"status": _only(item.get("status") or {}, parts)}
 
 
 def _status_of_pod(pod: Object) -> Object:
@@ -105,10 +108,14 @@ def dates_of_certificate(certificate: Object) -> Object:
     return _status_only(certificate, {"spec": {"secretName": True}, "status": STATUS_PARTS})
 
 
-def secret_with_certificate(namespace: str, name: str, certificate: str) -> Object:
-    """A Secret that has only its certificate, in base64."""
-    secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name, "namespace": namespace}}
-    return _status_only(secret, {}) | {"data": {CERTIFICATE_KEY: certificate}}
+def served_certificate(namespace: str, name: str, certificate: str) -> Object:
+    """What stands for a TLS Secret: the dates of its certificate, which is given in base64."""
+    status = {}
+    with suppress(ValueError):  # the report names the hosts whose certificate is unknown
+        if dates := validity_of(base64.b64decode(certificate)):
+            status = {"notBefore": dates[0].isoformat(), "notAfter": dates[1].isoformat()}
+    metadata = {"name": name, "namespace": namespace, "annotations": {STATUS_ONLY: "true"}}
+    return {"apiVersion": VERSION, "kind": SERVED_CERTIFICATE, "metadata": metadata, "status": status}
 
 
 def name_only(item: Object) -> Object:
@@ -131,8 +138,8 @@ def _only(value: Any, parts: Parts) -> Any:
     return {name: _only(each, parts[name]) for name, each in value.items() if name in parts}
 
 
-def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[Omission]]:
-    """The objects that describe the cluster, and an omission for each owner of pods that is not among them.
+def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[tuple[str, str]]]:
+    """The objects that describe the cluster, and kind and name of each owner of pods that is not among them.
 
     No pod is described twice: an operator's StatefulSet is an ordinary workload and replaces the custom object, and
     a Rollout replaces its ReplicaSets.
@@ -158,7 +165,7 @@ def written_objects(items: Sequence[Object]) -> tuple[list[Object], list[Omissio
     ]
     named = set(map(_identity, filter(_is_operator_kind, kept)))
     unknown = (owner for owner in of_pods if owner not in named)
-    return kept, [Omission(kind=kind, name=name, reason=Reason.OPERATOR) for kind, _, name in unknown]
+    return kept, [(kind, name) for kind, _, name in unknown]
 
 
 def _is_operator_kind(item: Object) -> bool:

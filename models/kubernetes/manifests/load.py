@@ -37,7 +37,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError, one_l
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.files import read_text, resolved
 from clusterproof.models.kubernetes.manifests.filled_keys import with_filled_keys
-from clusterproof.models.kubernetes.manifests.inventory import read_inventory
+from clusterproof.models.kubernetes.manifests.inventory import GROUP, KIND, Listing, read_inventory, read_listing
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED, Readers, read_object
 from clusterproof.models.kubernetes.manifests.lists import flatten, text_at
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, read_policy
@@ -129,6 +129,7 @@ class _Loader:
     warnings: list[str] = Factory(list)
     remarks: list[Remark] = Factory(list)
     omitted: list[Omission] = Factory(list)
+    listings: list[Listing] = Factory(list)
     doubtful: set[str] = Factory(set)
     node_ports: dict[tuple[int, str], Service] = Factory(dict)
     made: dict[tuple[str, str, str], Maker] = Factory(dict)
@@ -164,6 +165,8 @@ class _Loader:
             resource = evolve(resource, node=with_text(resource.node, ("sops",), None))
         self.secrets.learn([resource])
         key = resource.group, resource.kind, resource.namespace or self.namespace or "default", resource.name
+        if key[:2] == (GROUP, KIND):
+            self.listings.append(read_listing(resource))
         self.reported.pop(key, None)
         if has_present or resource.kind in TIMELESS:
             self.reported[key] = resource
@@ -322,15 +325,16 @@ class _Loader:
         status = StatusReader(self.namespace or "default")
         for resource in self.reported.values():
             status.add(resource.node, resource.file)
+        inventory = read_inventory(self.reported, self.listings)
         read = Manifests(
             **by_field(objects),
             not_modelled=tuple(self.notes),
-            warnings=(*self.warnings, *left_out, *(one_line(str(each)) for each in dead_ends)),
+            warnings=(*inventory.warnings, *self.warnings, *left_out, *(one_line(str(each)) for each in dead_ends)),
             remarks=(*self.remarks, *dead_ends),
-            omitted=(*self.omitted, *self.stored.omissions(kept)),
+            omitted=(*inventory.omitted, *self.omitted, *self.stored.omissions(kept)),
             written=tuple(written),
             made=self.made,
-            status=evolve(status.status(), inventory=read_inventory(self.reported)),
+            status=evolve(status.status(), inventory=inventory),
             nodes=tuple(self.nodes.values()),
             secret_values=frozenset(self.secrets.values),
         )

@@ -23,6 +23,11 @@ def _provisioners() -> list[_Provisioner]:
     return list(yaml.safe_load(Path(__file__).with_suffix(".yaml").read_text(encoding="utf-8")))
 
 
+def parameters_read() -> set[str]:
+    """The parameters of StorageClasses that may decide the kind, in lower case."""
+    return {key for each in _provisioners() for key in each.get("parameters", {})}
+
+
 def kind_made_by(provisioner: str, parameters: Mapping[str, str]) -> VolumeKind | None:
     """The kind of the volumes that a provisioner or CSI driver makes; None if it is unknown.
 

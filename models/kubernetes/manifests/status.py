@@ -29,6 +29,7 @@ from clusterproof.models.kubernetes.manifests.containers import read_resource_am
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import shortened
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.inventory import GROUP, SERVED_CERTIFICATE
 from clusterproof.models.kubernetes.manifests.jobs import read_job_status
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.pod_status import read_pod_status
@@ -112,6 +113,7 @@ class StatusReader:
             ("", "Pod"): self._pod,
             ("", "Node"): self._node,
             ("", "Secret"): self._secret,
+            (GROUP, SERVED_CERTIFICATE): self._served_certificate,
             ("apps", "Deployment"): self._workload,
             ("apps", "StatefulSet"): self._workload,
             ("apps", "DaemonSet"): self._workload,
@@ -241,6 +243,10 @@ class StatusReader:
     def _secret(self, top: Fields, identity: Identity) -> None:
         if (found := read_secret_certificate(top)) is not None:
             self.in_secrets[identity[1:]] = found
+
+    def _served_certificate(self, top: Fields, identity: Identity) -> None:
+        if (found := read_managed_certificate(top, self.fields)) is not None:
+            self.in_secrets[identity[1:]] = evolve(found, renewal_time=None)
 
     def _certificate(self, top: Fields, identity: Identity) -> None:
         if (found := read_managed_certificate(top, self.fields)) is not None:

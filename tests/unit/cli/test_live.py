@@ -2,21 +2,37 @@
 
 from __future__ import annotations
 
+import json
 import os
 from pathlib import Path
 
 import pytest
+from support.kubernetes.builder import (
+    as_text,
+    cron_job,
+    default_class,
+    ingress,
+    job,
+    read,
+    scaled_object,
+    service,
+    with_metadata,
+    workload,
+)
 from support.kubernetes.dumps import tls
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import CERTIFICATES, read_cluster
+from clusterproof.models.kubernetes.manifests.live_objects import reduced
 
 SCRIPT = """\
 #!/bin/sh
 printf '%s\\n' "$*" >> calls
 case "$*" in
   *"context broken"*budgets*) echo "Unable to connect to the server: EOF" >&2; exit 1 ;;
+  *"context guest"*statefulsets*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
+  *"get deployments"*) cat deployments ;;
   *"context strange"*) echo "Please log in" ;;
   *"get nodes"*) echo '{"items": [{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "n1"},
     "status": {"allocatable": {"cpu": "1"}}}]}' ;;
@@ -31,6 +47,7 @@ esac
 def kubectl(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Put the replacement first on the PATH."""
     (here / "kubectl").write_text(SCRIPT)
+    (here / "deployments").write_text("{}")
     secret = tls("web", "example.com", 0)[1]
     (here / "secrets").write_text(f"shop web {secret['data']['tls.crt']}")
     (here / "kubectl").chmod(0o755)
@@ -45,7 +62,7 @@ def test_a_cluster_is_only_read(here: Path) -> None:
     assert all(call.startswith("--context test get ") for call in calls)
     assert not any("--request-timeout" in call for call in calls)  # it switches off the in-cluster configuration
     assert [CERTIFICATES in call for call in calls if "secret" in call.lower()] == [True]
-    assert '"data": {"LEVEL": ""}, "binaryData": {"logo.png": ""}' in cluster.texts["--live --context test"]
+    assert '"data": {"LEVEL": ""}, "binaryData": {"logo.png": ""}' in cluster
 
 
 def test_a_cluster_that_does_not_answer_is_an_error() -> None:
@@ -56,7 +73,7 @@ def test_a_cluster_that_does_not_answer_is_an_error() -> None:
 
 def test_a_kind_that_cannot_be_listed_is_an_omission() -> None:
     """It is not taken to have no objects."""
-    (omission,) = read_cluster("--live --context broken", "", with_nodes=False).omitted
+    (omission,) = read(read_cluster("--live --context broken", "", with_nodes=False)).omitted
 
     assert (omission.kind, "Unable to connect" in omission.detail) == ("PodDisruptionBudget", True)
 
@@ -78,3 +95,95 @@ def test_a_dump_replaces_no_manifest(here: Path) -> None:
 
     assert main(["drill", "--live", "--drain=n1", "--save-dump=web.yaml"]) == 2
     assert (here / "web.yaml").read_text() == "apiVersion: v1"
+
+
+def deploy(here: Path, deployment: dict) -> None:
+    """Put a Deployment into the cluster."""
+    (here / "deployments").write_text(json.dumps({"items": [with_metadata(deployment, uid="1", namespace="default")]}))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", ["--context=test", "--context=broken", "--context=guest", "-n=default"])
+@pytest.mark.parametrize("question", ["--drain=n1", "--event=rollout"])
+def test_a_saved_dump_answers_as_the_cluster_does(command, here: Path, options: str, question: str) -> None:
+    """The exit code, the gaps, and the drain with its command are the same."""
+    deploy(here, workload(replicas=2))
+
+    def answer(*words: str) -> tuple[object, ...]:
+        ran = command("drill", question, "--strict", "--cores=1", "--json=-", *words)
+        data = json.loads(ran.out.replace("dump.json", "--live"))
+        return ran.code, data.get("drain"), data.get("coverage"), data.get("incomplete")
+
+    assert answer("--live", options, "--save-dump=dump.json") == answer("-f=dump.json")
+
+
+def test_a_dump_knows_the_dates_of_certificates() -> None:
+    """It needs no Secret for that."""
+    dump = read_cluster("--live", "", with_nodes=False)
+    (expected,) = read(tls("web", "example.com", 0)[1]).status.certificates.values()
+
+    assert read(dump).status.certificates["shop", "web"].end_time == expected.end_time
+    assert "tls.crt" not in dump
+
+
+def test_an_inventory_of_another_version_is_refused(command, here: Path) -> None:
+    """Its gaps would go unnoticed."""
+    (here / "dump.json").write_text(read_cluster("--live", "", with_nodes=True).replace("proof/v1", "proof/v2"))
+    ran = command("drill", "-f=dump.json")
+
+    assert (ran.code, "upgrade clusterproof" in ran.err) == (2, True)
+
+
+@pytest.mark.slow
+def test_only_the_owner_reads_dumps_and_traces(command, here: Path) -> None:
+    """Every file that holds a variable has mode 0600 and gets a line, also if it replaces a public one."""
+    deploy(here, workload(container={"env": [{"name": "PASSWORD", "value": "hunter2"}]}))
+    (here / "out").mkdir()
+    (here / "out/dump.json").write_text(read_cluster("--live", "", with_nodes=True))
+    common = "--live", "--cores=1", "--out=out"
+
+    said = command("drill", *common, "--event=worker-lost", "--save-dump=out/dump.json").err
+    only = "--property=replicas-converge", "--fault=crash-node=1", "--try-fixes=off"
+    said += command("check", *common, *only, "--json=out/check.json", "--html=out/check.html").err
+
+    holding = [each for each in (here / "out").iterdir() if b"hunter2" in each.read_bytes()]
+    assert len(holding) >= 3
+    assert {(each.stat().st_mode & 0o777, each.name in said) for each in holding} == {(0o600, True)}
+
+
+def with_header(value: str) -> dict:
+    """Return a Deployment whose probe sends a header."""
+    headers = [{"name": "Authorization", "value": value}]
+    return workload(container={"readinessProbe": {"httpGet": {"port": 80, "httpHeaders": headers}}})
+
+
+def test_texts_that_nothing_reads_are_withheld() -> None:
+    """What is read beside them stays."""
+    marks = {"nginx.ingress.kubernetes.io/server-snippet": "hunter2", "kubernetes.io/ingress.class": "nginx"}
+    objects = [
+        with_header("hunter2"),
+        ingress(marks=marks),
+        cron_job(job(container={"command": ["dump", "-phunter2"]}), "0 * * * *"),
+        job("idle", {"command": ["sleep", "infinity"]}),
+        default_class("disk.csi.azure.com", skuName="Premium_ZRS", key="hunter2") | {"mountOptions": ["hunter2"]},
+        scaled_object(triggers=[{"metadata": {"host": "amqp://me:hunter2@queue"}}]),
+        service(selector={"url": "web"}),
+    ]
+
+    text = as_text(*map(reduced, objects))
+
+    assert "hunter2" not in text
+    assert all(each in text for each in ('"nginx"', "infinity", '"url": "web"'))
+    assert read(text).storage_classes[0].volume_kind == "regional"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("value", "is_same"), [("old", True), ("new", False)])
+def test_a_change_of_a_withheld_text_is_noticed(command, here: Path, value: str, is_same: bool) -> None:
+    """The same text is no change."""
+    deploy(here, with_header("old"))
+    (here / "new.yaml").write_text(as_text(with_header(value)))
+
+    ran = command("drill", "-f=new.yaml", "--from=live", "--event=change", "--cores=1")
+
+    assert (ran.code, "differs from the cluster" in ran.out) == (0, is_same), ran.out
