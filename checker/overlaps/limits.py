@@ -7,17 +7,20 @@ from collections.abc import Iterator, Mapping
 from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.inputs.clusters.facts.commands import OVERLAPS
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_api_needs
 from clusterproof.checker.inputs.clusters.facts.finding import facts_in
 from clusterproof.checker.overlaps.clusters import with_needed
 from clusterproof.checker.overlaps.sweep import is_replicated
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.needs import API_SERVER
+from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 
 def limits_by_subject(facts: Facts) -> Mapping[str, tuple[Limit, ...]]:
     """The limits about each replicated subject, its workloads, and the applications that it needs."""
-    about = grouped(_limits(facts))
+    about = grouped((*_limits(facts), *_elections(facts)))
     found = {}
     for application in facts.applications:
         needed = all_subjects(with_needed(application, facts.cluster)[1:])
@@ -37,3 +40,12 @@ def _limits(facts: Facts) -> Iterator[tuple[str, Limit]]:
         if each.is_certain and each.service not in known:
             assumed = f"answer {each.workload} at all times, because it is not simulated"
             yield each.workload, Limit(LimitKind.UNMODELLED_PROGRAM, each.service, assumed)
+
+
+def _elections(facts: Facts) -> Iterator[tuple[str, Limit]]:
+    """They are no facts, because they matter only to the commands that stop the control plane."""
+    for workload in workloads_of(with_api_needs(facts.manifests, facts.dependencies)):
+        about = full_name(workload)
+        for role, name in other_programs(template_of(workload).spec):
+            if role == "leader-election":
+                yield about, Limit(LimitKind.UNMODELLED_PROGRAM, about, ASSUMED_TO[role].format(name=name))

@@ -37,7 +37,7 @@ def check(command, here):
     ],
 )
 def test_which_probes_ask_the_api_server(script, is_needed):
-    """A call counts in any namespace. A lookup, an ignored failure and a setting give not even a guess."""
+    """A call counts in any namespace, but a lookup, an ignored failure and a setting give not even a guess."""
     container = probe("liveness", "sh", "-c", script) | env(API_URL=ASKS[-1])
     edges = find_dependencies(read(app("web", container, namespace="shop")), Request()).edges
 
@@ -56,7 +56,7 @@ def test_which_probes_ask_the_api_server(script, is_needed):
     ],
 )
 def test_check_and_drill_agree(check, fields, symptom):
-    """Probes and requests fail by default, and a start harms no running pod. The Service of a dump changes nothing."""
+    """Probes and requests fail by default, also beside the Service of a dump, and a start harms no running pod."""
     text = as_text(app(**fields), thing("Service", "kubernetes", spec={"ports": [{"port": 443}]}))
     ran, drilled = check(text), drill_cells("control-plane-away", text)
 
@@ -76,7 +76,7 @@ def test_a_startup_probe_kills_only_after_a_crash(check):
 
 @pytest.mark.slow
 def test_a_node_that_is_cut_off_lacks_the_api_server(check):
-    """Its probes fail, although the control plane runs. That is no matter of surviving the control plane."""
+    """Its probes fail, although the control plane runs."""
     options = NO_CRASH, "--fault=stop-control-plane=0", "--fault=partition-node=1", "--workers=1"
     ran = check(app("web", probe("readiness", *ASKS)), *options, "-v", name="service-available")
 
