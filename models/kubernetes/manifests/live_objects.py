@@ -9,6 +9,7 @@ from typing import Any
 
 from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
 from clusterproof.models.kubernetes.api.status import Identity
+from clusterproof.models.kubernetes.decisions.admission.object_gates import MOUNTABLE_SECRETS
 from clusterproof.models.kubernetes.manifests.admission_policies import BINDINGS, POLICIES, POLICY_PARTS
 from clusterproof.models.kubernetes.manifests.certificates import validity_of
 from clusterproof.models.kubernetes.manifests.inventory import SERVED_CERTIFICATE, VERSION
@@ -61,7 +62,8 @@ def reduced(item: Object) -> Object | None:
         return _status_of_pod(item)
     if item["kind"] == "Job" and owner is not None and owner[0] in WORKLOADS:
         return _status_only(item, {"metadata": _POD_METADATA, **JOB_PARTS})
-    if item["kind"] in _PARTS_BY_KIND:
+    is_gate = item["kind"] == "ServiceAccount" and MOUNTABLE_SECRETS in metadata.get("annotations", {})
+    if item["kind"] in _PARTS_BY_KIND and not is_gate:
         return _status_only(item, _PARTS_BY_KIND[item["kind"]])
     if owner is not None and owner[0] in (*WORKLOADS, "Node") and item["kind"] in WORKLOADS:
         return None

@@ -28,6 +28,7 @@ _ANNOTATIONS_READ = (
     "clusterproof/",
     "container.apparmor.security.beta.kubernetes.io/",
     "helm.sh/",
+    "kubernetes.io/enforce-mountable-secrets",
     "kubernetes.io/ingress.class",
     "kustomize.toolkit.fluxcd.io/",
     "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type",

@@ -16,6 +16,7 @@ from support.kubernetes.builder import (
     read,
     scaled_object,
     service,
+    thing,
     with_metadata,
     workload,
 )
@@ -168,12 +169,13 @@ def test_texts_that_nothing_reads_are_withheld() -> None:
         default_class("disk.csi.azure.com", skuName="Premium_ZRS", key="hunter2") | {"mountOptions": ["hunter2"]},
         scaled_object(triggers=[{"metadata": {"host": "amqp://me:hunter2@queue"}}]),
         service(selector={"url": "web"}),
+        thing("ServiceAccount", "strict", marks={"kubernetes.io/enforce-mountable-secrets": "true"}),
     ]
 
     text = as_text(*map(reduced, objects))
 
     assert "hunter2" not in text
-    assert all(each in text for each in ('"nginx"', "infinity", '"url": "web"'))
+    assert all(each in text for each in ('"nginx"', "infinity", "mountable", '"url": "web"'))
     assert read(text).storage_classes[0].volume_kind == "regional"
 
 
