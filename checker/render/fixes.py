@@ -19,19 +19,19 @@ def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
     rest = [line for why in whys if why.trial is None for line in why.change]
     rows: list[tuple[str, Sequence[str]]] = [(FIX, [*dict.fromkeys(rest)])]
     if trial is not None:
-        tried = dict.fromkeys(each.object_name for each in traces if each.why and each.why.trial)
-        is_partial = any(each.object_name not in tried for each in traces)
+        name = traces[0].property_name
+        tried = (each for each in traces if each.why and each.why.trial == trial and each.property_name == name)
         rows = [
             (NO_FIX if trial.has_failed else FIX, trial.changes),
-            (TRIED, [trial_text(trial, traces[0].property_name, [*tried] if is_partial else ())]),
+            (TRIED, [trial_text(trial, name, [each.object_name for each in tried if each.object_name])]),
             (UNTRIED, [*dict.fromkeys((*trial.untried, *rest))]),
         ]
     return [(heading, lines) for heading, lines in rows if lines]
 
 
 def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
-    """What a trial has shown about a property, in one line. objects: those that it is about, unless all are."""
-    only = f" for {listed(objects, MAX_NAMES)}" if objects else ""
+    """What a trial has shown about a property of some objects, in one line. It may still fail for others."""
+    whose = f" for {listed(dict.fromkeys(objects), MAX_NAMES)}" if objects else ""
     these = "with the changed manifests"
     names = listed(trial.properties, MAX_NAMES)
     reason = f": {trial.reason}" if trial.reason else ""
@@ -39,8 +39,8 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     others = "; ".join(filter(None, (trial.reason, undecided)))
     but = f", but {trial.reason}" if trial.reason else ""
     return {
-        Effect.PROVED: f"{these}, {property_name} is PROVED{only}; {others or 'no checked property breaks'}",
-        Effect.NOT_FOUND: f"{these}, random runs of the same events find no counterexample{only}{but}",
+        Effect.PROVED: f"{these}, {property_name} is PROVED{whose}; {others or 'no checked property breaks'}",
+        Effect.NOT_FOUND: f"{these}, random runs of the same events find no counterexample{whose}{but}",
         Effect.REFUTED: f"{these}, {names} is still REFUTED{reason}",
         Effect.HARM: f"{these}, {names} would be REFUTED, which does harm{reason}",
         Effect.UNDECIDED: f"{these}, {property_name} is not decided{reason}",

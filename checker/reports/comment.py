@@ -7,7 +7,13 @@ from textwrap import shorten
 
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.reports.answers import Alert
-from clusterproof.checker.reports.diagnostic import Diagnostic, block_lines, brief_lines, markdown_block
+from clusterproof.checker.reports.diagnostic import (
+    Diagnostic,
+    block_lines,
+    brief_lines,
+    lines_of_others,
+    markdown_block,
+)
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.data_classes import frozen
 
@@ -81,7 +87,8 @@ class Summary:
 
     def _diagnostic_lines(self, terminal: Terminal, blocks: int, count: int, limit: int | None) -> list[str]:
         lines = [line for each in self.diagnostics[:blocks] for line in ("", *block_lines(each, terminal, limit))]
-        brief = [line for each in self.diagnostics[blocks:count] for line in brief_lines(each, terminal, limit)]
+        brief = [line for each in self.diagnostics[:blocks] for line in lines_of_others(each, terminal, limit)]
+        brief += [line for each in self.diagnostics[blocks:count] for line in brief_lines(each, terminal, limit)]
         if rest := self.diagnostics[count:]:
             brief.append(f"and {len(rest)} more; -v shows all")
         if brief:

@@ -44,6 +44,14 @@ class Impact:
         return f"{self.event}: {self.without_fix}" + (f" (with fix: {self.with_fix})" if self.with_fix else "")
 
 
+@frozen
+class OtherSubject:
+    """A further subject with the same code. Nothing but its own title is said of it."""
+
+    name: str
+    title: str
+
+
 @frozen(kw_only=True)
 class Diagnostic:
     """One cause. All but `also` is about the subject of the title alone."""
@@ -60,8 +68,7 @@ class Diagnostic:
     """Short labels with their texts."""
     listings: tuple[tuple[str, tuple[str, ...]], ...] = ()
     """Headings with lines that must not be wrapped, such as commands."""
-    also: tuple[str, ...] = ()
-    """The other subjects with this cause."""
+    also: tuple[OtherSubject, ...] = ()
 
     @property
     def tag(self) -> str:
@@ -83,7 +90,7 @@ def wrapped(text: str, width: int, limit: int | None = None, indent: str = "") -
 
 
 def block_lines(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = None) -> list[str]:
-    """The whole diagnostic. limit: the most lines of each text."""
+    """All about the subject of the title. limit: the most lines of each text."""
     lines = _headed(diagnostic, diagnostic.title, terminal, limit, style="bold")
     if diagnostic.place and not diagnostic.diffs:
         lines.append(_arrow(diagnostic.place, terminal))
@@ -99,28 +106,45 @@ def block_lines(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = 
 
 
 def brief_lines(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = None, extra: int = 0) -> list[str]:
-    """The title with as many other subjects as fit its line, and the worst effect if there is still room.
+    """The title with as many other subjects as fit its line, or else with the worst effect if there is room.
 
     extra: the further letters that the names may take.
     """
     room = terminal.width - len(f"{diagnostic.tag}: ")
     text = diagnostic.title
-    also = ""
     if diagnostic.also:
-        also = "; also " + _names_within(diagnostic.also, room + extra - len(f"{text}; also "))
-    for worst in diagnostic.effects[-1:]:
+        text += "; also "
+        names = tuple(each.name for each in diagnostic.also)
+        text += ", ".join(names) if limit is None else _names_within(names, room + extra - len(text))
+    elif diagnostic.effects:
+        worst = diagnostic.effects[-1]
         longer = f"{text} ({worst.event}: {worst.without_fix})"
-        if len(longer + also) <= room:
+        if len(longer) <= room:
             text = longer
-    return _headed(diagnostic, text + also, terminal, limit, style="")
+    return _headed(diagnostic, text, terminal, limit, style="")
+
+
+def lines_of_others(diagnostic: Diagnostic, terminal: Terminal, limit: int | None = None) -> list[str]:
+    """The brief form for the subjects that a block leaves out. Their names may take a second line."""
+    if not diagnostic.also:
+        return []
+    rest = Diagnostic(
+        level=diagnostic.level, code=diagnostic.code, title=diagnostic.also[0].title, also=diagnostic.also[1:]
+    )
+    return brief_lines(rest, terminal, limit, extra=terminal.width - 2 * INDENT)
 
 
 def markdown_block(diagnostic: Diagnostic, limit: int | None = None) -> str:
     """The title in bold, and the rest as code. Each line of that is indented, so no text can end the block."""
-    title = markdown(printable(f"{diagnostic.tag}: {diagnostic.title}".strip())).replace(">", "&gt;")
+    title = _markdown_text(f"{diagnostic.tag}: {diagnostic.title}")
     heading = _headed(diagnostic, diagnostic.title, Terminal(), limit, style="")
     body = [f"    {line}" for line in block_lines(diagnostic, Terminal(), limit)[len(heading) :]]
-    return "\n".join([f"**{title}**", "", *body]).rstrip()
+    others = " ".join(line.strip() for line in lines_of_others(diagnostic, Terminal(), limit))
+    return "\n\n".join(filter(None, (f"**{title}**", "\n".join(body), _markdown_text(others)))).rstrip()
+
+
+def _markdown_text(text: str) -> str:
+    return markdown(printable(text.strip())).replace(">", "&gt;")
 
 
 def _headed(diagnostic: Diagnostic, text: str, terminal: Terminal, limit: int | None, style: str) -> list[str]:
@@ -141,7 +165,7 @@ def _place_of(diff: Diff) -> str:
 
 
 def _rows(diagnostic: Diagnostic, terminal: Terminal, limit: int | None) -> Iterator[str]:
-    """The effects, the details and the other subjects, each beside its label."""
+    """The effects and the details, each beside its label."""
     labels = [*(each.event for each in diagnostic.effects), *(label for label, _ in diagnostic.details)]
     column = max([LABEL_WIDTH, *(len(label) + 2 for label in labels)])
     room = terminal.width - INDENT - column
@@ -162,10 +186,6 @@ def _rows(diagnostic: Diagnostic, terminal: Terminal, limit: int | None) -> Iter
         yield from row(each.event, lines)
     for label, text in diagnostic.details:
         yield from row(label, wrapped(text, room, limit))
-    also = ", ".join(diagnostic.also)
-    if limit is not None and len(wrapped(also, room)) > limit:
-        also = _names_within(diagnostic.also, room * (limit - 1))
-    yield from row("also", wrapped(also, room))
 
 
 def _names_within(names: tuple[str, ...], letters: int) -> str:

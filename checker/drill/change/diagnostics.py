@@ -18,7 +18,7 @@ from clusterproof.checker.drill.report.note_diagnostics import note_diagnostic
 from clusterproof.checker.drill.report.notes import joined
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.reports.answers import Answer, alerts, findings
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level
+from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.wording import listed
@@ -36,7 +36,8 @@ def review_diagnostics(review: Review) -> list[Diagnostic]:
     for diagnostic, names in grouped(found).items():
         where = f" (in {listed(map(environment_name, dict.fromkeys(names)))})"
         is_obvious = len(review.shown) == 1 and not failing
-        merged.append(diagnostic if is_obvious else attrs.evolve(diagnostic, title=diagnostic.title + where))
+        also = tuple(attrs.evolve(each, title=each.title + where) for each in diagnostic.also)
+        merged.append(diagnostic if is_obvious else attrs.evolve(diagnostic, title=diagnostic.title + where, also=also))
     return sorted(merged, key=lambda each: [*Level].index(each.level))
 
 
@@ -57,7 +58,8 @@ def _of_omissions(found: ChangeResult) -> Iterator[Diagnostic]:
     errors = found.change.errors
     yield from (Diagnostic(level=Level.ERROR, code="refused", title=sentence(each)) for each in result.new_refusals)
     for first, *others in grouped((each.detail, each) for each in errors.new).values():  # units may share a base
-        also = tuple(f"{each.kind} {each.name}" for each in others)
+        names = (f"{each.kind} {each.name}" for each in others)
+        also = tuple(OtherSubject(name, f"{name} does not render") for name in names)
         yield attrs.evolve(_of_unit("render-error", "does not render", first), also=also)
     yield from (_of_unit("download-failed", "could not be downloaded", each) for each in errors.downloads)
     said = {*result.new_refusals, *errors.new, *errors.downloads}

@@ -2,10 +2,13 @@
 
 The search tries a question without the later fixes, and on top of earlier ones that no diagnostic may show. So its
 outcomes need not hold for what a user applies: after the strategy Recreate, a readinessProbe keeps no rollout up.
+A cure has to help beside the others, and its outcomes are those of exactly the fixes that it lists.
 """
 
 from collections.abc import Mapping, Sequence
 from functools import partial
+
+import attrs
 
 from clusterproof.checker.drill.fixes.search import helps
 from clusterproof.checker.drill.fixes.trials import JointTrials
@@ -89,24 +92,45 @@ def _together(trials: JointTrials, candidates: Sequence[_Candidate]) -> dict[Cau
     """The cures of one workload. One that does not help beside the others is dropped, and the rest is tried again."""
     left = sorted(candidates, key=lambda each: CODES[each.cause.code].rank)
     while left:
-        outcomes = _outcomes(trials, left)
+        fixes = _fixes_of(left)
+        outcomes = _outcomes(trials, fixes, [harm for each in left for harm in each.harms])
         useless = [each for each in left if not _relieves(outcomes, each.harms)]
         if not useless:
-            return {each.cause: Cure(fixes=each.fixes, after=outcomes, tried_with=_others(each, left)) for each in left}
+            return {each.cause: _smallest_cure(trials, each, fixes, outcomes) for each in left}
         left.remove(useless[-1])
     return {}
 
 
-def _others(own: _Candidate, candidates: Sequence[_Candidate]) -> tuple[str, ...]:
-    return tuple(each.cause.code for each in candidates if any(fix not in own.fixes for fix in each.fixes))
+def _smallest_cure(trials: JointTrials, own: _Candidate, fixes: Sequence[ProposedFix], joint: Outcomes) -> Cure:
+    """A cause's own fixes, with the workload's safe ones if that is better. Other questions are the last resort.
+
+    joint: the outcomes with all `fixes` of the workload.
+    """
+
+    def cure(patch: Sequence[ProposedFix]) -> Cure:
+        after = joint if len(patch) == len(fixes) else _outcomes(trials, patch, own.harms)
+        return Cure(fixes=tuple(sorted(patch, key=lambda each: each not in own.fixes)), after=after)
+
+    best = cure(own.fixes)
+    with_safe = [each for each in fixes if each in own.fixes or not each.question]
+    if len(with_safe) > len(own.fixes) and _is_better(joint, best.after, own.harms):
+        larger = cure(with_safe)
+        if _is_better(larger.after, best.after, own.harms):
+            best = larger
+    return best if _relieves(best.after, own.harms) else cure(fixes)
 
 
-def _outcomes(trials: JointTrials, candidates: Sequence[_Candidate]) -> Outcomes:
-    """The outcomes with all fixes. None is better than was promised, because that holds in the whole cluster."""
-    fixes = _fixes_of(candidates)
+def _is_better(new: Outcomes, old: Outcomes, harms: Sequence[Harm]) -> bool:
+    """Whether some outcomes relieve what others leave of the harms."""
+    left = [attrs.evolve(each, outcome=old[each.row, each.event]) for each in harms if (each.row, each.event) in old]
+    return _relieves(new, left or harms)
+
+
+def _outcomes(trials: JointTrials, fixes: Sequence[ProposedFix], harms: Sequence[Harm]) -> Outcomes:
+    """The outcomes with some fixes. None is better than was promised, because that holds in the whole cluster."""
     promised = _promised(fixes)
     if _is_tried(fixes):
         return promised
-    events = {harm.event for each in candidates for harm in each.harms if (harm.row, harm.event) in promised}
+    events = {harm.event for harm in harms if (harm.row, harm.event) in promised}
     tried = trials.outcomes(fixes, events)
     return {key: max(tried[key], promised[key], key=lambda each: each.badness) for key in promised if key in tried}

@@ -57,7 +57,6 @@ class Cure:
     """The fixes for one cause."""
 
     fixes: tuple[ProposedFix, ...]
+    """The whole patch that was tried: the cause's own fixes, and then those of other causes that they need."""
     after: Mapping[tuple[str, str], Outcome]
-    """By row and event, the outcomes in one trial of all cures of the workload."""
-    tried_with: tuple[str, ...] = ()
-    """The codes of the other cures in that trial."""
+    """By row and event, the outcomes with exactly these fixes."""

@@ -11,14 +11,14 @@ from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.report.commands import commands_for
 from clusterproof.checker.drill.report.effects import effect_text
-from clusterproof.checker.drill.report.findings import Finding, alike, findings_of, is_invented
+from clusterproof.checker.drill.report.findings import Finding, alike, findings_of, is_invented, title_template
 from clusterproof.checker.drill.report.story import diagnosis_of, line_text, reason_text
 from clusterproof.checker.drill.report.words import cell, short_names, workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.diffs import diffs_of, quoted_field
 from clusterproof.checker.reports.acceptance import FOR_GOOD
 from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact
+from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, OtherSubject
 from clusterproof.checker.results.diff import Diff
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -54,19 +54,23 @@ class Describer:
 
     def title(self, cause: Cause) -> str:
         """The fact of the manifests."""
-        code = CODES[cause.code]
-        about = f"{cause.about.kind}/{cause.about.name}"
-        return code.cases.get(cause.case, code.title).format(name=self.subject(cause), about=about, value=cause.value)
+        return title_template(cause).format(name=self.subject(cause), about=_object_name(cause), value=cause.value)
 
     def effect(self, harm: Harm) -> Impact:
         """What one event does, without and with the fix for its cause."""
         return self._impact(harm, self._result.cures.get(harm.cause), is_full=True)
 
     def short(self, group: Sequence[Finding]) -> Diagnostic:
-        """The first of some findings with its typical effects, and the names of the others."""
+        """The first of some findings with its typical effects, and the titles of the others."""
         first = group[0]
-        others = (self.subject(each.cause) for each in group if each.cause.workload != first.cause.workload)
-        return attrs.evolve(self._diagnostic(first, is_full=False), also=tuple(dict.fromkeys(others)))
+        others = {each.name: each for each in map(self._other, group[1:]) if each.name != self._other(first).name}
+        return attrs.evolve(self._diagnostic(first, is_full=False), also=tuple(others.values()))
+
+    def _other(self, finding: Finding) -> OtherSubject:
+        name = self.subject(finding.cause)
+        if "{about}" in title_template(finding.cause):  # or the object in another's title would seem to be its cause
+            name += f" ({_object_name(finding.cause)})"
+        return OtherSubject(name, self._marked_title(finding))
 
     def full(self, finding: Finding) -> Diagnostic:
         """A finding with all its effects, its timeline, and the further fixes."""
@@ -87,12 +91,6 @@ class Describer:
         cause = finding.cause
         harms = sorted(finding.harms, key=lambda each: each.outcome.badness) if is_full else finding.typical
         cure = self._result.cures.get(cause)
-        marks = [finding.expected] if finding.expected else []
-        if not finding.defect and is_invented(finding.typical[-1], self._result):
-            marks.append("the zones are assumed: --zones")
-        if finding.is_guess:
-            unit = self._result.coverage.units[cause.workload].unit
-            marks.append(f"a guess: nothing that was read deploys {unit.name}")
         details = [
             *self._reasons(finding, is_full=is_full),
             *self._reach(finding, is_full=is_full),
@@ -101,12 +99,21 @@ class Describer:
         return Diagnostic(
             level=finding.level,
             code=cause.code,
-            title=self.title(cause) + "".join(f" ({each})" for each in marks),
+            title=self._marked_title(finding),
             place=self._place(cause),
             diffs=self._diffs(cure.fixes if cure else ()) or self._quote(cause),
             effects=tuple(self._impact(each, cure, is_full=is_full) for each in harms if not each.defect),
             details=tuple(details),
         )
+
+    def _marked_title(self, finding: Finding) -> str:
+        marks = [finding.expected] if finding.expected else []
+        if not finding.defect and is_invented(finding.typical[-1], self._result):
+            marks.append("the zones are assumed: --zones")
+        if finding.is_guess:
+            unit = self._result.coverage.units[finding.cause.workload].unit
+            marks.append(f"a guess: nothing that was read deploys {unit.name}")
+        return self.title(finding.cause) + "".join(f" ({each})" for each in marks)
 
     def _place(self, cause: Cause) -> str:
         source = cause.source or self._result.sources.get(cause.workload)
@@ -175,10 +182,6 @@ class Describer:
         single = self._result.single_pods.get(cause.workload)
         if cure:
             yield from (detail for fix in cure.fixes for detail in self._conditions(fix))
-            if cure.tried_with:
-                yield "tried with", f"its fix for {', '.join(cure.tried_with)}"
-            if self._result.are_fixes_tried_alone and not all(fix.question for fix in cure.fixes):
-                yield "not tried", "what the fix does to other applications (-v tries that)"
             yield from self._names("still fails with", self._still_needed(finding), is_full=False)
         elif cause.code == "unhealthy-pods":
             yield "help", CODES[cause.code].remedy
@@ -232,6 +235,10 @@ class Describer:
                 f"{FURTHER_FIX}, tried {'after the safe fixes before it' if fix.is_stacked else 'alone'}",
                 tuple(lines),
             )
+
+
+def _object_name(cause: Cause) -> str:
+    return f"{cause.about.kind}/{cause.about.name}"
 
 
 def _asks_for_a_second_pod(fix: ProposedFix) -> bool:

@@ -82,9 +82,17 @@ def alike(found: Iterable[Finding]) -> list[list[Finding]]:
         remedy = finding.worst.remedy.kind if finding.worst.remedy and not finding.is_minor else None
         own = finding.cause if finding.defect else None
         standing = finding.level, finding.expected, finding.is_guess, finding.is_minor
-        return finding.cause.code, finding.cause.case, remedy, own, standing
+        title = title_template(finding.cause)
+        value = finding.cause.value if "{name}" in title and "{value}" in title else None  # one line claims it of all
+        return finding.cause.code, finding.cause.case, value, remedy, own, standing
 
     return [*grouped((topic(each), each) for each in found).values()]
+
+
+def title_template(cause: Cause) -> str:
+    """The title of a cause, before its fields are filled in."""
+    code = CODES[cause.code]
+    return code.cases.get(cause.case, code.title)
 
 
 def is_invented(harm: Harm, result: DrillResult) -> bool:

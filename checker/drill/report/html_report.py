@@ -132,7 +132,7 @@ def _card(entry: Entry, describer: Describer, stories: Stories) -> Card:
         ("Where", (first.place,)),
         ("Effects", tuple(map(str, first.effects))),
         *((label.capitalize(), (text,)) for label, text in first.details),
-        ("Also", tuple(f"{each.title} ({each.place})" for each in others) or first.also),
+        ("Other workloads", (*(f"{e.title} ({e.place})" for e in others), *(each.title for each in first.also))),
     ]
     subjects = (describer.subject(each.cause) for each in entry.findings)
     codes = tuple((name, _code(each)) for name, each in zip(subjects, (first, *others), strict=False) if _code(each))

@@ -11,7 +11,7 @@ from clusterproof.checker.drill.report.words import workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.diffs import diffs_of
 from clusterproof.checker.inputs.targets.omissions import sentence
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level
+from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject
 from clusterproof.wording import duration
 
 LEVELS = {
@@ -59,13 +59,14 @@ def pause_diagnostic(pauses: Sequence[MissingPause], result: DrillResult) -> Dia
     worst = pauses[0]
     first, *others = workload_names(each.workload for each in pauses).values()
     is_absent = all(each.failing_seconds == each.sender.delay for each in pauses)
+    lack = "has no preStop pause" if is_absent else "has no preStop pause, or a short one"
     return Diagnostic(
         level=Level.NOTE,
         code="no-prestop",
-        title=f"{first} has no preStop pause" + ("" if is_absent else ", or a short one"),
+        title=f"{first} {lack}",
         place=str(worst.source),
         diffs=diffs_of(worst, result.written, result.secret_values),
         effects=(Impact("pod stops", f"some errors for up to {duration(worst.failing_seconds)}"),),
         details=(("help", worst.what_to_do),),
-        also=tuple(others),
+        also=tuple(OtherSubject(name, f"{name} {lack}") for name in others),
     )

@@ -26,7 +26,14 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures
 from clusterproof.checker.reports.acceptance import accepted_lines
-from clusterproof.checker.reports.diagnostic import Diagnostic, Level, block_lines, brief_lines, wrapped
+from clusterproof.checker.reports.diagnostic import (
+    Diagnostic,
+    Level,
+    block_lines,
+    brief_lines,
+    lines_of_others,
+    wrapped,
+)
 from clusterproof.checker.reports.terminal import PLAIN_WIDTH, Terminal
 from clusterproof.groups import grouped
 from clusterproof.wording import limited, listed
@@ -124,7 +131,10 @@ class Screen:
         sections = [wrapped(read_text(self._result), terminal.width, limit), []]
         for entry in shown:
             if entry in blocks:
-                sections += [block_lines(blocks[entry], terminal, limit), []]
+                sections += [
+                    block_lines(blocks[entry], terminal, limit),
+                    lines_of_others(entry.diagnostic, terminal, limit),
+                ]
             else:
                 sections[-1] += brief_lines(entry.diagnostic, terminal, limit, 0 if entry.is_brief else extra)
         if hidden := [each.diagnostic.code for each in self._entries if each not in shown]:
@@ -181,9 +191,10 @@ def full_text(result: DrillResult, terminal: Terminal, about: Collection[str] = 
     below = [" ".join(legend(rows, table.cells)), " ".join(harmless_events(rows, result.events, names))]
     groups = joined(each for each in notes_on(result, about) if each.severity not in LEVELS and not each.accepted)
     assumed = [f"{sentences(*with_namespaces(each, result.namesakes))} [{each[0].rule}]" for each in groups]
+    diagnostics = [each for entry in entries for each in full_diagnostics(entry, describer)]
     sections = [
         lines([read_text(result)]),
-        *(block_lines(each, terminal) for entry in entries for each in full_diagnostics(entry, describer)),
+        *(part for each in diagnostics for part in (block_lines(each, terminal), lines_of_others(each, terminal))),
         table.lines,
         lines([*below, *dependency_lines(result, names, about)]),
         lines(assumed),

@@ -7,12 +7,14 @@ from parsed objects, because the file may be a template, JSON or standard input.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.documents import object_of
 from clusterproof.checker.inputs.clusters.values_to_set import values_to_set
+from clusterproof.checker.inputs.repository.plain_files import is_check_file
 from clusterproof.checker.results.diff import Diff, DiffLine, Mark
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.api.yaml_nodes import ListNode, MapNode, Node, ScalarNode, node_at
@@ -30,7 +32,8 @@ def diffs_of(fix: Fix, written: Sequence[WrittenObject], secret_values: Collecti
         first = object_of(fix.patches[0], written)
         assert first is not None
         place, _ = first.places_of_change(fix.patches[0])
-        return (Diff(place=str(place), lines=tuple(writer.added(values)), is_of_values=True),)
+        where = f"{place}, under `set`" if is_check_file(Path(place.file)) else str(place)
+        return (Diff(place=where, lines=tuple(writer.added(values)), is_of_values=True),)
     diffs = (_diff(patch, object_of(patch, written), writer) for patch in (*fix.documents, *fix.unwritable))
     return tuple(each for each in diffs if each.lines)
 

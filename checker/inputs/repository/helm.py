@@ -64,6 +64,8 @@ class Release:
     """The names of the Secrets that values come from."""
     declared: Source
     """The file and line that declare the release."""
+    is_standalone: bool = False
+    """Whether no object of Flux or Argo CD declares it, so that its values belong in a file."""
 
 
 def values_in(workspace: Workspace, file: Path) -> list[Resource]:
@@ -93,7 +95,15 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
     assembly = assembled(workspace, folder)
     into.files |= assembly.files
     values = (*(release.defaults or ()), *release.values)
-    templates = Templates(workspace, assembly.folders, values, release.declared, has_defaults=release.defaults is None)
+    templates = Templates(
+        workspace,
+        assembly.folders,
+        values,
+        release.declared,
+        has_defaults=release.defaults is None,
+        is_standalone=release.is_standalone,
+        options=release.options,
+    )
     missing = [each for each in assembly.missing if _is_enabled(each, templates)]
     try:
         text = _printed(workspace, command, release, assembly, into)

@@ -12,7 +12,6 @@ from pathlib import Path
 
 from attrs import Factory, evolve, field
 
-from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
@@ -52,6 +51,8 @@ class Templates:
     declared: Source
     has_defaults: bool = True
     """Whether the top chart's values.yaml counts."""
+    is_standalone: bool = False
+    options: Sequence[str] = ()
     _outlines: dict[Path, list[_Outline]] = field(init=False, factory=dict)
     _defaults: dict[Aliases, Resource] = field(init=False, factory=dict)
 
@@ -112,9 +113,14 @@ class Templates:
         """The line at which to change a key. The user's values are preferred, because others may share the chart."""
         layers = [*self._layers(aliases, key)]
         own = [each for each in layers if each[0] in self.values]
-        if not own and (self.workspace.is_downloaded(self.folders[()]) or not self.declared.file.endswith(CHART_FILE)):
-            return evolve(self.declared, key=".".join(layers[0][1]))
-        values, path = next((each for each in own or layers if node_at(each[0].node, *each[1])), layers[0])
+        if self.is_standalone:  # of a check file's values, only those that it has are changed there
+            own = [each for each in own if each[0].file != self.declared.file or node_at(each[0].node, *each[1])]
+        has_own_chart = self.is_standalone and not self.workspace.is_downloaded(self.folders[()])
+        choices = own or [each for each in layers if has_own_chart and each[0] not in self.values]
+        name = ".".join(layers[0][1])
+        if not choices or any(each.startswith(f"--set={name}=") for each in self.options):  # which wins over files
+            return evolve(self.declared, key=name)
+        values, path = next((each for each in choices if node_at(each[0].node, *each[1])), choices[0])
         return evolve(values.place(path) if values.file else self.declared, key=".".join(path))
 
 

@@ -33,6 +33,7 @@ def render_chart(workspace: Workspace, source: DeclaredSource, into: Rendered) -
         values=[*documents(files), *inline, *documents(typed)],
         options=[f"--set={each}" for each in source.assignments],
         declared=source.place,
+        is_standalone=True,
     )
     render_release(workspace, release, into)
     into.values = [*map(workspace.shown, (*files, *typed))]

@@ -16,6 +16,7 @@ from support.kubernetes.builder import (
     ingress,
     mounts,
     on_nodes,
+    ports,
     postgres,
     service,
     webhook,
@@ -197,3 +198,34 @@ def test_a_selector_for_the_pods_of_an_operator_is_a_question() -> None:
 
     assert "never answers." not in said.partition("question")[0]
     assert "not known to have the labels tier=own" in said
+
+
+@pytest.mark.slow
+def test_a_result_is_that_of_the_diff_beside_it() -> None:
+    """A looser budget alone lets a drain stop the only pod, whatever a second replica in another block would do."""
+    objects = app("web", replicas=1), budget(minAvailable=1)
+
+    asked, allowed = (drill("upgrade worker-lost", *objects, options=each).said for each in ("", "--twice=web"))
+
+    assert "+ maxUnavailable: 1 node drain never ends with fix: down" in asked
+    assert "+ replicas: 2 node drain never ends with fix: stays up" in allowed
+
+
+@pytest.mark.slow
+def test_other_workloads_are_named_with_their_own_objects() -> None:
+    """No budget is said to block a workload that it does not select."""
+    objects = [each for name in "abc" for each in (app(name, replicas=1), budget(name, minAvailable=1))]
+
+    text = drill_cells("upgrade", *objects).said
+
+    assert "PodDisruptionBudget/b blocks the eviction of b; also c (PodDisruptionBudget/c)" in text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("numbers", [(80,), (80, 9443)])
+def test_a_probe_of_one_port_among_several_is_a_question(numbers: tuple[int, ...]) -> None:
+    """Perhaps only a leader opens it."""
+    text = drill("bad-release", app("web", {**ports(*numbers), "readinessProbe": None}, replicas=2)).said
+
+    assert "tcpSocket" in text
+    assert ("only if every pod listens on port 80, one of its 2 ports" in text) == (len(numbers) > 1)

@@ -113,7 +113,10 @@ def test_the_longest_outage_stands_for_its_group() -> None:
     slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 120}}
     apps = [app(name) for name in "abc"]
 
-    assert "down for about 8m also a, b, c" in drill_cells("worker-lost", *apps, app("z", slow)).said
+    text = drill_cells("worker-lost", *apps, app("z", slow)).said
+
+    assert "down for about 8m error[single-replica]: a has 1 replica; also b, c" in text
+    assert "4 errors" in text
 
 
 def test_a_guessed_call_that_stays_down_comes_first() -> None:

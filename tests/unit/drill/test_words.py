@@ -23,7 +23,7 @@ from clusterproof.checker.drill.report.screen import Screen, full_text
 from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, block_lines, markdown_block
+from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject, block_lines, markdown_block
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -137,12 +137,19 @@ def test_a_code_means_one_thing() -> None:
 def test_the_text_of_a_user_stays_text() -> None:
     """It brings no colour into a terminal, and no markup into a comment."""
     odd = "\x1b[5m\n```<b>"
-    found = Diagnostic(level=Level.ERROR, code="c", title=odd, place=odd, effects=(Impact(odd, odd, odd),), also=(odd,))
+    found = Diagnostic(
+        level=Level.ERROR,
+        code="c",
+        title=odd,
+        place=odd,
+        effects=(Impact(odd, odd, odd),),
+        also=(OtherSubject(odd, odd),),
+    )
 
     plain, coloured = ("".join(block_lines(found, Terminal(coloured=each))) for each in (False, True))
-    title, _, *code = markdown_block(found).splitlines()
+    title, _, *code, _, others = markdown_block(found).splitlines()
 
     assert plain.isprintable()
     assert ("\x1b[1;31merror[c]" in coloured, "\x1b[5m" in coloured) == (True, False)
-    assert "<" not in title
+    assert "<" not in title + others
     assert all(line.startswith("    ") for line in code)

@@ -240,3 +240,23 @@ def test_a_trace_needs_no_command():
     Path("web.in").unlink()
 
     assert [main(["replay", str(each)]) for each in Path("../out").glob("*.json")] == [0]
+
+
+@needs_helm
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("keys", "place"),
+    [
+        ("", "shop/values.yaml:1"),
+        ("set: {a: 1}", "shop/values.yaml:1"),
+        ("values: [prod.yaml], set: {a: 1}", "prod.yaml:1"),
+        ("set: {web.replicas: 1}", "clusterproof.yaml:1, under `set`"),
+        ("values: [prod.yaml], set: [web.replicas=1]", "clusterproof.yaml:1, under `set`"),
+    ],
+)
+def test_the_diff_of_a_chart_points_to_where_its_values_take_effect(drill, keys, place):
+    """That is a file of values, unless the check file overrides the key."""
+    write(chart("shop") | {"shop/values.yaml": "web: {replicas: 1}", "prod.yaml": "b: 1"})
+    write({"clusterproof.yaml": f"sources: [{{chart: shop, {keys}}}]"})
+
+    assert f"--> {place} (Helm values)" in drill("--twice=all", event="container-crash")[1]

@@ -32,6 +32,11 @@ def add_readiness_probe(target: Target) -> Fix | None:
     commands = (f" {each.command_line}" for each in as_written if not _OTHER_HOST.search(each.command_line))
     declared |= {int(number) for each in commands for number in _OWN_PORT.findall(each)}
     condition = next((f"it listens on port {port}" for port in ports.values() if port not in declared), "")
+    for container in (each for each in as_written if each.name in ports):
+        own = {each.container_port for each in container.ports if each.protocol == "TCP"}
+        own |= {port for each, port in _reached(target) if each.name == container.name}
+        if len(own) > 1 and not condition:  # perhaps only a leader opens this one, and the others would never be ready
+            condition = f"every pod listens on port {ports[container.name]}, one of its {len(own)} ports"
     found = pod_fix(target.workload, {"containers": containers})
     return found.saying("add a readiness probe on the application's port", condition)
 
