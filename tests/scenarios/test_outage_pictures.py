@@ -158,3 +158,12 @@ def test_a_loop_of_two_probes_shows_both_pods(tmp_path: Path) -> None:
     assert "Service/api" in causes(trace)["web-a"]
     assert "Service/web" in causes(trace)["api-a"]
     assert any(each.is_in_loop for each in trace.dead_end.moments)
+
+
+@pytest.mark.slow
+def test_the_state_graph_has_the_counterexample_of_an_event(tmp_path: Path) -> None:
+    """`graph` finds what `check` finds with the events of a check file."""
+    (tmp_path / "app.yaml").write_text(as_text(app(replicas=1), budget(minAvailable=1)), encoding="utf-8")
+    (tmp_path / "check.yaml").write_text("manifests: app.yaml\nevents: upgrade\n", encoding="utf-8")
+    assert main(["graph", str(tmp_path / "check.yaml"), f"--out={tmp_path}"]) == 0
+    assert "the claim is false, for ever" in next(tmp_path.glob("*.dot")).read_text(encoding="utf-8")

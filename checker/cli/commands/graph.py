@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import json
 from contextlib import closing
 from pathlib import Path
 
@@ -21,7 +22,9 @@ from clusterproof.checker.render.state_graph import state_graph_dot
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.running.reexecution import execute_again
 from clusterproof.checker.search.replay.neighbourhood import state_graph
 from clusterproof.checker.search.replay.replay import ReplayError
@@ -30,6 +33,8 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.wording import counted, listed
 
 MAX_CONSTANTS = 12
+MAX_SEARCHED = 1_000_000
+"""The default bound of states, so that an endless system is drawn, too."""
 
 
 def run(options: argparse.Namespace) -> int:
@@ -74,16 +79,27 @@ def _draw_trace(path: Path, target: str, directory: Path) -> None:
 def _draw_system(options: argparse.Namespace, directory: Path) -> None:
     """Check a system, and draw the states around its first counterexample."""
     options.target = options.what
-    request = expanded(request_of(options))
+    asked = request_of(options)
+    request = expanded(asked)
     subject = resolve(request, Preparation(bounds=request.all_bounds()), title=options.what)
     if subject.unstarted:
         raise UsageError(f"{subject.title}: no initial state is known: {subject.incomplete}")
     bounds = request.all_bounds(subject.system.bounds)
-    subject = attrs.evolve(subject, system=attrs.evolve(subject.system, bounds=bounds))
+    if bounds.states is None:
+        bounds = attrs.evolve(bounds, states=MAX_SEARCHED)
+    check = OneCheck(stop_at_first=True, audit=False)
     with closing(ProgressLine(started=options.began)) as progress:
-        result = OneCheck(stop_at_first=True, audit=False).result(subject, progress.search)
+        if request.events:
+            result, _ = check_subject(prepare_subject(asked, request, progress), progress, check)
+        else:
+            bounded = attrs.evolve(subject, system=attrs.evolve(subject.system, bounds=bounds))
+            result = check.result(bounded, progress.search)
     trace = next((each for each in result.traces if each.kind not in WITNESS_KINDS), None)
-    graph, size = _states(Compiled(subject.system), trace, subject.title, bounds.depth)
+    compiled = Compiled(subject.system)
+    if trace is not None and request.events:  # each event has a system of its own, which is built as for a file
+        stored = attrs.evolve(trace, run=json.loads(json.dumps(trace.run)))
+        compiled = execute_again(stored, Path(), options.python).compiled
+    graph, size = _states(compiled, trace, subject.title, bounds.depth)
     notes = [size]
     if trace is not None:
         notes.append(f"in red: {title(trace)}")

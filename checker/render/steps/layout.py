@@ -37,6 +37,8 @@ MARGIN, LINE, SMALL = 28, 16, 12
 MIN_WIDTH, MIN_COLUMNS = 820, 440
 MAX_CAPTION, ALL_LANES = 440, 700
 MIN_ROW, MAX_ROW, AROUND_ROWS = 22, 34, 170
+BESIDE_CROSS = 18
+"""The indent of a step without a lane, which leaves room for the cross of a lost message."""
 MAX_ROWS = 200
 """Of a longer trace, the picture has the start and the last rows."""
 
@@ -117,7 +119,7 @@ class _Canvas:
             captions[lane] = max([captions[lane], *(width_of(line, SIZE) + 30 for line in lines)])
         labels = max((width_of(arrow_text(each), SMALL) + 80 for each in self.messages), default=0)
         x = self.left
-        right = x + captions[""]
+        right = x + BESIDE_CROSS + captions[""]
         for lane in names:
             self.lanes[lane] = x
             heading = max([50, *(width_of(line, SIZE + 1) + 16 for line in wrapped(lane, MAX_CELL, SIZE, 2))])
@@ -220,7 +222,7 @@ class _Canvas:
             self.shapes.append(Line((x, self.tops[0]), (x, self.tops[-1]), SILVER, 1, has_head=False))
         for row, step in enumerate(self.steps, start=1):
             lane = lane_of(self.trace, step)
-            x, y = self.lanes.get(lane, self.left), self._middle(row)
+            x, y = self.lanes.get(lane, self.left + BESIDE_CROSS), self._middle(row)
             ink = RED if step.fault else INK
             if lane:
                 self.covers.append(Box(x - 4, y - 4, 8, 8, ink))

@@ -41,6 +41,8 @@ _EVENTS: Mapping[Action[...] | None, tuple[str, str]] = {
     faults.crash_container: ("crash", "{0} crashes"),
     faults.fail_probe: ("failing probe", "{0} fails its {1} probe"),
     faults.stop_control_plane: ("control plane outage", "the control plane stops"),
+    faults.start_node: ("repair", "{0} is back"),
+    faults.start_control_plane: ("repair", "the control plane is back"),
 }
 """The name and the sentence of the common events. Others are shown as a check file names them."""
 
@@ -147,12 +149,12 @@ def _strategy(p: PodId, before: Snapshot) -> str:
     return ""
 
 
-def of_changes(shown: Snapshot, now: Snapshot) -> Caption:
-    """What has become of the pods since the snapshot that was shown last."""
+def of_changes(shown: Snapshot, before: Snapshot, now: Snapshot) -> Caption:
+    """What has become of the pods since the snapshot that was shown last. before: the one before this step."""
     cells = dict.fromkeys(shown.pods, PodCell()) | dict(now.pods)
     texts = [_CHANGES[cell.status].format(name) for name, cell in cells.items() if cell != shown.pods.get(name)]
     why = ""
-    if now.step and set(now.having(PodStatus.CRASHED)) - set(shown.having(PodStatus.CRASHED)):
+    if now.step and set(now.having(PodStatus.CRASHED)) - set(before.having(PodStatus.CRASHED)):
         why = f"{now.step.component}: {now.step.name.replace('_', ' ')}"
     return Caption(listed(texts, MAX_NAMES), why)
 

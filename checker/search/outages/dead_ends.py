@@ -90,6 +90,9 @@ class _Story:
         before = [at for at in changes if at <= self.settled]
         shown = self._chosen(in_loop, MAX_IN_LOOP)
         shown += self._chosen(before, max(2, MAX_MOMENTS - len(shown) - len(self.events)))
+        for earlier, at in pairwise(sorted([0, *self.events, *shown])):
+            if at in before and self.snapshots[at].pods == self.snapshots[earlier].pods:  # its column would be empty
+                shown.remove(at)
         kept = sorted([0, *self.events, *shown])
         seen = [*dict.fromkeys(name for at in (*kept, self.last) for name in self.snapshots[at].pods)]
         lanes = self._lanes(seen)
@@ -151,7 +154,7 @@ class _Story:
         now, lost = self.snapshots[at], self._lost(at)
         deleted = [p for p in lost if p not in now.state.pods or now.state.pods[p].deleting]
         if not deleted or now.step is None:
-            return captions.of_changes(self.snapshots[earlier], now), None
+            return captions.of_changes(self.snapshots[earlier], self.snapshots[max(0, at - 1)], now), None
         event = event_of_loss(self.snapshots, self.events, at, deleted[0])
         cause = "" if event is None else self.events[event][0]
         return captions.of_loss(now.step, cause, deleted[0], [*lost.values()], self.snapshots[at - 1], now), event

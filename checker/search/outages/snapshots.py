@@ -110,6 +110,7 @@ class Recording:
 def _short_names(pods: Sequence[PodId]) -> dict[PodId, str]:
     whole = {p: pod_name(p).rpartition("/")[2] for p in pods}
     short = {p: "-".join(name.split("-")[-2:]) for p, name in whole.items()}
+    short = {p: f"pod-{name}" if name[0].isdigit() else name for p, name in short.items()}
     is_long = any(len(name) > MAX_NAME for name in whole.values())
     is_clear = len(set(short.values())) == len(set(whole.values()))
     return short if is_long and is_clear else whole
