@@ -26,8 +26,24 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.wording import series
 
-LAWS = frozenset({"no-write-while-control-plane-down", "no-double-binding", "node-capacity"})
-"""Properties that Kubernetes keeps whatever the manifests say."""
+LAWS = frozenset(
+    {
+        "evictions-respect-the-budget",
+        "failed-probes-restart",
+        "finished-jobs-stay-finished",
+        "init-containers-run-first",
+        "job-pods-count-once",
+        "no-double-binding",
+        "no-new-pod-on-an-unschedulable-node",
+        "no-write-while-control-plane-down",
+        "orphans-stay",
+        "preemption-spares-the-important",
+    }
+)
+"""Properties that Kubernetes keeps whatever the manifests say. Only a defect of the model can refute them."""
+
+_WITHOUT_LIMITS = LAWS | {"node-capacity"}
+"""No limit concerns these. A node is overfilled only through spec.nodeName, which the model has."""
 
 _WORKLOAD_KINDS: dict[Any, str] = {
     names.DeploymentId: "Deployment",
@@ -84,8 +100,9 @@ class ClusterLimits:
 
     def __call__(self, prop: Property[Any], arguments: tuple[Any, ...]) -> Iterator[Limit]:
         """The limits of the proof for one property and object."""
+        may_depend = prop.name not in _WITHOUT_LIMITS
         for reach in (each for each in self._reaches if each.concerns(prop)):
-            if not is_built_in(prop.function) or (prop.name not in LAWS and self._depends(prop, arguments, reach)):
+            if not is_built_in(prop.function) or (may_depend and self._depends(prop, arguments, reach)):
                 yield reach.limit
 
     def _depends(self, prop: Property[Any], arguments: tuple[Any, ...], reach: _Reach) -> bool:
