@@ -12,7 +12,7 @@ from clusterproof.checker.results.outage import PodCell, PodStatus
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator import LimitError, Simulator
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.components.endpoints import listens
+from clusterproof.models.kubernetes.components.endpoints import listens, serves
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import PodId, pod_name
 from clusterproof.models.kubernetes.state.pods import ENDED
@@ -135,4 +135,4 @@ def _container_status(c: Cluster, p: PodId) -> PodStatus:
         return PodStatus.CRASHED
     if "readiness" in container.silent:
         return PodStatus.NOT_READY
-    return PodStatus.READY if listens(c, p) and container.ready else PodStatus.STARTING
+    return PodStatus.READY if serves(c, p) else PodStatus.STARTING

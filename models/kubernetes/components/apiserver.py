@@ -9,7 +9,15 @@ from __future__ import annotations
 from typing import Any, Protocol
 
 from clusterproof import Timer, fresh, require
-from clusterproof.models.kubernetes.components import admission, etcd, namespaces, ownership, rollout_progress, watch
+from clusterproof.models.kubernetes.components import (
+    admission,
+    api_reach,
+    etcd,
+    namespaces,
+    ownership,
+    rollout_progress,
+    watch,
+)
 from clusterproof.models.kubernetes.decisions.pod_lifecycle import check_graceful_delete
 from clusterproof.models.kubernetes.state import (
     Cluster,
@@ -19,12 +27,15 @@ from clusterproof.models.kubernetes.state import (
 from clusterproof.models.kubernetes.state.names import (
     ControllerRevisionId,
     CustomObjectId,
-    NodeId,
     OwnerId,
     PodId,
 )
 from clusterproof.models.kubernetes.state.objects import metadata_of, objects_of
-from clusterproof.models.kubernetes.state.static_pods import APISERVER, static_pod
+
+# Controllers ask these before they write.
+answers_on = api_reach.answers_on
+is_serving = api_reach.is_serving
+is_reachable_from = api_reach.is_reachable_from
 
 COMMIT = ("etcd", "work_items.queued", "quotas")
 """The slots that every write changes besides the object: the store's revision, work queues, and quotas."""
@@ -32,27 +43,6 @@ COMMIT = ("etcd", "work_items.queued", "quotas")
 
 class _Stored(Protocol):
     resource_version: int
-
-
-def answers_on(c: Cluster, n: NodeId) -> bool:
-    """Whether the API server of a control-plane node answers: it runs, and its etcd member has a quorum."""
-    return c.static_pods[static_pod(APISERVER, n)].running and etcd.answers_on(c, n)
-
-
-def is_serving(c: Cluster) -> bool:
-    """Whether requests are answered: the load balancer finds an API server that answers."""
-    return any(answers_on(c, n) for n in c.scope.control_planes)
-
-
-def is_reachable_from(c: Cluster, n: NodeId) -> bool:
-    """Whether processes on a node can talk to the apiserver."""
-    return is_serving(c) and c.machines[n].up and c.machines[n].link
-
-
-def is_reachable_by(c: Cluster, p: PodId) -> bool:
-    """Whether the containers of a pod can talk to the apiserver. They must exist."""
-    n = c.containers[p].node
-    return n is not None and is_reachable_from(c, n)
 
 
 def update(c: Cluster, written: _Stored, *, read: int | None = None) -> None:

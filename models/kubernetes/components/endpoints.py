@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from enum import Enum
 
-from clusterproof.models.kubernetes.components import apiserver
+from clusterproof.models.kubernetes.components import api_reach
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId, TargetGroupId
@@ -56,7 +56,7 @@ def listens(c: Cluster, p: PodId) -> bool:
     container = c.containers.get(p)
     if container is None or container.state is not ContainerState.RUNNING or container.startup.armed:
         return False
-    if "requests" in c.scope.api_clients.get(p, ()) and not apiserver.is_reachable_by(c, p):
+    if "requests" in c.scope.api_clients.get(p, ()) and not api_reach.is_reachable_by(c, p):
         return False
     return "readiness" not in container.silent and (container.ready or p in c.scope.published_pods)
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 from clusterproof import Component, require, weak
 from clusterproof.models.kubernetes.api import PodSpec
 from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect
-from clusterproof.models.kubernetes.components import apiserver, prober
+from clusterproof.models.kubernetes.components import api_reach, prober
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.endpoints import has_quorum, is_answered
 from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS, ProbeKind
@@ -33,7 +33,7 @@ def unavailable(c: Cluster, p: PodId, spec: PodSpec, effect: Effect, container: 
 
 def _is_away(c: Cluster, p: PodId, target: NeededId) -> bool:
     if target == API_SERVER:
-        return not apiserver.is_reachable_by(c, p)
+        return not api_reach.is_reachable_by(c, p)
     return target in c.scope.needed and c.needed[target] is Presence.AWAY
 
 
