@@ -4,6 +4,6 @@
   entry: clusterproof
   args: [drill, -f, ., --from, HEAD]
   language: python
-  files: \.(ya?ml|tpl|tmpl|gotmpl|jsonnet|libsonnet)$
+  always_run: true # a filter of files would skip a commit that only deletes some
   pass_filenames: false
   require_serial: true

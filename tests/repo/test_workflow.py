@@ -241,8 +241,9 @@ def test_the_workflow_edits_only_its_own_comment(
 
 
 def test_the_hook_compares_with_head(checkout: Checkout) -> None:
-    """The pre-commit hook runs a command that exists."""
+    """The pre-commit hook runs a command that exists, also for a commit that only deletes files."""
     (hook,) = yaml.safe_load((checkout.root / ".pre-commit-hooks.yaml").read_text())
     options = parse([*shlex.split(hook["entry"])[1:], *hook["args"]])
 
     assert (options.command, options.earlier) == ("drill", "HEAD")
+    assert hook["always_run"]

@@ -19,6 +19,8 @@ _LOOPBACK = re.compile(r"oci://(127\.0\.0\.1|localhost)[:/]")
 _ONE_VERSION = re.compile(r"v?\d+\.\d+\.\d+([-+][\w.+-]+)?")
 _NO_SUCH_VERSION = re.compile(r"not found in \S+ index|: not found$|could not locate a version", re.IGNORECASE)
 """What helm says if the server has answered, and lacks the chart. Trying again would not help."""
+_BEFORE_THE_CAUSE = re.compile(r'looks like "\S+" is not a valid chart repository or cannot be reached: ')
+"""With these words of helm, a screen has no room for the server's answer."""
 _ALIAS = "remote"
 
 
@@ -70,7 +72,8 @@ def _unpack(workspace: Workspace, chart: RemoteChart, folder: Path) -> Path:
 
 def _download(workspace: Workspace, chart: RemoteChart) -> bytes:
     if chart.has_index:
-        where = [*_with_index(workspace, chart), "--", f"{_ALIAS}/{chart.name}"]
+        name, options = _in_index(workspace, chart)
+        where = [*options, "--", name]
     elif chart.has_alias:
         where = ["--", f"{chart.repository.removeprefix('@').removeprefix('alias:')}/{chart.name}"]
     else:
@@ -88,29 +91,51 @@ def _download(workspace: Workspace, chart: RemoteChart) -> bytes:
 
 def _newest(workspace: Workspace, chart: RemoteChart) -> str:
     """The newest version in a range, as helm chooses it."""
-    search = [*workspace.command(("helm", "search", "repo")), *_with_index(workspace, chart), *_version_option(chart)]
+    name, options = _in_index(workspace, chart)
+    search = [*workspace.command(("helm", "search", "repo")), *options, *_version_option(chart)]
     try:
         printed = workspace.run([*search, "--output=json", "--", chart.name], workspace.new_folder(), network=True)
     except NotRenderedError as error:  # the index is here already, so the range is invalid
         raise NotRenderedError(Reason.FAILED, error.detail) from None
     for each in json.loads(printed):
-        if each["name"] == f"{_ALIAS}/{chart.name}":
+        if each["name"] == name:
             return str(each["version"])
     raise NotRenderedError(Reason.FAILED, f"helm finds no version {chart.version or '*'} of {chart}")
 
 
-def _with_index(workspace: Workspace, chart: RemoteChart) -> list[str]:
-    """The options with which helm finds the index of a chart's repository, without touching the user's own list."""
+def _in_index(workspace: Workspace, chart: RemoteChart) -> tuple[str, list[str]]:
+    """The name and the options with which helm finds a chart in a fresh index. The user's own files stay as they are.
+
+    If the user has added a repository with this URL, helm uses that entry, and so its login.
+    """
+    url, memo = chart.repository.rstrip("/"), workspace.settings.memo
+    own = memo.once("helm repo list", partial(_added_repositories, workspace)).get(url)
 
     def options(folder: Path) -> list[str]:
-        return [f"--repository-config={folder / 'repositories.yaml'}", f"--repository-cache={folder}"]
+        cache = f"--repository-cache={folder}"
+        return [cache] if own else [cache, f"--repository-config={folder / 'repositories.yaml'}"]
 
-    def add(folder: Path) -> Path:
-        command = [*workspace.command(("helm", "repo", "add")), *options(folder), "--allow-deprecated-repos"]
-        workspace.run([*command, "--", _ALIAS, chart.repository], folder, network=True)
+    def download(folder: Path) -> Path:
+        words = ["update", "--", own] if own else ["add", "--allow-deprecated-repos", "--", _ALIAS, chart.repository]
+        try:
+            said = workspace.run([*workspace.command(("helm", "repo")), *options(folder), *words], folder, network=True)
+        except NotRenderedError as error:
+            raise NotRenderedError(error.reason, _BEFORE_THE_CAUSE.sub("", error.detail)) from None
+        if "Unable to get an update" in said:  # older versions of helm exit with 0 then
+            raise NotRenderedError(Reason.DOWNLOAD, f"`helm repo update {own}` fails")
         return folder
 
-    return options(workspace.settings.memo.download(("index", chart.repository.rstrip("/")), add))
+    return f"{own or _ALIAS}/{chart.name}", options(memo.download(("index", url), download))
+
+
+def _added_repositories(workspace: Workspace) -> dict[str, str]:
+    """The names of the user's Helm repositories, by URL."""
+    command = [*workspace.command(("helm", "repo", "list")), "--output=json"]
+    try:
+        added = json.loads(workspace.run(command, workspace.new_folder(), network=True))
+    except (NotRenderedError, ValueError):  # some versions of helm fail if there are none
+        return {}
+    return {each["url"].rstrip("/"): each["name"] for each in added}
 
 
 def _version_option(chart: RemoteChart) -> list[str]:

@@ -179,3 +179,11 @@ def test_files_have_no_names(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) ->
     assert [each.tolist() for each in arrays] == [[0, 1, 2], [], [0, 1, 2, 3, 4]]
     with pytest.raises(ValueError, match="read-only"):
         arrays[0][0] = 1
+
+
+def test_a_system_without_a_table_of_mounts(monkeypatch, tmp_path):
+    """On Windows, which also lacks the numbers of devices, no folder counts as memory."""
+    monkeypatch.setattr(array_files, "MOUNTS", tmp_path / "mounts")
+    monkeypatch.delattr("os.major")
+
+    assert not array_files._is_in_memory(str(tmp_path))

@@ -33,6 +33,8 @@ class Server:
     folder: Path
     url: str
     requests: list[str]
+    authorization: str = ""
+    """The header that every request must have."""
 
 
 @pytest.fixture
@@ -45,6 +47,11 @@ def server(tmp_path: Path) -> Iterator[Server]:
 
         def log_message(self, *_: object) -> None:
             requests.append(self.path)
+
+        def send_head(self):
+            if self.headers.get("Authorization", "") != served.authorization:
+                return self.send_error(401)
+            return super().send_head()
 
         def guess_type(self, path):
             if "/manifests/" not in self.path or not Path(path).is_file():
@@ -60,7 +67,8 @@ def server(tmp_path: Path) -> Iterator[Server]:
     (tmp_path / "served").mkdir()
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(Handler, directory=tmp_path / "served")) as http:
         threading.Thread(target=http.serve_forever, args=(0.01,), daemon=True).start()
-        yield Server(tmp_path / "served", f"http://127.0.0.1:{http.server_port}", requests)
+        served = Server(tmp_path / "served", f"http://127.0.0.1:{http.server_port}", requests)
+        yield served
         http.shutdown()
 
 

@@ -135,3 +135,17 @@ def test_an_archive_stays_in_its_folder(name):
 
     with pytest.raises(NotRenderedError, match="outside its folder"):
         [*packed_files(content.getvalue())]
+
+
+def test_a_private_repository_gets_the_login_of_its_url(server, drill):
+    """Without `helm repo add`, the screen has the server's answer. With it, the index is still a fresh one."""
+    publish(server, "1.0.0")
+    server.authorization = "Basic YTpi"  # a:b
+    write(releases(server, "http", "1.x"))
+    assert "401" in drill("-f", ".", "--fetch")[1]
+
+    login = ["helm", "repo", "add", "ours", f"{server.url}/", "--username=a", "--password=b"]
+    subprocess.run(login, check=True, capture_output=True)
+    publish(server, "1.1.0", count=3)
+
+    assert replicas(read({}, fetch=True))["apps/a-db"] == 3

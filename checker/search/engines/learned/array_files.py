@@ -57,9 +57,11 @@ def check_room(more_bytes: int) -> None:
 
 
 def _is_in_memory(where: str) -> bool:
+    if not MOUNTS.exists():  # Windows lacks os.major, too
+        return False
     device = Path(where).stat().st_dev
     number = f" {os.major(device)}:{os.minor(device)} "
-    return MOUNTS.exists() and any(number in line and " - tmpfs " in line for line in MOUNTS.read_text().splitlines())
+    return any(number in line and " - tmpfs " in line for line in MOUNTS.read_text().splitlines())
 
 
 def is_in_file(array: NDArray[Any]) -> bool:
