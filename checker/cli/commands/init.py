@@ -12,24 +12,31 @@ from pathlib import Path
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.repository.declared import read_declared
 from clusterproof.checker.inputs.repository.environments import named
-from clusterproof.checker.inputs.repository.guessing.proposal import Proposal, proposal_for
+from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal, proposal_for, read_entries
+from clusterproof.checker.inputs.repository.guessing.reach import workloads_in
 from clusterproof.checker.inputs.repository.isolation.border import repository_of
+from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.checker.inputs.repository.workspace import Settings
+from clusterproof.checker.inputs.targets.check_file import read_check_file
 from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.omissions import summary
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.starter_file import check_file_text, workflow_text
+from clusterproof.checker.reports.starter_file import MAX_COMMENTED, check_file_text, workflow_text
 from clusterproof.checker.stages import stage
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.wording import counted, listed
 
 WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
 MAX_ENVIRONMENTS = 4
 """Each one is rendered, so further ones are only named."""
 MAX_QUESTIONS = 3
-MAX_LINES = 8
+MAX_NAMES = 5
 
 
 def run(options: argparse.Namespace) -> int:
@@ -43,33 +50,39 @@ def run(options: argparse.Namespace) -> int:
             raise UsageError(f"{existing} exists, and init overwrites nothing; --print shows what it would write")
         _write_workflow(folder, has_commands=False)
         return 0
-    proposals = _proposals(folder, options)
+    settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
+    with settings.memo.in_use():
+        _propose(folder, options, settings)
+    return 0
+
+
+def _propose(folder: Path, options: argparse.Namespace, settings: Settings) -> None:
+    proposals = _proposals(folder, options.environment, settings)
     if options.print:
         print(check_file_text(proposals, {}), end="")
-        return 0
+        return
     is_terminal = sys.stdin is not None and sys.stdin.isatty() and sys.stdout.isatty()
     proposals = _with_answers(proposals) if is_terminal else proposals
     if not _has_sources(proposals[0]):
         draft = f"`{_command('init', folder)} --print` shows a draft to finish and save as {OWN_FILES[0]}"
         charts = _charts_without_values(proposals[0])
-        why = f" (the default values of {charts} give no valid objects)" if charts else ""
+        why = f" (the values of {charts} give no valid objects)" if charts else ""
         raise UsageError(f"found no source that can be drilled as it is{why}, so nothing was written; {draft}")
     scope = _asked_scope() if is_terminal else {}
     has_workflow = os.path.lexists(_root(folder) / WORKFLOW)
     wants_workflow = options.workflow or (is_terminal and not has_workflow and _is_yes("Add a workflow for GitHub?"))
     _create(folder / OWN_FILES[0], check_file_text(proposals, scope))
-    print(*map(printable, _summary(folder, proposals)), sep="\n")
+    with closing(ProgressLine()) as progress, progress.stages():
+        lines = [*_summary(folder, proposals, settings)]
+    print(*map(printable, lines), sep="\n")
     if wants_workflow:
         _write_workflow(folder, has_commands=_has_commands(proposals[0]))
     elif not (has_workflow or is_terminal):
         print(f"To drill each pull request on GitHub: {_command('init', folder)} --workflow")
-    return 0
 
 
-def _proposals(folder: Path, options: argparse.Namespace) -> list[Proposal]:
+def _proposals(folder: Path, wanted: str, settings: Settings) -> list[Proposal]:
     """The proposal for the default environment, and for the next few."""
-    wanted = options.environment
-    settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
     with closing(ProgressLine()) as progress, progress.stages():
         first = proposal_for(folder, evolve(settings, environment=wanted))
         if wanted and not named(wanted, [*first.environments]):
@@ -125,28 +138,62 @@ def _answer(question: str) -> str:
         return ""
 
 
-def _summary(folder: Path, proposals: Sequence[Proposal]) -> Iterator[str]:
+def _summary(folder: Path, proposals: Sequence[Proposal], settings: Settings) -> Iterator[str]:
+    """What the written file deploys in its default environment, and what its comments would add."""
     first = proposals[0]
     active = [each for each in first.entries if not each.doubt]
     names = [each.environment or "default" for each in proposals]
     others = f" (other guessed environments: {', '.join(names[1:])})" if names[1:] else ""
     where = f" for {names[0]}{others}" if first.environment else ""
-    commented = len(first.entries) - len(active)
-    more = f", and {commented} commented out" if commented else ""
-    yield f"Wrote {folder / OWN_FILES[0]} with {counted(len(active), 'source')}{where}{more}."
-    for each in sorted(active, key=lambda each: not each.to_do)[:MAX_LINES]:
-        yield f"  {next(iter(each.fields))}: {each.name}" + f"  TODO: {each.to_do}" * bool(each.to_do)
-    yield from [f"  and {len(active) - MAX_LINES} more"] * (len(active) > MAX_LINES)
-    if unsure := [each.name for each in first.entries if each.doubt and each.is_question]:
-        yield f"Commented out, but maybe deployed: {listed(unsure, MAX_LINES)}."
-    if charts := _charts_without_values(first):
-        yield f"Commented out, because the default values give no valid objects: {charts}."
-    drill = _command("drill -f" if folder.parts else "drill", folder) + " --run-commands" * _has_commands(first)
-    yield f"This is a guess. Correct the file, then run: {drill}"
+    yield f"Wrote {folder / OWN_FILES[0]} with {counted(len(active), 'source')}{where}:"
+    yield from _read_back(folder / OWN_FILES[0], active, settings)
+    if commented := [each for each in first.entries if each.doubt]:
+        yield "Commented out (the file says why):"
+        for each in commented[:MAX_COMMENTED]:
+            yield f"  {each.source.kind}: {each.name}  {_if_switched_on(each, folder, settings)}"
+        if rest := commented[MAX_COMMENTED:]:
+            yield f"  and {len(rest)} more"
+    consent = " --run-commands" if _has_commands(first) else ""
+    check, drill = (_command(f"{name} -f" if folder.parts else name, folder) + consent for name in ("check", "drill"))
+    yield "This is a guess. Correct the file, then run:"
+    yield f"  {check}  # does every workload recover from every event?"
+    yield f"  {drill}  # what goes down meanwhile, and for how long?"
+
+
+def _read_back(file: Path, entries: Sequence[Entry], settings: Settings) -> Iterator[str]:
+    """The workloads of each source, read from the file as every other command will."""
+    request = read_check_file(file)
+    assert request is not None
+    (declaration,) = request.declarations
+    units = grouped((each.listed_as, each) for each in read_declared(declaration, settings).units)
+    to_do = {each.source.text: each.to_do for each in entries}
+    for source in declaration.sources:
+        yield f"  {source.kind}: {source.text}  {_workloads_text(units.get(source, ()))}"
+        if to_do[source.text]:
+            yield f"    TODO: {to_do[source.text]}"
+
+
+def _if_switched_on(entry: Entry, folder: Path, settings: Settings) -> str:
+    if entry.needs_values:
+        return "its values give no valid objects"
+    try:
+        return _workloads_text(read_entries([entry], (), folder, settings).units)
+    except ManifestError:
+        return "cannot be read as it is"
+
+
+def _workloads_text(units: Sequence[Rendered]) -> str:
+    names = [each.name for unit in units for each in workloads_in(unit)]
+    parts = [f"{counted(len(names), 'workload')}: {listed(names, MAX_NAMES)}"] if names else []
+    if omitted := [each for unit in units for each in unit.omitted]:
+        parts.append(f"not read: {summary(omitted)}")
+    if errors := sum(len(unit.errors) for unit in units):
+        parts.append(f"{counted(errors, 'file')} with errors")
+    return "; ".join(parts) or "no workloads of its own"
 
 
 def _charts_without_values(proposal: Proposal) -> str:
-    return listed([each.name for each in proposal.entries if each.needs_values], MAX_LINES)
+    return listed([each.name for each in proposal.entries if each.needs_values], MAX_NAMES)
 
 
 def _has_commands(proposal: Proposal) -> bool:

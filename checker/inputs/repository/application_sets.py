@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from fnmatch import fnmatchcase
 from functools import partial
 from itertools import islice
 from pathlib import Path, PurePosixPath
@@ -18,6 +17,7 @@ from attrs import evolve
 
 from clusterproof.checker.inputs.repository.argo import Argo
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
+from clusterproof.checker.inputs.repository.globs import alternatives, matches_as_text
 from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.checker.inputs.repository.workspace import Workspace
@@ -111,13 +111,16 @@ def _from_git(argo: Argo, git: Resource) -> Iterator[Parameters]:
     workspace, prefix = argo.kustomizations.workspace, git.text("pathParamPrefix")
     for key, wanted in (("directories", Path.is_dir), ("files", Path.is_file)):
         excluded = [each.text("path") for each in git.items(key) if each.value("exclude") is True]
-        for pattern in (each.text("path").strip("/") for each in git.items(key) if each.value("exclude") is not True):
+        included = [each.text("path") for each in git.items(key) if each.value("exclude") is not True]
+        if key == "files":  # folders are matched with Go's path.Match, which has no braces
+            included = [one for each in included for one in sorted(alternatives(each))]
+        for pattern in (each.strip("/") for each in included):
             root = argo.root(git, re.split(r"[^/]*[*?\[]", pattern)[0] or ".")
             if ".." in pattern.split("/") or not pattern.strip("."):
                 raise NotRenderedError(Reason.GENERATOR, f"the path {pattern}")
             for path in filter(wanted, sorted(root.glob(re.sub(r"\*\*(?=[^/])", "**/*", pattern)))):
                 name = PurePosixPath(path.relative_to(root))
-                if any(fnmatchcase(str(name), each) for each in excluded) or str(name).startswith("."):
+                if any(matches_as_text(str(name), each) for each in excluded) or str(name).startswith("."):
                     continue
                 workspace.inside(path)
                 if key == "directories":

@@ -8,14 +8,13 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator
-from fnmatch import fnmatchcase
 from pathlib import Path
 
 from attrs import evolve
 
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.git_sources import checkout, folder_in
-from clusterproof.checker.inputs.repository.globs import files_matching, is_pattern
+from clusterproof.checker.inputs.repository.globs import files_matching, is_pattern, matches_as_text
 from clusterproof.checker.inputs.repository.helm import Release, render_release, values_in
 from clusterproof.checker.inputs.repository.hooks import as_argo_syncs, is_synced_by_argo
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations, kustomization_in
@@ -130,9 +129,10 @@ class Argo:
     def _files(self, folder: Path, settings: Resource) -> list[str]:
         """The manifests of a plain folder. If it has only other files, Argo CD may find a plugin by their names."""
         workspace, found, others = self.kustomizations.workspace, list[str](), list[str]()
+        included, excluded = settings.text("include") or "*", settings.text("exclude")
         for file in sorted(folder.rglob("*") if settings.value("recurse") is True else folder.iterdir()):
             name = file.relative_to(folder).as_posix()
-            if _matches(name, settings.text("include") or "*") and not _matches(name, settings.text("exclude")):
+            if matches_as_text(name, included) and not matches_as_text(name, excluded):
                 if file.suffix == ".jsonnet":
                     raise NotRenderedError(Reason.PLUGIN, "Jsonnet")
                 if file.suffix not in (*SUFFIXES, "", ".md") and file.is_file():
@@ -288,11 +288,6 @@ def _overridden(source: Resource, overrides: Resource) -> Resource:
     node = Resource.of_value(merged(source.value(), patch, keys={}), source.source).node
     places = {path: Source(overrides.file, line) for path, _, line in leaves(overrides.node)}
     return Resource(with_lines_of(node, source.node, source.node.line), source.file, {**source.setters, **places})
-
-
-def _matches(name: str, pattern: str) -> bool:
-    """Whether a path matches `*.yaml`, or one of `{a.yaml,b/*}`."""
-    return any(fnmatchcase(name, each.strip()) for each in pattern.strip("{}").split(",") if each)
 
 
 def _escaped(value: str) -> str:

@@ -146,6 +146,7 @@ class _Reader:
                 found += self._files(loose, source)
         for each in found:
             each.resources = [in_default_namespace(one, source.namespace) for one in each.resources]
+            each.listed_as = source
             yield each
 
     def unlisted(self) -> Iterator[Rendered]:
@@ -154,7 +155,9 @@ class _Reader:
         for folder, source in self._passed.items():
             if not any(each.is_relative_to(folder) for each in reached):
                 unit = Unit(_kind_of(folder), self.workspace.shown(folder), folder)
-                yield Rendered(unit, omitted=[NotRenderedError(Reason.UNLISTED, "").omission(unit, source.place)])
+                yield Rendered(
+                    unit, omitted=[NotRenderedError(Reason.UNLISTED, "").omission(unit, source.place)], listed_as=source
+                )
 
     def _folder(self, folder: Path, source: DeclaredSource) -> list[Rendered]:
         kind = _kind_of(folder) if source.kind == "path" else source.kind

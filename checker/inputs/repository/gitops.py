@@ -69,6 +69,9 @@ def rendered(unit: Unit, source: Source | None, render: Callable[[Rendered], Non
         return Rendered(
             unit, omitted=[failure.omission(unit, source)], folders=charts, files=found.files, releases=found.releases
         )
+    has_definitions = any(each.traits.definitions for each in found.releases)  # helm does not print its crds/
+    if source is not None and not (found.resources or found.omitted or found.errors or has_definitions):
+        found.warnings.append(f"{source}: {unit.kind} {unit.name} renders to nothing.")
     return found
 
 
@@ -130,7 +133,7 @@ class UnitTree:
             workspace.settings.progress(f"{unit.kind} {unit.name}")
             workspace.opened.clear()
             new = rendered(unit, deployer.source, partial(self._render, deployer))
-            new.declared_by = deployer
+            new.declared_by, new.listed_as = deployer, parent.listed_as
             new.files |= workspace.opened
             tops = [each for each, above in self.parents.items() if above is None]
             for replaced in (each for each in tops if new.resources and is_read_with(each.unit, new.folders)):

@@ -28,13 +28,22 @@ def files_matching(workspace: Workspace, pattern: Path) -> list[Path]:
     """
     pattern = Path(os.path.normpath(pattern))
     start = next(each for each in pattern.parents if each.is_dir())
-    top, wanted = workspace.inside(start), _alternatives(pattern.relative_to(start).as_posix())
+    top, wanted = workspace.inside(start), alternatives(pattern.relative_to(start).as_posix())
     found: list[Path] = []
     for folder, folders, names in os.walk(top):
         folders[:] = sorted(each for each in folders if each != GIT)
         paths = (Path(folder, name) for name in sorted(names))
         found += (each for each in paths if any(_matches(each.relative_to(top).parts, one) for one in wanted))
     return found
+
+
+def matches_as_text(path: str, pattern: str) -> bool:
+    """Whether a path matches a pattern in which `*` also stands for slashes, as in Argo CD's `include`.
+
+    >>> matches_as_text("eu/blue.out.yaml", "*{common,blue}.out.yaml")
+    True
+    """
+    return any(fnmatchcase(path, each) for each in alternatives(pattern))
 
 
 def is_ignored(path: PurePath, rules: Sequence[str], *, is_folder: bool) -> bool:
@@ -48,7 +57,7 @@ def is_ignored(path: PurePath, rules: Sequence[str], *, is_folder: bool) -> bool
     return False
 
 
-def _alternatives(pattern: str) -> list[str]:
+def alternatives(pattern: str) -> list[str]:
     """The patterns that `{a,b}` stands for."""
     done, pending = list[str](), [pattern]
     while pending:

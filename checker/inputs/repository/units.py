@@ -9,6 +9,7 @@ from typing import Literal
 
 from attrs import Factory
 
+from clusterproof.checker.inputs.repository.sources import DeclaredSource
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
@@ -134,6 +135,8 @@ class Rendered:
     releases: list[HelmCall] = Factory(list)
     declared_by: Resource | None = None
     """The object of Flux or Argo CD that it was rendered for."""
+    listed_as: DeclaredSource | None = None
+    """The source of a check file that leads to it, perhaps through Flux or Argo CD."""
     bypassed: list[Omission] = Factory(list)
     """The errors that its real tool would have, although its objects could be rendered here."""
     has_default_values: bool = False

@@ -67,7 +67,11 @@ def headline(deployed: Iterable[Deployed]) -> str:
 
 def unit_rows(deployed: Deployed) -> list[dict[str, str]]:
     """The kind, name and status of each unit in a folder, and why it counts as deployed."""
+    from clusterproof.checker.inputs.repository.units import FILES
+
     rows = [(each.unit, _status(each), each.deployer.value) for each in deployed.units]
+    empty = (each for each in deployed.empty if each.unit.kind != FILES)
+    rows += ((each.unit, "read, but it gives no objects", each.deployer.value) for each in empty)
     rows += ((unit, f"not read: {why.value}", "") for unit, why in deployed.skipped.items())
     return [{"kind": unit.kind, "name": unit.name, "status": status, "deployed_by": by} for unit, status, by in rows]
 

@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
-from unit.repository.repositories import ARGO, chart, custom, needs_helm, needs_kustomize, workload, write
+from unit.repository.repositories import ARGO, argo, chart, custom, needs_helm, needs_kustomize, workload, write
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.repository import declared
@@ -260,3 +260,16 @@ def test_the_diff_of_a_chart_points_to_where_its_values_take_effect(drill, keys,
     write({"clusterproof.yaml": f"sources: [{{chart: shop, {keys}}}]"})
 
     assert f"--> {place} (Helm values)" in drill("--twice=all", event="container-crash")[1]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("pattern", "is_empty"), [("{common,blue}.out.yaml", False), ("{common,red}.out.yaml", True)])
+def test_an_application_that_renders_to_nothing_is_named(drill, pattern, is_empty):
+    """Braces may stand anywhere in its pattern."""
+    write({"all.yaml": workload("web") + argo("books", "apps/books", directory={"include": pattern})})
+    write({"clusterproof.yaml": "sources: all.yaml", "apps/books/blue.out.yaml": workload("blue")})
+
+    text = drill()[1]
+
+    assert ("Read 1 workload" in text) == ("Application books renders to nothing" in text) == is_empty
+    assert ("books read, but it gives no objects" in drill("--list-units")[1]) == is_empty

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from unit.repository.repositories import ARGO, chart, custom, needs_helm, workload, write
+from unit.repository.repositories import ARGO, argo, chart, custom, needs_helm, workload, write
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.repository.guessing.search import read_folder
@@ -25,6 +25,7 @@ def written(files, *words):
     assert main(["init", *words]) == 0
     found = yaml.safe_load(OWN.read_text())
     assert found.pop("drill") == {"fail_on": "breakage"}
+    assert found.pop("events") == "all"
     return found
 
 
@@ -92,7 +93,9 @@ def test_a_script_names_the_folder_beside_it():
     """Its `./base` does not deploy the other folders of that name."""
     files = {f"{name}/base/app.yaml": workload(name) for name in ("web", "db")}
 
-    assert written({**files, "web/deploy.sh": "kubectl apply -f ./base"})["sources"] == [{"path": "web/base/"}]
+    write({**files, "web/deploy.sh": "kubectl apply -f ./base"})
+
+    assert [each.unit.name for each in read_folder(Path(), Settings()).units if each.script] == ["web/base"]
 
 
 def test_templates_that_are_valid_yaml():
@@ -115,7 +118,7 @@ def test_a_chart_with_invalid_defaults_is_commented_out(drill, capsys, name, rea
 
     assert [each["chart"] for each in found["sources"]] == ["shop"]
     assert f"# Left out: with its default values, {reason}" in OWN.read_text()
-    assert "give no valid objects: proxy." in capsys.readouterr().out
+    assert "chart: proxy  its values give no valid objects" in capsys.readouterr().out
     assert drill()[0] == 0
 
 
@@ -178,7 +181,7 @@ APPLICATION = custom(ARGO, "Application", "web", source={"repoURL": "", "path": 
 
 
 @pytest.mark.parametrize(
-    ("files", "deployers", "is_left_out"),
+    ("files", "deployers", "is_unreached"),
     [
         (APPS | {"deploy.sh": "kubectl apply -f k8s/web"}, {"script", "guess"}, True),
         (APPS | {"deploy.sh": "kubectl apply -R -f k8s"}, {"script"}, False),
@@ -190,15 +193,15 @@ APPLICATION = custom(ARGO, "Application", "web", source={"repoURL": "", "path": 
         ),
     ],
 )
-def test_a_source_that_nothing_reaches_is_a_comment(files, deployers, is_left_out):
-    """That holds only beside sources that a script, Flux or Argo CD deploys."""
+def test_a_source_that_nothing_reaches_is_a_comment(files, deployers, is_unreached):
+    """That holds only beside Flux or Argo CD. A script's silence marks a guess, and switches nothing off."""
     write(files)
     units = read_folder(Path(), Settings()).units
     written({})
 
     assert {each.deployer.value for each in units} == deployers
-    assert [each.unit.name for each in units if each.is_unreached] == (["k8s/demo-shop"] if is_left_out else [])
-    assert ("# - path: k8s/demo-shop" in OWN.read_text()) == is_left_out
+    assert [each.unit.name for each in units if each.is_unreached] == (["k8s/demo-shop"] if is_unreached else [])
+    assert ("# - path: k8s/demo-shop" in OWN.read_text()) == ("argocd" in deployers)
 
 
 def test_no_file_is_written_without_a_source(capsys):
@@ -243,3 +246,38 @@ def test_a_script_for_a_local_cluster_leaves_production_in():
     found = written(files | {"laptop/a.yaml": workload("a"), "kind.sh": "kubectl apply -f laptop"})
 
     assert found["environments"]["prod"]["sources"] == [{"path": "envs/prod/"}]
+
+
+def test_the_workloads_of_each_source_are_printed(capsys):
+    """Also those that Argo CD deploys from it, and those in comments."""
+    written({"root/a.yaml": APPLICATION, "apps/web/a.yaml": workload("web"), "tests/a.yaml": workload("probe")})
+
+    assert capsys.readouterr().out.splitlines()[1:4] == [
+        "  path: root/  1 workload: web",
+        "Commented out (the file says why):",
+        "  path: tests/a.yaml  1 workload: probe",
+    ]
+
+
+def test_what_the_sources_deploy_is_not_called_left_out(capsys):
+    """The guess skips an Application that repeats a name, and the written file reads it."""
+    applications = argo("web", "apps/web") + argo("web", "apps/copy").replace('"apps"', '"other"')
+    written({"root/a.yaml": applications, "apps/web/a.yaml": workload("web"), "apps/copy/a.yaml": workload("web", 2)})
+
+    assert "root/  2 workloads" in capsys.readouterr().out
+    assert "Left out" not in OWN.read_text()
+
+
+@needs_helm
+@pytest.mark.slow
+@pytest.mark.parametrize("others", [[], ["prod.yaml"]])
+def test_values_that_do_not_render_are_dropped(drill, capsys, others):
+    """The other values stay, and the user is told."""
+    script = " -f ".join(["helm upgrade a ./shop", "jinja.yaml", *others])
+    files = {"deploy.sh": script, "jinja.yaml": "{% if a %}\nweb: {{ b }}\n{% endif %}", "prod.yaml": "a: 1"}
+
+    (source,) = written(chart("shop") | files)["sources"]
+
+    assert source.get("values", []) == others
+    assert "TODO: write your values; with jinja.yaml, it does not render" in capsys.readouterr().out
+    assert drill()[0] == 0

@@ -13,16 +13,16 @@ from typing import Any
 
 from attrs import Factory, evolve
 
-from clusterproof.checker.inputs.repository.declared import refusal_of
+from clusterproof.checker.inputs.repository.declared import read_declared, refusal_of
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.gitops import rendered
 from clusterproof.checker.inputs.repository.guessing.chart_values import Supplier
 from clusterproof.checker.inputs.repository.guessing.other_tools import TEMPLATE_ENGINE, Tool
-from clusterproof.checker.inputs.repository.guessing.reach import may_run_pods
+from clusterproof.checker.inputs.repository.guessing.reach import has_gitops, may_run_pods
 from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
 from clusterproof.checker.inputs.repository.guessing.search import Search
 from clusterproof.checker.inputs.repository.plain_files import TEMPLATE
-from clusterproof.checker.inputs.repository.sources import UNKNOWN_VALUES, DeclaredSource
+from clusterproof.checker.inputs.repository.sources import UNKNOWN_VALUES, Declaration, DeclaredSource
 from clusterproof.checker.inputs.repository.standalone_charts import release_name, render_chart
 from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
@@ -50,12 +50,24 @@ class Entry:
     is_question: bool = False
     """Whether only the user can tell that it is deployed."""
     needs_values: bool = False
-    """Whether it is commented out because a chart's defaults give no valid objects."""
+    """Whether it is commented out because a chart's values give no valid objects."""
 
     @property
     def name(self) -> str:
         """Its path or command."""
         return str(next(iter(self.fields.values())))
+
+    @property
+    def source(self) -> DeclaredSource:
+        """The source that a check file with this entry declares."""
+        return DeclaredSource(
+            kind=next(iter(self.fields)),
+            text=self.name.strip(),
+            namespace=self.fields.get("namespace", ""),
+            values=self.fields.get("values", ()),
+            assignments=self.fields.get("set", ()),
+            place=Source(self.name, 1),
+        )
 
 
 @frozen(kw_only=True)
@@ -77,6 +89,7 @@ def proposal_for(folder: Path, settings: Settings) -> Proposal:
         try:
             deployed = search.guess()
             entries = [_checked(each, workspace) for each in _Proposer(search, deployed).entries()]
+            entries = _without_false_doubts(entries, _excluded(deployed), workspace)
         except ManifestError as error:  # the user can still write a command
             deployed, entries = Deployed(units=()), [Entry(fields={"path": "."}, doubt=f"it {error.message}")]
         commands = [each for each in search.values.recipes if each.is_command]
@@ -89,24 +102,52 @@ def proposal_for(folder: Path, settings: Settings) -> Proposal:
         )
 
 
+def read_entries(entries: Sequence[Entry], excluded: Sequence[str], folder: Path, settings: Settings) -> Deployed:
+    """What a check file with only these entries would deploy. Raises ManifestError."""
+    sources, patterns = [each.source for each in entries], dict.fromkeys(excluded, 1)
+    return read_declared(Declaration(file=folder / "proposal", sources=sources, excluded=patterns), settings)
+
+
+def _without_false_doubts(entries: Sequence[Entry], excluded: Sequence[str], workspace: Workspace) -> list[Entry]:
+    """Drop the entries that would be called left out, although the other sources deploy them."""
+    active = [each for each in entries if not each.doubt]
+    if len(active) == len(entries):
+        return active
+    units = [
+        each
+        for each in read_entries(active, excluded, workspace.given_path, workspace.settings).units
+        if each.resources
+    ]
+    files = {Path(each.file).resolve() for unit in units for each in unit.resources}
+    folders = {each for unit in units for each in unit.folders}
+
+    def is_read(entry: Entry) -> bool:
+        path = workspace.folder / entry.name
+        if "path" not in entry.fields:
+            return path in folders
+        named = {*path.parent.glob(path.name)} if path.stem == "*" else {path}
+        return named <= files
+
+    return [each for each in entries if not (each.doubt and is_read(each))]
+
+
 def _checked(entry: Entry, workspace: Workspace) -> Entry:
     """Switch an entry off if a drill would refuse the check file for it."""
     if entry.doubt and not entry.is_question:
         return entry
-    kind = next(iter(entry.fields))
-    source = DeclaredSource(
-        kind=kind,
-        text=entry.name.strip(),
-        namespace=entry.fields.get("namespace", ""),
-        values=entry.fields.get("values", ()),
-        assignments=entry.fields.get("set", ()),
-        place=Source(entry.name, 1),
-    )
+    source = entry.source
     if why := refusal_of(source, workspace):
         return evolve(entry, doubt=why, is_question=False)
-    if kind == "chart" and not source.values and (why := _failure_of(source, workspace)):
-        return evolve(entry, doubt=f"with its default values, {why}", is_question=False, needs_values=True)
-    return entry
+    if source.kind != CHART or not (why := _failure_of(source, workspace)):
+        return entry
+    fewer = [tuple(each for each in source.values if each != dropped) for dropped in reversed(source.values)]
+    for kept in dict.fromkeys((*fewer, ())) if source.values else ():
+        if not _failure_of(evolve(source, values=kept), workspace):
+            fields = {key: each for key, each in {**entry.fields, "values": [*kept]}.items() if each}
+            names = ", ".join(each for each in source.values if each not in kept)
+            return evolve(entry, fields=fields, to_do=f"write your values; with {names}, {why}")
+    which = "these" if source.values else "its default"
+    return evolve(entry, doubt=f"with {which} values, {why}", is_question=False, needs_values=True)
 
 
 def _failure_of(chart: DeclaredSource, workspace: Workspace) -> str:
@@ -117,7 +158,7 @@ def _failure_of(chart: DeclaredSource, workspace: Workspace) -> str:
     contents = Deployed(units=[found], secrets=workspace.secrets).contents
     for each in load_objects([chart.text], folders={chart.text: contents}, keep_going=True).omitted:
         detail = workspace.secrets.masked(each.detail).removeprefix(f"{chart.place}: ")
-        if each.reason is Reason.REFUSED:
+        if each.reason is Reason.REFUSED and not chart.values:  # with the user's values, that is a finding
             return f"Kubernetes would refuse its {each.kind}: {detail}"
         if each.reason in (Reason.FAILED, Reason.VARIABLE) and not found.resources:
             return f"it does not render: {detail}"
@@ -181,8 +222,8 @@ class _Proposer:
         """Why a unit that was read may not be deployed: nothing reaches it, or it lies apart from a main unit."""
         if root.script or not may_run_pods(root):  # without its budgets or classes, others would get wrong answers
             return ""
-        if root.is_unreached:
-            return "a guess; Flux, Argo CD or a script deploys other sources, and nothing that was read deploys this"
+        if root.is_unreached and has_gitops(self.search.tree):  # a script is often for one part only
+            return "a guess; Flux or Argo CD deploys other sources, and nothing that was read deploys this"
         main = next((each for each in self._weights if self._weights[each] > self._weights.total() / 2), None)
         if main is None or root not in self.deployed.doubtful or main.unit.path is None or root.unit.path is None:
             return ""

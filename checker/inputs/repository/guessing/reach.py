@@ -4,12 +4,13 @@ import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from clusterproof.checker.inputs.repository.gitops import UnitTree
+from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer
 from clusterproof.checker.inputs.repository.guessing.candidates import Candidate
 from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
 from clusterproof.checker.inputs.repository.units import FILES, Deployer, Rendered
 from clusterproof.checker.inputs.repository.variants import WORKLOADS
 from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.models.kubernetes.manifests.resources import Resource
 
 _RECURSIVE = re.compile(r" (-R|--recursive)")
 
@@ -32,6 +33,11 @@ def mark_deployers(tree: UnitTree, read: Mapping[Rendered, Candidate], recipes: 
             unit.is_unreached = covers_environment or not _has_environment(unit, tree)
 
 
+def has_gitops(tree: UnitTree) -> bool:
+    """Whether Flux or Argo CD deploy pods from the repository's files."""
+    return any(each.deployer is not Deployer.SCRIPT and _shows_what_is_deployed(each) for each in tree.parents)
+
+
 def _has_environment(unit: Rendered, tree: UnitTree) -> bool:
     path = unit.unit.path
     return path is not None and bool(tree.environments.name_of(path) or tree.environments.chosen_in(path))
@@ -46,9 +52,16 @@ def _shows_what_is_deployed(unit: Rendered) -> bool:
 
 def may_run_pods(unit: Rendered) -> bool:
     """Whether a unit has a workload, an object that makes some, or a part that could not be read."""
-    kinds = {(each.group, each.kind) for each in unit.resources}
-    has_pods = (kind in (*WORKLOADS, "Pod", "Job") or makes_pods(group, kind, is_stored=False) for group, kind in kinds)
-    return bool(unit.omitted or unit.errors) or any(has_pods)
+    return bool(unit.omitted or unit.errors) or any(map(_runs_pods, unit.resources))
+
+
+def workloads_in(unit: Rendered) -> list[Resource]:
+    """The objects of a unit that run pods, now or on a schedule, without those that only deploy other units."""
+    return [each for each in unit.resources if (_runs_pods(each) or each.kind == "CronJob") and not is_deployer(each)]
+
+
+def _runs_pods(resource: Resource) -> bool:
+    return resource.kind in (*WORKLOADS, "Pod", "Job") or makes_pods(resource.group, resource.kind, is_stored=False)
 
 
 def _script_of(candidate: Candidate, scripts: Sequence[Recipe], top: Path) -> Recipe | None:
