@@ -31,13 +31,13 @@ def since_baseline(result: DrillResult, baseline: Baseline) -> DrillResult:
 
 
 def new_notes(notes: Iterable[Note], earlier: Iterable[tuple[str, Sequence[str]]]) -> list[Note]:
-    """The notes about objects that an earlier run did not have. earlier: the rule and the objects of its notes."""
+    """The notes that an earlier run did not have. earlier: the rule and the objects of its notes."""
 
     def identity(rule: str, objects: Iterable[object]) -> str:
         return re.sub(r"\[\d+]", "[]", f"{rule} {[*map(str, objects)]}")  # an item may move in its list
 
     known = {identity(*each) for each in earlier}
-    return [each for each in notes if each.objects and identity(each.rule, each.objects) not in known]
+    return [each for each in notes if identity(each.rule, each.objects) not in known]
 
 
 def with_news(result: DrillResult, notes: Iterable[Note], refused: Iterable[tuple[str, str]]) -> DrillResult:

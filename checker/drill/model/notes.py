@@ -10,6 +10,9 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref
 
+WHOLE_CLUSTER: tuple[Ref, ...] = ()
+"""The objects of a note on the cluster as a whole, which its rule alone identifies."""
+
 
 class Severity(Enum):
     """How much a note matters, the most first."""
@@ -43,7 +46,7 @@ class Basis(Enum):
 class Note:
     """One finding of one rule, about one subject. The report joins notes that differ only in their subject."""
 
-    objects: tuple[Ref, ...] = ()
+    objects: tuple[Ref, ...]
     """Its subject, and then the other objects. Together with the rule, they identify the note in a later run."""
     source: Source | None = None
     """The place to look at."""

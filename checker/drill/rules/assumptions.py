@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.model.story import Premise
@@ -47,7 +47,7 @@ def defaults(facts: Facts) -> Iterator[Note]:
     times = {"startup": facts.cluster.startup_seconds, "reboot": REBOOT_SECONDS}
     is_seen = facts.present.is_exact and any(each.startup_seconds for each in facts.present.workloads.values())
     case = "seen" if is_seen else "nodes" if facts.cluster.labels_known else ""
-    yield Note(data=size | times, case=case, origin=Basis.ASSUMED)
+    yield Note(objects=WHOLE_CLUSTER, data=size | times, case=case, origin=Basis.ASSUMED)
 
 
 @assumption("Invented labels of nodes", "Nodes have the labels that pods ask for (--nodes).")
@@ -57,7 +57,7 @@ def node_labels(facts: Facts) -> Iterator[Note]:
     if not facts.cluster.labels_known and (
         facts.cluster.unknown_labels or simulated != [n.labels for n in facts.nodes]
     ):
-        yield Note(origin=Basis.ASSUMED)
+        yield Note(objects=WHOLE_CLUSTER, origin=Basis.ASSUMED)
 
 
 @assumption(
@@ -191,7 +191,7 @@ def outside_service(facts: Facts) -> Iterator[Note]:
 def capacity(facts: Facts) -> Iterator[Note]:
     """Workers without a size have capacity for everything."""
     if not facts.sizes_known:
-        yield Note(origin=Basis.ASSUMED)
+        yield Note(objects=WHOLE_CLUSTER, origin=Basis.ASSUMED)
 
 
 @unchecked("releases of Argo Rollouts", "New releases of {0}, because Argo Rollouts is not simulated.")

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve
 
-from clusterproof.checker.drill.model.notes import Note, note_on
+from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Note, note_on
 from clusterproof.checker.drill.rules.rule import Facts, question, warning
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import dns_service
@@ -197,4 +197,4 @@ def tainted_nodes(facts: Facts) -> Iterator[Note]:
         for node in facts.nodes
     ]
     if taints and all(taints) and not dns_service(facts.manifests):
-        yield Note(data={"keys": tuple(each[0] for each in taints)})
+        yield Note(objects=WHOLE_CLUSTER, data={"keys": tuple(each[0] for each in taints)})

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.events import Kind
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
 from clusterproof.checker.inputs.clusters.facts.quorums import is_protected
@@ -94,7 +94,9 @@ def replacement(facts: Facts) -> Iterator[Note]:
             "at_a_time": how.nodes_at_a_time,
             "forced" if how.force_drain else "stopped": how.drain_limit,
         }
-        yield Note(case=how.new_nodes_first, data={**data, "any_time": how.by * (how.by == "Karpenter")})
+        yield Note(
+            objects=WHOLE_CLUSTER, case=how.new_nodes_first, data={**data, "any_time": how.by * (how.by == "Karpenter")}
+        )
 
 
 @assumption(
@@ -112,6 +114,6 @@ def node_repair(facts: Facts) -> Iterator[Note]:
     if any(each.is_repaired(facts.cluster.site) for each in losses):
         for by, seconds in dict.fromkeys((how.by, how.repair_seconds) for _, how in facts.cluster.pools.values()):
             if seconds is not None:
-                yield Note(data={"by": by, "seconds": seconds})
+                yield Note(objects=WHOLE_CLUSTER, data={"by": by, "seconds": seconds})
     elif any(each and each.kind is Why.DELETE_NODE for each in remedies):
-        yield Note(case="nobody", origin=Basis.ASSUMED)
+        yield Note(objects=WHOLE_CLUSTER, case="nobody", origin=Basis.ASSUMED)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from math import ceil
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.rules.pods_left import max_left
 from clusterproof.checker.drill.rules.rule import Facts, assumption, question, warning
 from clusterproof.checker.inputs.clusters.capacity import shortage
@@ -123,4 +123,4 @@ def fewer_workers(facts: Facts) -> Iterator[Note]:
     """For very large clusters."""
     there, used = len(workers_of(facts.nodes)), len(workers_of(facts.cluster.topology.nodes))
     if used < there:
-        yield Note(data={"used": used, "there": there})
+        yield Note(objects=WHOLE_CLUSTER, data={"used": used, "there": there})

@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import DAY, HOUR, WEEK, Grade, ServiceResult
 from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, why_unready
@@ -224,7 +224,9 @@ def damaged_status(facts: Facts) -> Iterator[Note]:
     """Only the first, because a damaged dump may have thousands."""
     damaged = facts.present.status.damaged
     for source, field, mistake in damaged[:1]:
-        yield Note(source=source, data={"field": field, "mistake": mistake, "more": len(damaged) - 1})
+        yield Note(
+            objects=WHOLE_CLUSTER, source=source, data={"field": field, "mistake": mistake, "more": len(damaged) - 1}
+        )
 
 
 @assumption(
@@ -236,7 +238,7 @@ def date(facts: Facts) -> Iterator[Note]:
     present, status = facts.present, facts.present.status
     taken = present.taken if present.is_exact and status.latest_time is not None else 0
     if taken or status.certificates:
-        yield Note(data={"taken": taken, "today": present.date if status.certificates else 0})
+        yield Note(objects=WHOLE_CLUSTER, data={"taken": taken, "today": present.date if status.certificates else 0})
 
 
 @assumption(
@@ -261,7 +263,7 @@ def present_state(facts: Facts) -> Iterator[Note]:
     """A workload of a real cluster is never taken to be healthy in silence."""
     present = facts.present
     if not present.is_exact:
-        yield from [Note(case="healthy", origin=Basis.DECLARED)] if facts.request.drill else ()
+        yield from [Note(objects=WHOLE_CLUSTER, case="healthy", origin=Basis.DECLARED)] if facts.request.drill else ()
         return
     stored = {each.source for each in facts.manifests.written if each.is_stored}
     for workload in facts.workloads:
@@ -281,9 +283,9 @@ def present_placement(facts: Facts) -> Iterator[Note]:
     """Failing pods count all the same."""
     known = {node.name for node in facts.nodes}
     if any(not known.issuperset(each.nodes) for each in facts.present.workloads.values()):
-        yield Note(origin=Basis.ASSUMED)
+        yield Note(objects=WHOLE_CLUSTER, origin=Basis.ASSUMED)
     elif facts.present.has_placement and not facts.cluster.labels_known:
-        yield Note(case="names", origin=Basis.ASSUMED)
+        yield Note(objects=WHOLE_CLUSTER, case="names", origin=Basis.ASSUMED)
 
 
 @unchecked(
@@ -295,7 +297,7 @@ def missing_budgets(facts: Facts) -> Iterator[Note]:
     is_known = facts.present.status.inventory.is_complete("PodDisruptionBudget", facts.request.namespace)
     is_known |= facts.present.status.inventory.is_recorded
     if facts.present.has_placement and not (is_known or facts.manifests.pod_disruption_budgets):
-        yield Note()
+        yield Note(objects=WHOLE_CLUSTER)
 
 
 @warning(
@@ -309,7 +311,7 @@ def other_version(facts: Facts) -> Iterator[Note]:
     found = (re.match(r"v?1\.(\d{1,3})\b", each.version) for each in facts.present.status.nodes.values())
     minor = max((int(each[1]) for each in found if each), default=OLDEST)
     if not OLDEST <= minor <= NEWEST and "kubernetes_version" not in facts.request.settings:
-        yield Note(data={"real": f"1.{minor}", "nearest": nearest})
+        yield Note(objects=WHOLE_CLUSTER, data={"real": f"1.{minor}", "nearest": nearest})
 
 
 @unchecked(
@@ -319,4 +321,4 @@ def other_version(facts: Facts) -> Iterator[Note]:
 def other_namespaces(facts: Facts) -> Iterator[Note]:
     """A drain evicts the pods of all namespaces."""
     if facts.present.only_nodes and facts.request.namespace:
-        yield Note(data={"namespace": facts.request.namespace})
+        yield Note(objects=WHOLE_CLUSTER, data={"namespace": facts.request.namespace})

@@ -1,5 +1,6 @@
 """Rules on the text of the input: what Kubernetes drops, and what was written for the drill but has no effect."""
 
+import re
 from collections.abc import Iterator
 from difflib import get_close_matches
 from typing import Any
@@ -17,6 +18,13 @@ from clusterproof.models.kubernetes.manifests.errors import one_line
 
 _QUOTED = "{text}"
 """The reader of manifests words its own warnings, because `check` prints them too."""
+_PLACES = re.compile(r"(?<!\S)(\S+:\d+: |(?![A-Z])\S*/)")
+"""The places in a warning, and the folders of its paths, which differ between versions. `Kind/name` is no path."""
+
+
+def _quoting(warning: str) -> Note:
+    """A note on a part of the input that is no object, which only the words of the warning identify."""
+    return Note(objects=(Ref(PART, _PLACES.sub("", warning)),), data={"text": warning})
 
 
 def _remarks(facts: Facts, flaw: Flaw, origin: Basis = Basis.READ) -> Iterator[Note]:
@@ -75,7 +83,9 @@ def doubtful_value(facts: Facts) -> Iterator[Note]:
 def input_(facts: Facts) -> Iterator[Note]:
     """The warnings of readers and renderers that are not about one field."""
     recorded = {one_line(str(each)) for each in facts.manifests.remarks}
-    return (Note(data={"text": text}) for text in facts.manifests.warnings if text not in recorded)
+    for note in _remarks(facts, Flaw.REPEATED_OBJECT):  # one line on the screen has to name both places
+        yield Note(objects=note.objects[:1], data={"text": f"{note.source}: {note.data['text']}"})
+    yield from (_quoting(text) for text in facts.manifests.warnings if text not in recorded)
 
 
 @mistake(
@@ -110,7 +120,7 @@ def idle_annotation(facts: Facts) -> Iterator[Note]:
 @warning("A declared dependency has no effect", _QUOTED)
 def idle_declaration(facts: Facts) -> Iterator[Note]:
     """It names a Service or a probe that does not exist."""
-    return (Note(data={"text": text}) for text in facts.dependencies.warnings)
+    return map(_quoting, facts.dependencies.warnings)
 
 
 @warning("An accepted finding names no object", "Accepted findings name {0}, and there is no such Service or workload.")

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from math import ceil
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
+from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.plan.present import memory_use_of
 from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, unchecked, warning
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
@@ -187,7 +187,7 @@ def memory_headroom(facts: Facts) -> Iterator[Note]:
     nodes = facts.nodes if facts.sizes_known else ()
     sizes = {node.name: size for node in nodes if (size := node.allocatable.get("memory"))}
     full, node = max(((ceil(100 * used[name] / size), name) for name, size in sizes.items()), default=(0, ""))
-    yield Note(data={"node": node, "full": full})
+    yield Note(objects=WHOLE_CLUSTER, data={"node": node, "full": full})
 
 
 @unchecked(
@@ -198,10 +198,12 @@ def memory_use(facts: Facts) -> Iterator[Note]:
     """The workloads are named only if the use of others is known."""
     workloads = facts.workloads
     unknown = [each for each in workloads if memory_use_of(facts.present, each) is None]
-    yield from [Note()] if len(unknown) == len(workloads) else (note_on(Ref.to(each)) for each in unknown)
+    yield from (
+        [Note(objects=WHOLE_CLUSTER)] if len(unknown) == len(workloads) else (note_on(Ref.to(each)) for each in unknown)
+    )
 
 
 @unchecked("disk use", "How full disks and volumes are, which no object of Kubernetes says.")
 def disk_use(_: Facts) -> Iterator[Note]:
     """A dump shows only the consequences: nodes under pressure, and evicted pods."""
-    yield Note()
+    yield Note(objects=WHOLE_CLUSTER)

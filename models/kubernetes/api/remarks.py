@@ -15,6 +15,7 @@ class Flaw(Enum):
     """Kubernetes drops the field, and the model would read it if it were spelt or indented correctly."""
     UNKNOWN_FIELD = auto()
     REPEATED_FIELD = auto()
+    REPEATED_OBJECT = auto()
     DOUBTFUL_VALUE = auto()
     MISSING_SERVICE = auto()
     MISSING_PORT = auto()

@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.api.manifests import ModelledObject, by_fiel
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.other import OtherObject, Secret
-from clusterproof.models.kubernetes.api.remarks import Remark
+from clusterproof.models.kubernetes.api.remarks import Flaw, Remark
 from clusterproof.models.kubernetes.api.setters import setter_of
 from clusterproof.models.kubernetes.api.starts import Stated
 from clusterproof.models.kubernetes.api.written import ObjectKey, WrittenObject, canonical, plain
@@ -300,7 +300,10 @@ class _Loader:
             unknown = OtherObject(kind=kind, api_version=version, metadata=read.metadata, source=read.source)
             self.read[written.key] = unknown, written
             return False
-        self.warnings.append(one_line(f"{read.source}: {twice}; only the later one is used."))
+        text = f"{twice}; only the later one is used."
+        remark = Remark(flaw=Flaw.REPEATED_OBJECT, part="", source=read.source, text=text, about=written.key[1:])
+        self.remarks.append(remark)
+        self.warnings.append(one_line(str(remark)))
         return True
 
     def _refuse_taken_node_port(self, top: Fields, service: Service) -> None:

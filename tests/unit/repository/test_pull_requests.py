@@ -240,3 +240,22 @@ def test_a_memory_limit_is_not_checked(change, before):
 
     assert code == 0
     assert "Not checked: Deployment/web: resources" in text
+
+
+@pytest.mark.parametrize(
+    ("flawed", "words"),
+    [
+        ({"k8s/web.yaml": f"{WEB}---\n{NEW_IMAGE}"}, "Deployment/web in namespace default is given twice"),
+        ({"extra/kustomization.yaml": "resources: []"}, "renders to nothing"),
+        ({"k8s/notes.yaml": "a: 1"}, "not a manifest"),
+    ],
+)
+def test_a_warning_about_the_input_is_shown_once(change, flawed, words):
+    """The change that brings it has the warning. A later one does not, even if it moves the lines."""
+    files = {"clusterproof.yaml": "sources: [k8s, extra]", "k8s/web.yaml": WEB, "extra/env.yaml": SETTINGS}
+    files["extra/kustomization.yaml"] = "resources: [env.yaml]"
+    assert words in change(files, flawed)[1]
+
+    files |= flawed
+    moved = {name: "\n" + files[name].replace("main:", "next:") for name in ("clusterproof.yaml", "k8s/web.yaml")}
+    assert words not in change(files, moved)[1]
