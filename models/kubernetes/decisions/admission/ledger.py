@@ -7,8 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from enum import Enum, auto
-from typing import Any, NamedTuple, TypeAlias
+from typing import TypeAlias
 
+from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.starts import Gate, Unjudged
 from clusterproof.models.kubernetes.api.written import at, items_of
@@ -23,11 +24,12 @@ class NoGate(Enum):
     """It stops no start, if images can be pulled and their programs work as they are configured."""
 
 
-class GateIf(NamedTuple):
+@frozen
+class GateIf:
     """A gate for some values of a field. The others are harmless."""
 
     gate: Gate
-    applies: Callable[[Any], bool]
+    applies: Callable[[object], bool]
 
 
 Entry: TypeAlias = "NoGate | Gate | GateIf | Mapping[str, Entry]"

@@ -45,7 +45,7 @@ class NewPod:
     """A pod as the API server would store it."""
 
     labels: Labels
-    """The hash of its revision is a placeholder."""
+    """The hash of its revision, and the name of a CronJob's Job, are placeholders."""
     spec: PodSpec
     claims: tuple[PersistentVolumeClaim, ...]
     """Those of its claims that are known."""
@@ -91,6 +91,8 @@ def _from_template(origin: PodOrigin) -> tuple[Labels, PodSpec]:
         revision = f"{owner.name}-{revision}"
         labels.update(identity_labels(owner.name, origin.ordinal))
         spec = evolve(spec, claims=tuple(dict.fromkeys((*spec.claims, *_own_claims(origin)))))
+    if owner.kind in ("Job", "CronJob"):
+        labels.update(dict.fromkeys(("job-name", "batch.kubernetes.io/job-name"), owner.name))
     if owner.kind in REVISION_LABELS:
         labels.setdefault(REVISION_LABELS[owner.kind], revision)
     return labels, spec
