@@ -38,8 +38,10 @@ Requested = Callable[[argparse.Namespace], Request]
 _ABOUT_ONE_ENVIRONMENT = ("environment", "nodes", "cluster", "values", "run_commands")
 
 
-def planned_comparison(options: argparse.Namespace, requested: Requested) -> tuple[Request, ReviewPlan | None]:
-    """The request for the new version, and the plans, unless units are only listed. Raises UsageError."""
+def planned_comparison(
+    options: argparse.Namespace, requested: Requested, needs_plan: Callable[[Request], bool]
+) -> tuple[Request, ReviewPlan | None]:
+    """The request for the new version, and the plans if they are needed. Raises UsageError."""
     memo = Memo()
 
     def sharing(own: argparse.Namespace) -> Request:
@@ -49,7 +51,7 @@ def planned_comparison(options: argparse.Namespace, requested: Requested) -> tup
         new = sharing(_for_new_version(options))
         request = expanded(new)
         check_destinations(options, request)
-        if options.list_units:
+        if not needs_plan(request):
             return request, None
         base = Versions(name=options.earlier, new=new, old=None, directory=Path.cwd())
         with _versions(base, options, request, sharing) as versions:

@@ -79,6 +79,12 @@ def planned_drain(request: Request) -> DrillPlan:
     return plan
 
 
+def drilled_names(request: Request) -> set[str]:
+    """The bare names of the Services and workloads, without the work of a plan. Raises like `planned_drill`."""
+    manifests = with_stand_ins(drilled_inputs(request, may_be_empty=True).applied[0], request.namespace)
+    return {each.metadata.name for each in (*manifests.services, *workloads_of(manifests))}
+
+
 def _plan_with_real_pods(request: Request, inputs: Inputs) -> DrillPlan:
     request = attrs.evolve(request, namespace=request.namespace or inputs.applied[0].status.inventory.namespace)
     running = with_injections(with_stand_ins(inputs.applied[0], request.namespace))

@@ -78,13 +78,7 @@ def explore_scopes(
     """
     name, chosen = (profile, profile_named(profile)) if isinstance(profile, str) else ("its own", profile)
     given_bounds = bounds or Bounds()
-    chosen = attrs.evolve(
-        chosen,
-        seconds=chosen.seconds if given_bounds.seconds is None else given_bounds.seconds,
-        examples=chosen.examples if examples is None else examples,
-        steps=steps or given_bounds.depth or chosen.steps,
-        seed=chosen.seed if seed is None else seed,
-    )
+    chosen = _overridden(chosen, given_bounds, examples=examples, steps=steps, seed=seed)
     stop = StopConditions(
         profile=chosen,
         bounds=given_bounds,
@@ -106,6 +100,19 @@ def explore_scopes(
     )
     _run(exploration, InMemoryExampleDatabase() if database is None else database)
     return results.result_of(exploration, profile_name=name)
+
+
+def _overridden(
+    profile: Profile, bounds: Bounds, *, examples: int | None, steps: int | None, seed: int | None
+) -> Profile:
+    """A profile with the values that the caller has given."""
+    return attrs.evolve(
+        profile,
+        seconds=profile.seconds if bounds.seconds is None else bounds.seconds,
+        examples=profile.examples if examples is None else examples,
+        steps=steps or bounds.depth or profile.steps,
+        seed=profile.seed if seed is None else seed,
+    )
 
 
 def _run(exploration: Exploration, database: ExampleDatabase) -> None:

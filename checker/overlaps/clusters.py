@@ -15,8 +15,8 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.parameters import copy_of_node
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of
 
@@ -119,7 +119,5 @@ def with_workers(cluster: DrilledCluster, workload: str, count: int) -> DrilledC
     """The cluster with fewer usable workers, or with copies of the first one."""
     usable = usable_workers(cluster, workload)
     nodes = [node for node in cluster.topology.nodes if node not in usable[count:]]
-    for number in range(len(usable), count):
-        name = f"new-worker-{number + 1}"
-        nodes.append(attrs.evolve(usable[0], name=name, labels={**usable[0].labels, HOSTNAME: name}))
+    nodes += (copy_of_node(usable[0], f"new-worker-{number + 1}") for number in range(len(usable), count))
     return attrs.evolve(cluster, topology=attrs.evolve(cluster.topology, nodes=tuple(nodes)))

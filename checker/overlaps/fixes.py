@@ -11,6 +11,7 @@ from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, is_worse
 from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -75,7 +76,7 @@ def _with_gate(cluster: DrilledCluster, name: str) -> Iterator[TriedFix]:
 
 
 def tried(
-    candidate: TriedFix, sweep: Sweep, harms: Sequence[Harm], harmless: Collection[Harm]
+    candidate: TriedFix, sweep: Sweep, single_events: SingleEvents, harms: Sequence[Harm], harmless: Collection[Harm]
 ) -> tuple[TriedFix, list[Harm]] | None:
     """The fix with its cost, and the harms that it ends; None if it ends none, or makes something worse."""
     fixed = Sweep(candidate.cluster, sweep.events, sweep.deadline)
@@ -83,20 +84,20 @@ def tried(
         return None
     name = candidate.workload
     workers = len(usable_workers(sweep.cluster, name))
-    if _worsens_drill(sweep, candidate, workers):
-        if not workers or _worsens_drill(sweep, candidate, workers + 1):
+    if single_events.get_worse(candidate, workers):
+        if not workers or single_events.get_worse(candidate, workers + 1):
             return None
         larger = with_workers(candidate.cluster, name, workers + 1)
         candidate = attrs.evolve(candidate, cluster=larger, needs_workers=workers + 1)
         fixed = Sweep(larger, sweep.events, sweep.deadline)
     elif not sweep.cluster.background:
         fewest, _ = workers_and_zones(candidate.cluster.manifests, spare=0)
-        if 0 < fewest < workers and _worsens_drill(sweep, candidate, fewest):
+        if 0 < fewest < workers and single_events.get_worse(candidate, fewest):
             candidate = attrs.evolve(candidate, needs_workers=fewest + 1)
     ended = _ended(fixed, harms)
     if not ended or len(_ended(fixed, harmless)) < len(harmless):
         return None
-    shares_zone = _worsens_drill(sweep, candidate, max(workers, candidate.needs_workers), _ZONE_EVENTS)
+    shares_zone = single_events.get_worse(candidate, max(workers, candidate.needs_workers), _ZONE_EVENTS)
     return attrs.evolve(candidate, may_share_zone=shares_zone), ended
 
 
@@ -104,11 +105,23 @@ def _ended(fixed: Sweep, harms: Collection[Harm]) -> list[Harm]:
     return [(name, pair) for name, pair in harms if not fixed.harmed(pair, [name])]
 
 
-def _worsens_drill(sweep: Sweep, candidate: TriedFix, workers: int, events: Sequence[Event] = _OTHER_EVENTS) -> bool:
-    """Whether a fix makes the outcome of a single event worse, on some number of workers."""
-    runner = Runner(is_nested=True, progress=lambda *_: sweep.require_time())
-    clusters = [sweep.cluster, candidate.cluster]
-    if workers != len(usable_workers(sweep.cluster, candidate.workload)):
-        clusters = [with_workers(each, candidate.workload, workers) for each in clusters]
-    before, after = ([*Drill(events, runner, placements=0).run(Player(each)).rows.values()] for each in clusters)
-    return any(map(is_worse, effects_between(before, after)))
+class SingleEvents:
+    """Compares the drills of an application with and without fixes. The unchanged one is drilled once for each size."""
+
+    def __init__(self, sweep: Sweep) -> None:
+        self._sweep = sweep
+        self._unchanged: dict[object, list[ServiceResult]] = {}
+
+    def get_worse(self, candidate: TriedFix, workers: int, events: Sequence[Event] = _OTHER_EVENTS) -> bool:
+        """Whether a fix makes the outcome of a single event worse, on some number of workers."""
+        before, after = self._sweep.cluster, candidate.cluster
+        if workers != len(usable_workers(before, candidate.workload)):
+            before, after = (with_workers(each, candidate.workload, workers) for each in (before, after))
+        key = candidate.workload, workers, tuple(each.name for each in events)
+        if key not in self._unchanged:
+            self._unchanged[key] = self._rows(before, events)
+        return any(map(is_worse, effects_between(self._unchanged[key], self._rows(after, events))))
+
+    def _rows(self, cluster: DrilledCluster, events: Sequence[Event]) -> list[ServiceResult]:
+        runner = Runner(is_nested=True, progress=lambda *_: self._sweep.require_time())
+        return [*Drill(events, runner, placements=0).run(Player(cluster)).rows.values()]

@@ -16,7 +16,7 @@ from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.overlaps.clusters import cluster_of
-from clusterproof.checker.overlaps.fixes import candidates, tried
+from clusterproof.checker.overlaps.fixes import SingleEvents, candidates, tried
 from clusterproof.checker.overlaps.pairs import DRAIN, NODE_FAILURE, Pair, is_planned, pairs_of
 from clusterproof.checker.overlaps.result import ApplicationResult, Finding, Harm, Obstacle, TriedFix
 from clusterproof.checker.overlaps.sweep import OutOfTimeError, Sweep, is_replicated
@@ -62,8 +62,9 @@ def _judge(sweep: Sweep, result: ApplicationResult) -> None:
                 result.untried[name, pair] = Obstacle.NO_WORKER
             else:
                 result.harmless += _answered(result, [(name, pair)])
+    single_events = SingleEvents(sweep)
     for candidate in candidates(sweep, tuple(harms)):
-        if harms and (trial := tried(candidate, sweep, harms, result.harmless)):
+        if harms and (trial := tried(candidate, sweep, single_events, harms, result.harmless)):
             fix, ended = trial
             result.findings += _findings(sweep, ended, fix)
             harms = [each for each in harms if each not in ended]

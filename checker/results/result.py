@@ -324,19 +324,7 @@ class CheckResult(Displayed):
             "assumptions": [*map(str, self.assumptions)],
             "reductions": reductions_json(self.reductions),
             "audit": self.audit and self.audit.to_json(),
-            "explorations": [
-                {
-                    "slice": one.part,
-                    "properties": list(one.properties),
-                    "cut_away": list(one.cut_away),
-                    "symmetry": one.symmetry,
-                    "states": one.states,
-                    **_full(one),
-                    **({"beyond": one.beyond} if one.beyond else {}),
-                    **({"disk_bytes": one.disk_bytes} if one.disk_bytes else {}),
-                }
-                for one in self.explorations
-            ],
+            "explorations": [*map(_exploration_json, self.explorations)],
             "not_checked": [
                 {"name": one.name, "object": one.object_name, "needs": one.needs or one.reason}
                 for one in self.not_checked
@@ -366,6 +354,19 @@ class CheckResult(Displayed):
 
 def _unrecovered(one: PropertyResult) -> dict[str, str]:
     return {"name": one.name, "object": one.object_name, "event": one.traces[0].events[0]}
+
+
+def _exploration_json(one: Exploration) -> dict[str, Any]:
+    return {
+        "slice": one.part,
+        "properties": list(one.properties),
+        "cut_away": list(one.cut_away),
+        "symmetry": one.symmetry,
+        "states": one.states,
+        **_full(one),
+        **({"beyond": one.beyond} if one.beyond else {}),
+        **({"disk_bytes": one.disk_bytes} if one.disk_bytes else {}),
+    }
 
 
 def _full(one: Exploration) -> dict[str, int | str]:

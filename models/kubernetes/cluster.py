@@ -181,29 +181,46 @@ def cluster_system(
         start = without_assumed_needs(start)
         initial: Sequence[Cluster] = [about_to_apply(start, document_count(applied[0])) if applied else start]
     else:
-        every = searches.every if scope.start == "deployed" else searches.sampled
-        at_once = first_only and scope.start == "deployed"  # the first sample stays the same, so its traces replay
         never = (*FAULTS.values(), *USER_ACTIONS.values(), kubectl.return_node, *further)
-        search = first_deployed_state if at_once else partial(searches.sampled, samples=1) if first_only else every
-
-        def without_faults(states: Sequence[Cluster]) -> System[Cluster]:
-            return System(states, budgets=dict.fromkeys(never, 0), **common)
-
-        def find(states: Sequence[Cluster]) -> StableStates:
-            return search(without_faults(states), keep_going=keep_going, remember=remember)
-
-        initial, found = states_after_apply(start, applied[: scope.deployed], find, first_only=at_once)
-        if not scope.as_in_first_release:
-            initial = [counted_as_reachable(c) for c in initial]
-        if (scope.start == "sampled" or scope.reductions) and found is not None and not first_only:
-            draw = partial(any_state_after_apply, start, applied[: scope.deployed], without_faults)
-            initial = Representatives(initial, draw, run=searches.at_random)
+        without_faults = partial(System, budgets=dict.fromkeys(never, 0), **common)
+        initial, found = _deployed_states(
+            start, applied, scope, without_faults, searches, keep_going, remember, first_only=first_only
+        )
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
     budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=constants.has_needs), **further}
     small = {} if found is None else {"also_small": found.has_small_pools, "few_nodes": found.has_few_nodes}
     common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, **small)
     exchanged = _exchanged(constants, initial, **small) if scope.start == "deployed" and found else {}
     return System(initial, budgets=budgets, properties=properties, exchanged=exchanged, **common), found
+
+
+def _deployed_states(
+    start: Cluster,
+    applied: Sequence[api.Manifests],
+    scope: Scope,
+    without_faults: Callable[[Sequence[Cluster]], System[Cluster]],
+    searches: Searches,
+    keep_going: Callable[[int], bool],
+    remember: Callable[[Compiled], object],
+    *,
+    first_only: bool,
+) -> tuple[Sequence[Cluster], StableStates | None]:
+    """The states in which the first versions of the manifests have settled, and how they were found."""
+    deployed = applied[: scope.deployed]
+    every = searches.every if scope.start == "deployed" else searches.sampled
+    at_once = first_only and scope.start == "deployed"  # the first sample stays the same, so its traces replay
+    search = first_deployed_state if at_once else partial(searches.sampled, samples=1) if first_only else every
+
+    def find(states: Sequence[Cluster]) -> StableStates:
+        return search(without_faults(states), keep_going=keep_going, remember=remember)
+
+    initial, found = states_after_apply(start, deployed, find, first_only=at_once)
+    if not scope.as_in_first_release:
+        initial = [counted_as_reachable(c) for c in initial]
+    if (scope.start == "sampled" or scope.reductions) and found is not None and not first_only:
+        draw = partial(any_state_after_apply, start, deployed, without_faults)
+        initial = Representatives(initial, draw, run=searches.at_random)
+    return initial, found
 
 
 def _adjusted_for_check(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Generator, Sequence
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing, contextmanager
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -17,9 +17,10 @@ from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
 from clusterproof.checker.cli.shared_options import cores_of
+from clusterproof.checker.drill.change.environments import ReviewPlan
 from clusterproof.checker.drill.change.judging import since_baseline, with_weaknesses
 from clusterproof.checker.drill.change.report import baseline_summary, review_report
-from clusterproof.checker.drill.planning import planned_drill
+from clusterproof.checker.drill.planning import drilled_names, planned_drill
 from clusterproof.checker.drill.reference.entries import entries, is_code
 from clusterproof.checker.drill.report.coverage import gaps_of
 from clusterproof.checker.drill.report.drain_data import drain_json
@@ -42,7 +43,7 @@ from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
-from clusterproof.checker.reports.baseline import read_baseline
+from clusterproof.checker.reports.baseline import Baseline, read_baseline
 from clusterproof.checker.reports.comment import Summary
 from clusterproof.checker.reports.destinations import check_destinations, deliver, destinations_of, inputs_of
 from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
@@ -65,29 +66,46 @@ def run(options: argparse.Namespace) -> int:
         return _drain(options)
     baseline = read_baseline(options.baseline) if options.baseline else None
     refuse_to_lose_fixes(options.write_fixes)
-    if options.earlier is not None:
-        return _compare(options)
-    workers, progress = cores_of(options), ProgressLine()
-    try:
-        with progress.stages():
-            request = expanded(_request(options))
-        progress.close()  # saving prints a line
-        check_destinations(options, request)
-        save_dump(options, request)
-        with progress.stages():
-            plan = None if options.list_units else planned_drill(request)
-        if plan is None:
-            progress.close()
-            return _list_units(request)
-        if _are_codes(options.explain, plan):
-            progress.close()
-            return _explain_codes(options.explain)
-        explained = [row for name in options.explain for row in plan.rows_called(name, "--explain")]
-        if options.out:
-            refuse_large(plan.cluster)
-        found = _drilled(plan, options, explained, workers, progress)
-    finally:
-        progress.close()
+    with closing(ProgressLine()) as progress:
+        if options.earlier is None:
+            request, plan = _planned(options, progress)
+            if plan is not None:
+                return _drill(request, plan, options, baseline, progress)
+        else:
+            with progress.stages():
+                request, planned = planned_comparison(options, _request, partial(_needs_plan, options))
+            if planned is not None:
+                return _compare(request, planned, options, progress)
+    return _list_units(request) if options.list_units else _explain_codes(options.explain)
+
+
+def _planned(options: argparse.Namespace, progress: ProgressLine) -> tuple[Request, DrillPlan | None]:
+    with progress.stages():
+        request = expanded(_request(options))
+    progress.close()  # saving prints a line
+    check_destinations(options, request)
+    save_dump(options, request)
+    with progress.stages():
+        return request, planned_drill(request) if _needs_plan(options, request) else None
+
+
+def _needs_plan(options: argparse.Namespace, request: Request) -> bool:
+    """False if the user asks only for units or codes. A Service or workload that is named like a code comes first."""
+    if options.list_units:
+        return False
+    if not options.explain or not all(map(is_code, options.explain)):
+        return True
+    return not drilled_names(request).isdisjoint(options.explain)
+
+
+def _drill(
+    request: Request, plan: DrillPlan, options: argparse.Namespace, baseline: Baseline | None, progress: ProgressLine
+) -> int:
+    """Answer for one version, and return the exit code."""
+    explained = _explained_rows(plan, options)
+    if options.out:
+        refuse_large(plan.cluster)
+    found = _drilled(plan, options, explained, progress)
     result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
     result = with_weaknesses(result, request.drill)
     summary = None if baseline is None else baseline_summary(result, baseline, options.baseline)
@@ -95,35 +113,32 @@ def run(options: argparse.Namespace) -> int:
     code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
     if options.out and not is_written(partial(_save_traces, plan, result, Path(options.out))):
         return code or NOT_WRITTEN
-    if options.write_fixes and not is_written(partial(deliver_fixes, result, Path(options.write_fixes), workers)):
-        return code or NOT_WRITTEN
-    return code
+    return _write_fixes(result, options, code)
 
 
-def _compare(options: argparse.Namespace) -> int:
+def _compare(request: Request, planned: ReviewPlan, options: argparse.Namespace, progress: ProgressLine) -> int:
     """Answer --from, and return the exit code. --explain and --write-fixes are about the default environment."""
-    workers = cores_of(options)
-    with closing(ProgressLine()) as progress:
-        with progress.stages():
-            request, planned = planned_comparison(options, _request)
-        if planned is None:
-            progress.close()
-            return _list_units(request)
-        if _are_codes(options.explain, planned.first.new):
-            progress.close()
-            return _explain_codes(options.explain)
-        explained = [row for name in options.explain for row in planned.first.new.rows_called(name, "--explain")]
-        is_asked = bool(options.verbose or explained or options.write_fixes or options.html)
-        with _runner(options, workers, progress) as runner:
-            review = planned.run(runner, has_scenes=bool(options.html), needs_fixes=is_asked, is_whole=bool(explained))
+    explained = _explained_rows(planned.first.new, options)
+    is_asked = bool(options.verbose or explained or options.write_fixes or options.html)
+    with _runner(options, progress) as runner:
+        review = planned.run(runner, has_scenes=bool(options.html), needs_fixes=is_asked, is_whole=bool(explained))
     reports = {
         name: _report(each.result, None, options, explained if each is review.first else ())
         for name, each in review.results.items()
     }
     report = review_report(review, reports, Terminal.of(sys.stdout), verbose=options.verbose)
     code = deliver(attrs.evolve(report, inputs=inputs_of(request)), options)
-    fixes = options.write_fixes
-    if fixes and not is_written(partial(deliver_fixes, review.first.ordinary, Path(fixes), workers)):
+    return _write_fixes(review.first.ordinary, options, code)
+
+
+def _explained_rows(plan: DrillPlan, options: argparse.Namespace) -> list[str]:
+    return [row for name in options.explain for row in plan.rows_called(name, "--explain")]
+
+
+def _write_fixes(result: DrillResult, options: argparse.Namespace, code: int) -> int:
+    """Answer --write-fixes, and return the exit code. code: that of the report."""
+    folder = options.write_fixes
+    if folder and not is_written(partial(deliver_fixes, result, Path(folder), cores_of(options))):
         return code or NOT_WRITTEN
     return code
 
@@ -184,11 +199,7 @@ def _save_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> None:
 
 
 def _drilled(
-    plan: DrillPlan,
-    options: argparse.Namespace,
-    explained: Sequence[str],
-    workers: int,
-    progress: ProgressLine,
+    plan: DrillPlan, options: argparse.Namespace, explained: Sequence[str], progress: ProgressLine
 ) -> DrillResult:
     """The result for one version."""
     is_whole = destinations_of(options) or options.verbose or options.write_fixes or options.baseline or is_github()
@@ -201,7 +212,7 @@ def _drilled(
             return None
         return explained_workloads(result, explained) if explained else Screen(result).needs_fixes()
 
-    with _runner(options, workers, progress) as runner:
+    with _runner(options, progress) as runner:
         has_scenes = options.html is not None
         has_fixes = not (options.node or options.zone) or bool(options.write_fixes)
         is_brief = not (is_whole or explained or options.out)
@@ -211,11 +222,11 @@ def _drilled(
 
 
 @contextmanager
-def _runner(options: argparse.Namespace, workers: int, progress: ProgressLine) -> Generator[Runner]:
+def _runner(options: argparse.Namespace, progress: ProgressLine) -> Generator[Runner]:
     """Inside the block, SIGTERM, with which CI ends a job that takes too long, counts as Ctrl-C."""
     address = ray_address_of(options, is_cluster=True)
-    with interrupted_by_signals(), machines_at(address, progress.say) as machines:
-        yield Runner(cores=workers, machines=machines, progress=progress.tasks)
+    with closing(progress), interrupted_by_signals(), machines_at(address, progress.say) as machines:
+        yield Runner(cores=cores_of(options), machines=machines, progress=progress.tasks)
 
 
 def _number(text: str | None, option: str, maximum: int) -> int | None:
@@ -246,15 +257,6 @@ def _request(options: argparse.Namespace) -> Request:
         placements=_number(options.placements, "--placements", MAX_PLACEMENTS),
     )
     return Request(target=options.target, settings=settings, accept=tuple(options.accept), drill=choice, **fields)
-
-
-def _are_codes(names: Sequence[str], plan: DrillPlan) -> bool:
-    """Whether --explain asks about codes. A Service or workload that is named like a code comes first."""
-    for name in names:
-        with suppress(UsageError):
-            plan.rows_called(name, "--explain")
-            return False
-    return bool(names) and all(map(is_code, names))
 
 
 def _explain_codes(codes: Sequence[str]) -> int:

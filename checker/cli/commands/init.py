@@ -30,6 +30,7 @@ from clusterproof.checker.reports.starter_file import MAX_COMMENTED, check_file_
 from clusterproof.checker.stages import stage
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.paths import relative_path
 from clusterproof.wording import counted, listed
 
 WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
@@ -205,7 +206,7 @@ def _command(name: str, folder: Path) -> str:
 
 
 def _root(folder: Path) -> Path:
-    return Path(os.path.relpath(repository_of(folder.resolve()) or folder))
+    return Path(relative_path(repository_of(folder.resolve()) or folder))
 
 
 def _write_workflow(folder: Path, *, has_commands: bool) -> None:
@@ -215,7 +216,7 @@ def _write_workflow(folder: Path, *, has_commands: bool) -> None:
         raise UsageError(f"{file.parent} is a link out of the repository, so nothing is written there")
     if os.path.lexists(file):
         raise UsageError(f"{file} exists, and init overwrites nothing")
-    args = f"drill -f {shlex.quote(Path(os.path.relpath(folder, root)).as_posix())}"
+    args = f"drill -f {shlex.quote(Path(relative_path(folder, root)).as_posix())}"
     file.parent.mkdir(parents=True, exist_ok=True)
     _create(file, workflow_text(args, has_commands=has_commands))
     print(printable(f"Wrote {file}. Replace OWNER in it by the account that has your copy of clusterproof."))

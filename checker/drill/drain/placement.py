@@ -9,11 +9,11 @@ from clusterproof.checker.drill.drain.new_pods import certain_tolerations
 from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
 from clusterproof.checker.drill.plan.present import condition_taints
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
+from clusterproof.checker.inputs.clusters.parameters import copy_of_node
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, allows_several_nodes
-from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions import preemption, scheduler
 from clusterproof.models.kubernetes.decisions.scheduling.node_volume_limits import can_attach
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod, UsableNodes
@@ -169,11 +169,10 @@ class Placer:
             has_karpenter = any(each in node.labels for each in KARPENTER_LABELS)
             if not (has_karpenter or has_autoscaler):
                 continue
-            name = f"new-{node.name}"
-            labels = {
-                key: name if key == HOSTNAME or value == node.name else value for key, value in node.labels.items()
-            }
-            copy = NodeInfo(spec=attrs.evolve(node, name=name, labels=labels, unschedulable=False))
+            spec = copy_of_node(node, f"new-{node.name}")
+            # Drivers of local volumes repeat the name in labels of their own.
+            labels = {key: spec.name if value == node.name else value for key, value in spec.labels.items()}
+            copy = NodeInfo(spec=attrs.evolve(spec, labels=labels, unschedulable=False))
             if scheduler.feasible(self._with_volumes(new, [copy]), copy, [*nodes, copy]) is None:
                 return Factor(
                     Condition.AUTOSCALER, Ref("Autoscaler", "Karpenter" if has_karpenter else CLUSTER_AUTOSCALER)

@@ -22,6 +22,7 @@ from clusterproof.models.kubernetes.api.operators import makes_pods
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import plain
 from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.paths import relative_path
 
 REVISION = "revision"
 """The kind of the omission for a whole version that cannot be read."""
@@ -174,7 +175,7 @@ class Version:
         typed = ((name.removeprefix(KUSTOMIZE), each) for name, each in self.folders.items())
         tops = (os.path.normpath(os.path.dirname(name) if each.declaration else name) for name, each in typed)  # noqa: PTH120 (names stay text)
         inside = (top for top in tops if f"{name}{os.sep}".startswith(f"{top}{os.sep}"))
-        return next((os.path.relpath(name, top) for top in inside), name)
+        return next((relative_path(name, top) for top in inside), name)
 
 
 def _may_make(gap: MissingUnit, ref: Ref, unit: Unit | None, others: Collection[MissingUnit]) -> bool:

@@ -132,7 +132,8 @@ def outcome_text(result: DrillResult, entries: Sequence[Entry]) -> str:
     """The sum of the drill. It denies outages only as far as it has answers."""
     if result.is_idle:
         return f"Nothing was simulated, because this cannot happen here: {', '.join(e.name for e in result.events)}."
-    levels = Counter(each.level for entry in entries for each in entry.findings or [entry.diagnostic])
+    levels = Counter(each.level for entry in entries for each in entry.findings)
+    levels.update(each.diagnostic.level for each in entries if not each.findings)
     counts = [counted(levels[each], each.value) for each in (Level.ERROR, Level.WARNING) if levels[each]]
     possible = [e for e in result.events if any(row.outcomes[e.name].is_possible for row in result.all_rows)]
     said = ", ".join(filter(None, (_denial(result), *counts))) or (

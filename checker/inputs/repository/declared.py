@@ -38,6 +38,7 @@ from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES, files_in
 from clusterproof.models.kubernetes.manifests.resources import Resource, in_default_namespace, with_lines_of
+from clusterproof.paths import relative_path
 
 COMMAND_LIMITS = Limits()
 MAX_ERROR_LENGTH = 600
@@ -104,7 +105,7 @@ class _DeclaredTree(UnitTree):
 
     def excludes(self, path: Path) -> bool:
         """Whether a file or one of its folders is excluded."""
-        relative = Path(os.path.relpath(path, self.kustomizations.workspace.folder))
+        relative = Path(relative_path(path, self.kustomizations.workspace.folder))
         return self._matches(*(each.as_posix() for each in (relative, *relative.parents[:-1])))
 
     def _excludes_object(self, resource: Resource) -> bool:

@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.files import SUFFIXES
 from clusterproof.models.kubernetes.manifests.resources import Resource, leaves
+from clusterproof.paths import relative_path
 
 NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 INCLUDES = ("resources", "bases", "components")
@@ -130,7 +131,7 @@ class Kustomizations:
             written = evolve(written, node=evolve(node, entries=entries))
         if component is None:
             return written
-        components = [*(written.value("components") or ()), os.path.relpath(component, file.parent)]
+        components = [*(written.value("components") or ()), relative_path(component, file.parent)]
         return Resource.of_value({**written.value(), "components": components}, written.source)
 
     def follow(self, kustomization: Kustomization) -> None:

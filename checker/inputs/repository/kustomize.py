@@ -39,6 +39,7 @@ from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.paths import relative_path
 
 KUSTOMIZE = (("kustomize", "build"), ("kubectl", "kustomize"))
 
@@ -196,7 +197,7 @@ class _Build:
         if text in kustomization.remote and not self.workspace.settings.fetch:  # it would change the other objects
             raise NotRenderedError(Reason.REMOTE, text)
         if text in kustomization.below:
-            return os.path.relpath(kustomization.below[text].folder, kustomization.folder)
+            return relative_path(kustomization.below[text].folder, kustomization.folder)
         if (file := kustomization.files.get(text)) is None:
             return text
         if Path(text).is_absolute() or ".." in Path(text).parts or Path(text).name in NAMES:

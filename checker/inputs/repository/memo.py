@@ -19,6 +19,7 @@ from attrs import Factory
 from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.data_classes import define
+from clusterproof.paths import relative_path
 
 T = TypeVar("T")
 
@@ -87,6 +88,6 @@ def digest_of(words: Iterable[str], folder: Path, base: Path) -> str:
     """A checksum of all that a renderer gets: its arguments, and the files in its folder, named relative to base."""
     files: list[tuple[str, bytes]] = []
     for parent, _, names in os.walk(folder):
-        relative = os.path.relpath(parent, base)
+        relative = relative_path(parent, base)
         files += ((f"{relative}/{name}", hashlib.sha256(Path(parent, name).read_bytes()).digest()) for name in names)
     return hashlib.sha256(repr(([*words], sorted(files))).encode()).hexdigest()

@@ -30,6 +30,7 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
+from clusterproof.paths import relative_path
 
 
 def read_arguments(arguments: Mapping[str, Any], call: Place, directory: Path) -> Request:
@@ -125,7 +126,7 @@ class _Arguments:
 
     def _source(self, chart: Chart, folder: Path) -> dict[str, Any]:
         def path(written: str | os.PathLike[str]) -> str:
-            return os.path.relpath((self.directory / written).resolve(), folder.resolve())
+            return relative_path((self.directory / written).resolve(), folder.resolve())
 
         return {
             "chart": path(chart.path),

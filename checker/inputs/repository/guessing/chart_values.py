@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Callable, Sequence
 from functools import cached_property
@@ -15,6 +14,7 @@ from clusterproof.checker.inputs.repository.guessing.recipes import Recipe, reci
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.paths import relative_path
 
 FIXED_VALUES = "fixed-values.yaml"
 """The file that `--write-fixes` writes for a chart. It is no sign that the chart has other values."""
@@ -75,7 +75,7 @@ class ChartValues:
         """The file for a pattern that is nearest to the chosen environment and to the chart."""
         found = [each for each in self.files if each.match(pattern)]
         found = [each for each in found if "*" not in pattern or self.distance(self._relative(each)) < 2]
-        found.sort(key=lambda each: (self.distance(self._relative(each)), os.path.relpath(each, chart).count("..")))
+        found.sort(key=lambda each: (self.distance(self._relative(each)), relative_path(each, chart).count("..")))
         return found[:1]
 
     def _beside(self, chart: Path) -> list[Path]:
@@ -113,4 +113,4 @@ class ChartValues:
         return 0 if is_named else 2 if stage else 1
 
     def _relative(self, path: Path) -> str:
-        return os.path.relpath(path, self.workspace.folder)
+        return relative_path(path, self.workspace.folder)

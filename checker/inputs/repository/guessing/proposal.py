@@ -31,6 +31,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.load import load_objects
+from clusterproof.paths import relative_path
 
 
 @frozen(kw_only=True, eq=False)
@@ -345,7 +346,7 @@ class _Proposer:
         return Entry(fields=fields, doubt=f"{tool.name} renders it; finish the command")
 
     def _relative(self, path: Path) -> str:
-        return Path(os.path.relpath(path, self.search.workspace.folder)).as_posix()
+        return Path(relative_path(path, self.search.workspace.folder)).as_posix()
 
 
 def _values_to_do(supplier: Supplier | None, own: Sequence[Path], files: Sequence[str]) -> str:

@@ -61,7 +61,8 @@ def workloads_in(unit: Rendered) -> list[Resource]:
 
 
 def _runs_pods(resource: Resource) -> bool:
-    return resource.kind in (*WORKLOADS, "Pod", "Job") or makes_pods(resource.group, resource.kind, is_stored=False)
+    kind = resource.kind
+    return kind in (*WORKLOADS, "Pod", "Job") or bool(makes_pods(resource.group, kind, is_stored=False))
 
 
 def _script_of(candidate: Candidate, scripts: Sequence[Recipe], top: Path) -> Recipe | None:
