@@ -42,6 +42,7 @@ ABOUT_CLUSTERS = (
     "checker/inputs/targets/check_file_sources.py",
     "checker/inputs/targets/python_arguments.py",
     "checker/cli/clusters/",
+    "checker/cli/commands/init.py",
     "checker/cli/commands/listing.py",
     "checker/reports/cluster_run.py",
     "checker/reports/starter_file.py",
