@@ -116,7 +116,7 @@ def main() -> None:
     for title in RUNS:
         cells = []
         for found in (ran(program, title, options.seconds) for program in programs):
-            if found is None:
+            if found is None or found.exit_code < 0:
                 cells.append(f"over {options.seconds} s")
             else:
                 unit = unit or found.cpu_seconds

@@ -5,12 +5,12 @@ The claim is about pods and not about the Service, whose endpoints and routes mu
 
 from __future__ import annotations
 
-import time
 from typing import Any
 
 import attrs
 
 from clusterproof import Bounds, Claims, always, claim
+from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import check_system
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import Subject
@@ -49,7 +49,7 @@ def verdict_of(fix: TriedFix, subject: Subject, pair: Pair, deadline: float) -> 
     """Check a pair of events from every placement that the scheduler may choose."""
     cluster = with_workers(fix.cluster, fix.workload, workers_of_proof(fix))
     has_needs = len(cluster.applications) > 1 or any(name in cluster.needs for name in subject.workloads)
-    if cluster.background or has_needs or size_of(cluster) > MAX_SIZE or time.monotonic() > deadline:
+    if cluster.background or has_needs or size_of(cluster) > MAX_SIZE or work_clock.now() > deadline:
         return Verdict.UNDETERMINED
     running = attrs.evolve(cluster.manifests, services=(), webhook_configurations=())
     names = REPLACED_TWICE if NODE_FAILURE in pair else REPLACED_ONCE  # pods on a failed node keep their names
@@ -67,10 +67,10 @@ def verdict_of(fix: TriedFix, subject: Subject, pair: Pair, deadline: float) -> 
         cluster.topology,
         scope,
         properties=[_enough_pods(cluster, subject)],
-        keep_going=lambda _: time.monotonic() < deadline,
+        keep_going=lambda _: work_clock.now() < deadline,
         remember=remember,
     )
-    seconds = deadline - time.monotonic()
+    seconds = deadline - work_clock.now()
     if starts is None or not starts.states or not starts.complete or starts.endless or seconds <= 0:
         return Verdict.UNDETERMINED
     bounds = Bounds(seconds=seconds, memory_bytes=resident_bytes() + MAX_BYTES)

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Mapping, Sequence
 from functools import cached_property, partial
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.rules.rule import Facts
@@ -37,7 +37,7 @@ class Effort:
     """How long and where to search."""
 
     deadline: float
-    """A time of `time.monotonic`."""
+    """A time of `work_clock.now`."""
     seed: int
     runner: Runner
     examples: int = EXAMPLES
@@ -133,7 +133,7 @@ class OverlapResult:
 
 
 def _after_share(deadline: float, share: float) -> float:
-    now = time.monotonic()
+    now = work_clock.now()
     return now + (deadline - now) * share
 
 

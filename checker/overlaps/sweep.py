@@ -5,12 +5,12 @@ Events start only while all controllers are at rest, so an outage that is found 
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import cached_property
 
 import attrs
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import FOREVER, Placement
 from clusterproof.checker.drill.model.script import Script
@@ -112,7 +112,7 @@ def with_called(cluster: DrilledCluster, name: str) -> list[str]:
 class Sweep:
     """The runs of one application. Each is simulated once. Every method may raise LimitError and OutOfTimeError.
 
-    deadline: a time of `time.monotonic`.
+    deadline: a time of `work_clock.now`.
     """
 
     def __init__(self, cluster: DrilledCluster, events: Sequence[str], deadline: float = FOREVER) -> None:
@@ -136,7 +136,7 @@ class Sweep:
 
     def require_time(self) -> None:
         """Raise OutOfTimeError after the deadline."""
-        if time.monotonic() > self.deadline:
+        if work_clock.now() > self.deadline:
             raise OutOfTimeError
 
     def deployed(self, placement: Placement, spare_names: int = 0) -> World:

@@ -85,4 +85,4 @@ def test_only_the_screen_of_a_large_cluster_leaves_fixes_unconfirmed(
 
     said = " ".join(capsys.readouterr().out.split())
     assert "with fix" in said
-    assert (bool(drills), "not tried what the fix does" not in said) == (is_confirmed, is_confirmed)
+    assert (bool(drills), "not tried whether the fix harms" not in said) == (is_confirmed, is_confirmed)

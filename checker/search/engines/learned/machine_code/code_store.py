@@ -21,7 +21,7 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.atomic_files import cache_folder
 from clusterproof.checker.search.engines.learned.machine_code.model_hash import digest
 
-COMPILING = "compiling the search for this machine, once; that takes about a minute, outside all time limits"
+COMPILING = "compiling the search for this machine; that may take a minute, and later runs reuse the result"
 
 _loaded: list[Any] = []
 """Owns the memory of the loaded code, which is never freed."""
