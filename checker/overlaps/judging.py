@@ -9,9 +9,9 @@ A pair of events is a finding if
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterable, Iterator, Sequence
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.facts.applications import Application
@@ -34,7 +34,7 @@ def untried(application: Application, events: Sequence[str], obstacle: Obstacle)
 def judged(application: Application, whole: Player, events: Sequence[str], deadline: float) -> ApplicationResult:
     """The answers for one application. A pair counts as not tried until it has one."""
     result = untried(application, events, Obstacle.TIME)
-    if time.monotonic() > deadline:
+    if work_clock.now() > deadline:
         return result
     sweep = None
     try:

@@ -32,7 +32,7 @@ from clusterproof.checker.overlaps.pairs import (
     starts_in,
 )
 from clusterproof.checker.search.simulator import OutOfIdsError
-from clusterproof.checker.search.simulator.simulator import StepLimitError
+from clusterproof.checker.search.simulator.records import StepLimitError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components.endpoints import listens
 from clusterproof.models.kubernetes.state import Cluster, DrainState

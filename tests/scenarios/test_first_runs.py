@@ -78,8 +78,8 @@ def test_a_trace_from_the_search_on_rows_keeps_its_placement(run, start, monkeyp
     """Earlier releases wrote such traces, and the simulator has another placement under their number."""
     with monkeypatch.context() as patch:
         patch.setattr(subjects, "SIMULATED", None)
-        words = "--fault=crash-node=0", "--action=drain=worker-3", "--property=service-available", f"--start={start}"
-        run("check", WEB, *words)
+        words = "--fault=crash-node=0", "--drain=worker-3", "--property=service-available", f"--start={start}"
+        run("check", app(replicas=2), *words)
     file = min(Path("out").glob("service-available*.json"))
 
     assert main(["replay", str(file)]) != 0

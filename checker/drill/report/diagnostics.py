@@ -182,6 +182,8 @@ class Describer:
         single = self._result.single_pods.get(cause.workload)
         if cure:
             yield from (detail for fix in cure.fixes for detail in self._conditions(fix))
+            if self._result.are_fixes_tried_alone and not all(fix.question for fix in cure.fixes):
+                yield "not tried", "whether the fix harms other applications; -v tries that"
             yield from self._names("still fails with", self._still_needed(finding), is_full=False)
         elif cause.code == "unhealthy-pods":
             yield "help", CODES[cause.code].remedy

@@ -8,7 +8,7 @@ search on rows adds the other orders. Traces store the number of a state, so the
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -164,7 +164,7 @@ class _Branching:
             todo += [(mark, (*made, each)) for key, each in reversed(options.items()) if key not in seen]
             seen.update(options)
 
-    def _until_decision(self, made: _Decisions) -> Mapping[Hashable, _Decision]:
+    def _until_decision(self, made: _Decisions) -> dict[Hashable, _Decision]:
         """Run until something must be decided, and return the options by their keys; none in a stable state."""
         sim = self._sim
         while True:
