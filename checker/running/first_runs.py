@@ -13,6 +13,7 @@ from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
+from clusterproof.errors import ImpureError, UserCodeError
 
 MAX_STEPS = 3_000
 """No further run begins after this many steps."""
@@ -29,7 +30,10 @@ def first_runs(sample: Subject, preparation: Preparation) -> CheckResult:
         if not left or simulation.steps > MAX_STEPS or is_late or preparation.is_overdue():
             break
         judges_steps = any(each.prop.kind in ("always", "step") for each in left)
-        found += map(simulation.result, simulation.broken_by(scenario, known, judges_steps=judges_steps))
+        try:
+            found += map(simulation.result, simulation.broken_by(scenario, known, judges_steps=judges_steps))
+        except (UserCodeError, ImpureError):  # the search reports it, with the steps before it
+            break
     return joined(simulation.summary(found, sample.incomplete, ALL_DECIDED))
 
 

@@ -10,9 +10,11 @@ from pathlib import Path
 import pytest
 from support.kubernetes.builder import app
 
+from clusterproof import always, claim, eventually_always
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import subjects
-from clusterproof.testing import PropertyFailed
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.testing import PropertyFailed, check, system_from
 
 pytestmark = pytest.mark.slow
 
@@ -85,3 +87,17 @@ def test_a_trace_from_the_search_on_rows_keeps_its_placement(run, start, monkeyp
     assert main(["replay", str(file)]) != 0
     file.write_text(re.sub(r',\s*"simulated": ?true', "", file.read_text()))
     assert main(["replay", str(file)]) == 0
+
+
+@pytest.mark.parametrize("kind", [always, eventually_always])
+def test_an_exception_in_a_property_is_reported_as_usual(run, kind):
+    """The runs leave it to the search, which makes it an ERROR."""
+
+    @kind
+    def divides(c: Cluster):
+        yield claim(len(c.pods) / 0 > 1, "it divides")
+
+    Path("app.yaml").write_text(app())
+
+    with pytest.raises(AssertionError, match=r"(?s)ERROR.*ZeroDivisionError"):
+        check(system_from(manifests=["app.yaml"], properties=[divides]))

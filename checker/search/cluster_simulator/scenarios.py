@@ -24,6 +24,7 @@ from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import liveness_violations
 from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
+from clusterproof.equal_names import is_all_built_in
 from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -151,6 +152,8 @@ class ScenarioPlayer(Simulator[Cluster]):
         return any(self._is_false(each, ids) for each in properties for ids in itertools.product(*self._domains(each)))
 
     def _is_false(self, prop: Property[Any], arguments: tuple[Any, ...]) -> bool:
+        if not is_all_built_in(prop):  # only rows report the mistakes in a user's function
+            return True
         found: Any = prop.function(self.state, *arguments)
         if prop.kind in RESPONSES:
             return bool(found.given and not found.then)
