@@ -8,20 +8,28 @@ Source: the project's own; see docs/guides/test-your-manifests.md.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any, Literal, NamedTuple
 
 import attrs
 
 from clusterproof import Property, SpecError
 from clusterproof.models.kubernetes.api.topology import ZONE
-from clusterproof.models.kubernetes.components.endpoints import listens
+from clusterproof.models.kubernetes.components.container_runtime import runs
+from clusterproof.models.kubernetes.components.endpoints import serves
+from clusterproof.models.kubernetes.components.own import KINDS, possible_jobs, possible_pods
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import PodId, WorkloadId
-from clusterproof.properties.workloads import really_ready
+from clusterproof.models.kubernetes.state.job_state import JobEnd
+from clusterproof.models.kubernetes.state.names import (
+    ControllerRevisionId,
+    JobId,
+    NodeId,
+    PodId,
+    ReplicaSetId,
+    WorkloadId,
+)
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.external_inputs import calls_user_code
-
-KINDS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod")
 
 _WORKLOAD = "__clusterproof_workload__"
 
@@ -36,12 +44,43 @@ class Pod(NamedTuple):
     ready: bool
     """Whether it listens, passes its readiness probe and is not terminating, whatever its status says."""
     terminating: bool
+    running: bool = False
+    """Whether its containers really run, whatever its status says."""
+    revision: int = 1
+    """The number of its pod template: 1 for the first, 2 after a rollout. A rollback returns to the earlier number."""
+
+
+class Container(NamedTuple):
+    """The containers of one pod, which really run on a machine."""
+
+    node: str
+    zone: str
+    has_pod: bool
+    """False once the pod has left the API server, as after a forced deletion."""
+
+
+class Job(NamedTuple):
+    """The status of a Job that exists in the API server."""
+
+    succeeded: int
+    failed: int
+    """The numbers of its pods that have ended so."""
+    is_complete: bool
+    has_failed: bool
 
 
 class WorkloadState(NamedTuple):
     """A workload in one state of the cluster."""
 
     pods: tuple[Pod, ...]
+    containers: tuple[Container, ...] = ()
+    jobs: tuple[Job, ...] = ()
+    """The Job itself, or the Jobs of a CronJob."""
+
+    @property
+    def running(self) -> int:
+        """The number of pods whose containers really run, also of those that have left the API server."""
+        return len(self.containers)
 
     @property
     def ready(self) -> int:
@@ -100,15 +139,48 @@ def _refuse_mistakes(prop: object) -> None:
 
 def _workload_in(c: Cluster, name: WorkloadId) -> WorkloadState:
     """The pods are sorted, because their names may depend on other workloads."""
-    return WorkloadState(tuple(sorted(_pod_in(c, p) for p in c.scope.pods_of_workload(name) if p in c.pods)))
+    pool = possible_pods(c.scope, name)
+    return WorkloadState(
+        pods=tuple(sorted(_pod_in(c, p) for p in pool if p in c.pods)),
+        containers=tuple(sorted(_container_in(c, p) for p in pool if runs(c, p))),
+        jobs=tuple(_job_in(c, j) for j in possible_jobs(c.scope, name) if j in c.jobs),
+    )
 
 
 def _pod_in(c: Cluster, p: PodId) -> Pod:
     pod = c.pods[p]
-    node = pod.node
     return Pod(
-        node=node or "",
-        zone="" if node is None else c.scope.nodes[node].labels.get(ZONE, ""),
-        ready=really_ready(c, p, pod) and listens(c, p),
+        node=pod.node or "",
+        zone=_zone(c.scope, pod.node),
+        ready=not pod.deleting and serves(c, p),
         terminating=pod.deleting,
+        running=runs(c, p),
+        revision=_revision(c.scope, pod.owner or ""),
     )
+
+
+def _container_in(c: Cluster, p: PodId) -> Container:
+    node = c.containers[p].node
+    return Container(node=node or "", zone=_zone(c.scope, node), has_pod=p in c.pods)
+
+
+def _job_in(c: Cluster, j: JobId) -> Job:
+    job = c.jobs[j]
+    end = job.target if job.finished else JobEnd.OPEN
+    return Job(job.succeeded, job.failed, is_complete=end is JobEnd.COMPLETE, has_failed=end is JobEnd.FAILED)
+
+
+def _zone(scope: ClusterScope, node: NodeId | None) -> str:
+    return "" if node is None else scope.nodes[node].labels.get(ZONE, "")
+
+
+def _revision(scope: ClusterScope, owner: str) -> int:
+    """The scope lists the templates of a workload in the order in which it can get them."""
+    owners: Sequence[str] = [owner]
+    if (replica_set := scope.replica_sets.get(ReplicaSetId(owner))) and replica_set.deployment:
+        owners = scope.replica_sets_of(replica_set.deployment)
+    elif own := scope.controller_revisions.get(ControllerRevisionId(owner)):
+        owners = [
+            r for r, each in scope.controller_revisions.items() if (each.kind, each.owner) == (own.kind, own.owner)
+        ]
+    return owners.index(owner) + 1

@@ -7,8 +7,10 @@ __all__ = [
     "Chart",
     "CheckResult",
     "Cluster",
+    "Container",
     "Fault",
     "Finding",
+    "Job",
     "Machine",
     "NodeId",
     "Pod",
@@ -26,14 +28,18 @@ __all__ = [
     "assert_fixed",
     "check",
     "check_system",
+    "delete_pod",
     "drill",
     "explore",
     "explore_overlaps",
     "explore_system",
+    "pods_of",
     "replay",
+    "stop_node",
     "system_from",
     "to_state_machine",
     "trace_markdown",
+    "zones_of",
 ]
 
 if TYPE_CHECKING:
@@ -58,9 +64,10 @@ if TYPE_CHECKING:
         system_from,
     )
     from clusterproof.checker.testing.drills import Finding, drill
+    from clusterproof.models.kubernetes.components.own import delete_pod, pods_of, stop_node, zones_of
     from clusterproof.models.kubernetes.state import Cluster
     from clusterproof.models.kubernetes.state.names import NodeId, PodId
-    from clusterproof.properties.own import Pod, WorkloadState, about
+    from clusterproof.properties.own import Container, Job, Pod, WorkloadState, about
     from clusterproof.stepping import Machine
 else:
     _MODULES = {
@@ -76,9 +83,10 @@ else:
         "checker.state_machine": "to_state_machine",
         "checker.testing": "PropertyFailed SpecWarning assert_fixed check explore explore_overlaps replay system_from",
         "checker.testing.drills": "Finding drill",
+        "models.kubernetes.components.own": "delete_pod pods_of stop_node zones_of",
         "models.kubernetes.state": "Cluster",
         "models.kubernetes.state.names": "NodeId PodId",
-        "properties.own": "Pod WorkloadState about",
+        "properties.own": "Container Job Pod WorkloadState about",
         "stepping": "Machine",
     }
 

@@ -23,6 +23,7 @@ from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.preparing import preparation_for, prepared
 from clusterproof.checker.search.symmetry.exchanged import MAX_STATES, with_every_place_of
+from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds, Representatives, System
 
@@ -43,11 +44,15 @@ class Source:
     """The directory that its paths are relative to. A test may leave it before the system is built."""
     inputs: Inputs | None = None
     """The manifests and nodes when `system_from` was called. A test may change or delete the files afterwards."""
+    own: Mapping[Action[Any], Budget] = Factory(dict)
+    """The budget of each action that a test has added to the cluster."""
 
     def preparation(self) -> Preparation:
         """The options with which `check` would build it."""
         bounds = Bounds(seconds=self.seconds / SHARE_OF_SECONDS)
-        return attrs.evolve(preparation_for(self.asked, self.request, bounds, work_clock.now()), inputs=self.inputs)
+        return attrs.evolve(
+            preparation_for(self.asked, self.request, bounds, work_clock.now()), inputs=self.inputs, own=self.own
+        )
 
     def subject(self, preparation: Preparation) -> Subject:
         """Build it. Raises UsageError with one line."""
@@ -143,7 +148,7 @@ def request_from(keys: Mapping[str, Any], beside: str) -> Request:
         return _with_paths(read_arguments(keys, call, directory), directory)
 
 
-def build_system(asked: Request, seconds: float) -> System[Any]:
+def build_system(asked: Request, seconds: float, components: Sequence[object] = ()) -> System[Any]:
     """The system for a request. Raises UsageError with one line if it cannot be built.
 
     seconds: the time limit for finding the initial states.
@@ -152,6 +157,13 @@ def build_system(asked: Request, seconds: float) -> System[Any]:
     with InOneLine():
         request = expanded(asked)
     source = Source(asked=asked, request=request, seconds=seconds)
+    if components:
+        from clusterproof.checker.inputs.clusters.own_components import own_budgets
+
+        if not is_cluster(request):
+            raise UsageError(f"components: {request.target} is no cluster; add them to its own System")
+        own, request = own_budgets(components, request)
+        source = attrs.evolve(source, request=request, own=own)
     if not is_cluster(request):
         return source.whole()
     unstarted = source.subject(attrs.evolve(source.preparation(), bounds=Bounds(states=0), separate_groups=False))

@@ -19,6 +19,7 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.traces import refuse_large, write_traces
 from clusterproof.checker.inputs.targets.argument_types import FilePath, ManifestsArgument
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.python_arguments import one_or_several
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.reports.answers import Answer, all_findings
@@ -90,7 +91,7 @@ def drill(
     if isinstance(manifests, System):
         raise UsageError('a drill takes no system; pass the manifests, as in drill("k8s/", events=["rollout"])')
     keys = {
-        "manifests": manifests or [],
+        "manifests": one_or_several(manifests),
         "drill": {"events": events},
         "accept": accept,
         "settings": settings,

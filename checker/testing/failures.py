@@ -61,6 +61,11 @@ def passed(
     if not any(one.counts_as for one in result.properties):
         reasons = "; ".join(map(str, result.not_checked)) or "the system has no properties"
         raise PropertyFailed(f"nothing was checked: {reasons}")
+    own = set(map(str, subject.own if subject else ()))
+    if idle := own.intersection(result.never_struck):
+        raise PropertyFailed(f"nothing was checked for the fault {min(idle)}: it never changed the cluster")
+    for name in sorted(own.intersection(result.never_fired)):
+        warnings.warn(f"{name} never changed the cluster", SpecWarning, stacklevel=3)
     warn_of_mistakes(result)
     return result
 
@@ -80,7 +85,7 @@ def _failure_lines(failed: Sequence[PropertyResult], subject: Subject | None, ou
     traces = [trace for one in refuted for trace in one.traces]
     traces += (trace for one in others for trace in one.traces if trace.kind == ERROR_KIND)
     if traces:
-        is_data = subject is not None and not subject.request.own_properties
+        is_data = subject is not None and not (subject.request.own_properties or subject.own)
         yield counterexamples_text(traces, folder_of_test(out), has_commands=is_data)
     yield from (f"{one}\n" for one in others)
     for each in findings(failed):

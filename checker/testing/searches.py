@@ -145,6 +145,8 @@ def explore_overlaps(
     source = source_of(system)
     if source is None:
         raise UsageError("only a cluster has overlaps; pass the unchanged result of system_from(manifests=[...])")
+    if source.own:
+        raise UsageError("overlaps are searched without your own components; use explore")
     directory = folder_of_test(out)
     with chdir(source.directory):
         report = in_tests.report_for_tests(run.planned_overlaps(source.request), directory, seconds, seed)

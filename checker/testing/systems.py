@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.targets.argument_types import Fault, FilePath, 
 from clusterproof.checker.inputs.targets.request import Budget
 from clusterproof.checker.running.building import build_system, request_from
 from clusterproof.claims import Property
+from clusterproof.components import Component
 from clusterproof.system import System
 
 
@@ -28,6 +29,7 @@ def system_from(
     settings: Mapping[str, object] | None = None,
     needs: Mapping[str, Mapping[str, str | Sequence[str]]] | None = None,
     properties: Iterable[str | Property[Any]] = (),
+    components: Iterable[Component] = (),
     seconds: float = 60.0,
     beside: FilePath = "",
     reductions: bool = True,
@@ -51,6 +53,7 @@ def system_from(
         needs: the Services that each workload needs, and for what: `{"web": {"db": "requests"}}`.
         properties: the properties to check: built-in ones by name, also those that are checked only on request, and
             your own. One with `@about` is checked on the group of its workload, any other on the whole cluster.
+        components: your own controllers and faults, which take a `Cluster`. Then all workloads are checked together.
         seconds: the time limit for finding the initial states.
         beside: the file that paths are relative to, usually `__file__`; default: the current directory.
         reductions: False keeps every initial state. Pass it to `check`, too.
@@ -77,9 +80,6 @@ def system_from(
         "properties": [each.name if isinstance(each, Property) else each for each in chosen],
         "reductions": reductions,
     }
-    asked = attrs.evolve(
-        request_from(keys, str(beside)),
-        group=tuple(one_or_several(group or ())),
-        own_properties=tuple(each for each in chosen if isinstance(each, Property)),
-    )
-    return build_system(asked, seconds)
+    own = tuple(each for each in chosen if isinstance(each, Property))
+    asked = attrs.evolve(request_from(keys, str(beside)), group=tuple(one_or_several(group or ())), own_properties=own)
+    return build_system(asked, seconds, one_or_several(components))

@@ -57,6 +57,8 @@ class Scope:
     """The budgets of the user's actions, by name."""
     user_actions: UserActions = Factory(UserActions)
     """The objects and numbers for these actions."""
+    own: Mapping[Action[...], Budget] = Factory(dict)
+    """The budget of each action of the components that a test has added."""
     start: Literal["deployed", "sampled", "apply"] = "deployed"
     """The initial states: every placement, a sample (which proves nothing), or the state just before kubectl apply."""
     deployed: int = 1
@@ -136,7 +138,8 @@ class Scope:
             budgets[fault.action] = chosen.budget
             if chosen.budget == 0 and not (has_needs and fault.action is faults.fail_probe):
                 budgets |= dict.fromkeys(fault.then, 0)
-            if fault.repair is not None and (chosen.budget == 0 or not chosen.heals):
+            is_own = bool(self.own) and fault.action in (faults.reboot_node, faults.stop_control_plane)  # by stop_node
+            if fault.repair is not None and not (chosen.heals and (chosen.budget != 0 or is_own)):
                 budgets[fault.repair] = 0
         if not (has_needs or self._back_off_grows()):
             budgets[kubelet.forget_back_off] = 0

@@ -67,7 +67,7 @@ def outcomes(condition: Any) -> dict[str, Any]:
 
 
 def test_require_looks_through_and_and_or() -> None:
-    """An empty collection that is never None disables the step. A number and an optional operand stay ambiguous."""
+    """An empty collection that is never None disables the step, but a number or an optional operand is ambiguous."""
     assert not outcomes(lambda s: require(s.is_open and s.count == 0 and s.queue))
     assert not outcomes(lambda s: require(not s.is_open or (s.is_open and s.waiting)))
     for ambiguous in (

@@ -39,7 +39,7 @@ def seed_of(**arguments: Any) -> int:
 
 
 def test_the_seed_follows_the_profile_and_the_option(load_profile, monkeypatch):
-    """Arguments win over the option, and that over the profile. A nightly search takes new runs also in CI."""
+    """Arguments win over the option, and that over the profile; a nightly search takes new runs also in CI."""
     monkeypatch.setenv("CI", "true")
     with running(CurrentTest()):
         load_profile(derandomize=False, database=None)

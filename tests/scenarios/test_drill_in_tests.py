@@ -54,7 +54,7 @@ def test_a_missing_answer_is_never_allowed():
 @pytest.mark.skipif(not shutil.which("helm"), reason="needs helm on the PATH")
 @pytest.mark.parametrize(("test", "path"), [("test_it.py", "web"), ("tests/test_it.py", "../web")])
 def test_values_reach_a_chart(tmp_path, test, path):
-    """They win over its files, wherever the chart is. A chart that does not render passes nothing."""
+    """They win over its files, wherever the chart is, and a chart that does not render passes nothing."""
     (tmp_path / "web/templates").mkdir(parents=True)
     (tmp_path / "tests").mkdir()
     (tmp_path / "web/Chart.yaml").write_text("{apiVersion: v2, name: web, version: 1.0.0}")
@@ -66,7 +66,7 @@ def test_values_reach_a_chart(tmp_path, test, path):
 
     assert drill(Chart(path, values_files=f"{path}/slow.yaml"), **options)
     assert not drill(mended, **options)
-    with pytest.raises(PropertyFailed, match="not"):
-        drill([Chart(path), app("db", replicas=2)], **options)
+    with pytest.raises(PropertyFailed, match="cannot be rendered"):
+        drill([path, app("db", replicas=2)], **options)
     faults = {"crash-container": 0, "stop-control-plane": 0}
     check(system_from(manifests=mended, faults=faults, properties="replicas-converge", beside=tmp_path / test))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -23,12 +23,14 @@ from clusterproof.checker.inputs.clusters.inputs import (
     with_assumed_nodes,
     with_enough_workers,
 )
+from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, StoppedBy, quoting, stopped_by
 from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
+from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -72,14 +74,21 @@ def cluster_subject(title: str, request: Request, preparation: Preparation) -> S
     chosen_properties(request)  # a wrong name is reported before a long reading
     inputs = preparation.inputs or read_inputs(request)
     subject = _subject(title, request, inputs, preparation)
-    return attrs.evolve(subject, inputs=inputs, prepare_changed=partial(_changed_subject, title, request, inputs))
+    changed = partial(_changed_subject, title, request, inputs, preparation.own)
+    return attrs.evolve(subject, inputs=inputs, own=preparation.own, prepare_changed=changed)
 
 
 def _changed_subject(
-    title: str, request: Request, inputs: Inputs, changes: Sequence[SuggestedChange], preparation: Preparation
+    title: str,
+    request: Request,
+    inputs: Inputs,
+    own: Mapping[Action[Any], Budget],
+    changes: Sequence[SuggestedChange],
+    preparation: Preparation,
 ) -> Subject:
     from clusterproof.checker.inputs.clusters.patching import patched_inputs  # noqa: PLC0415  (only for findings)
 
+    preparation.own = own
     return _subject(title, request, patched_inputs(inputs, request, changes), preparation)
 
 
@@ -95,7 +104,7 @@ def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparat
         inputs = with_harmless_cluster(inputs, request)
     elif not request.older:
         inputs = with_assumed_nodes(inputs, request)
-    scope = cluster_scope(request, inputs)
+    scope = with_own_actions(cluster_scope(request, inputs), preparation.own)
     if preparation.for_walks:
         inputs = with_ignored_facts(inputs, request, scope, properties)
     cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=properties)
@@ -172,6 +181,8 @@ class _Cluster:
         wide = [each.name for each in self.properties if not _sees_one_group(each)]
         if scope.traffic is not None:  # then Services influence their pods and the clock
             reason = "addresses and the delays of proxies are checked"
+        elif scope.own:
+            reason = f"the component {next(iter(scope.own)).component.name} can see all of them"
         elif scope.constants()["memory_may_run_out"]:
             reason = "exhaust-memory hits all pods of a node"
         elif wide and (for_proofs or len(wide) == len(self.properties)):
@@ -247,6 +258,8 @@ class _Cluster:
             remember=begin,
             searches=SIMULATED if self.request.simulated else None,
             name=self.title,
+            components=[*dict.fromkeys(action.component for action in self.scope.own)],
+            budgets=self.scope.own,
             targets=targets_of_check(self.whole, self.request),
             limits=partial(limits_of_check, self.whole, self.request, self.scope, names_in(self.inputs.applied)),
         )

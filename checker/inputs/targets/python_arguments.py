@@ -13,6 +13,7 @@ from typing import Any
 
 from attrs import Factory, evolve
 
+from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.sources import Declaration
 from clusterproof.checker.inputs.targets.argument_types import Chart
 from clusterproof.checker.inputs.targets.check_file import read_keys
@@ -42,7 +43,7 @@ def read_arguments(arguments: Mapping[str, Any], call: Place, directory: Path) -
     """
     reader = _Arguments(call, directory)
     keys = {name: value for name, value in arguments.items() if value not in (None, "")}
-    manifests = one_or_several(keys.get("manifests", ()))
+    manifests = [reader.as_chart(each) or each for each in one_or_several(keys.get("manifests", ()))]
     charts = [each for each in manifests if isinstance(each, Chart)]
     others = {f"manifests[{n}]": each for n, each in enumerate(manifests) if not isinstance(each, Chart)}
     if charts and not others:
@@ -74,6 +75,12 @@ class _Arguments:
     def fields(self, mapping: object, place: str = "") -> Fields:
         """A mapping, as if it were read from YAML."""
         return Fields.of(self._node(mapping, place), place, Document(self.call.file, "check"))
+
+    def as_chart(self, manifest: object) -> Chart | None:
+        """The chart with its default values, if a manifest is the path of one."""
+        if isinstance(manifest, str | os.PathLike) and os.path.isfile(self.directory / manifest / CHART_FILE):  # noqa: PTH113 (never raises)
+            return Chart(manifest)
+        return None
 
     def name_of(self, manifest: object, place: str) -> object:
         """The name under which an object or a text of YAML is now among `texts`. A path is its own name."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
@@ -21,6 +21,7 @@ from clusterproof.checker.results.stop_reason import (
     states_bound,
 )
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.components import Action, Budget
 from clusterproof.data_classes import define, frozen
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds, System
@@ -78,6 +79,8 @@ class Subject:
     """The workloads that are not searched separately, with the reason."""
     inputs: Inputs | None = None
     """The manifests and nodes of a cluster, as they were read."""
+    own: Mapping[Action[Any], Budget] = field(factory=dict)
+    """The budget of each action that a test has added to the cluster."""
     topology: Topology | None = None
     """Its nodes, with all that is assumed about them."""
     excused: tuple[str, ...] = ()
@@ -194,6 +197,8 @@ class Preparation:
     """The search does not begin in a system with more instances of actions."""
     inputs: Inputs | None = None
     """The manifests and nodes of a cluster, if they were read earlier."""
+    own: Mapping[Action[Any], Budget] = field(factory=dict)
+    """The budget of each action that a test has added to the cluster."""
     play_first: Callable[[Subject, Preparation], CheckResult] | None = None
     """Plays a few runs from one placement, before a long search for the others."""
     _after_refutation: tuple[float, float] | None = field(init=False, default=None)

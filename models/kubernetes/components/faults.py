@@ -47,7 +47,8 @@ application_repair = Component("application-repair", fair=weak, urgent=False)
 service_manager = Component("service-manager", fair=weak)
 
 
-def _lose_power(c: Cluster, n: NodeId) -> None:
+def lose_power(c: Cluster, n: NodeId) -> None:
+    """A running machine stops, with everything on it."""
     machine = c.machines[n]
     require(machine.up)
     machine.up = machine.kubelet = machine.synced = machine.runtime = machine.proxy = False
@@ -55,6 +56,15 @@ def _lose_power(c: Cluster, n: NodeId) -> None:
     container_runtime.lose_machine(c, n)
     kube_proxy.wipe(c, n)
     node_heartbeat.lose(c, n)
+    for s, fixed in c.scope.static_pods.items():
+        if fixed.node == n and c.static_pods[s].running:
+            control_plane.stop_process(c, s)
+
+
+def lose_forever(c: Cluster, n: NodeId) -> None:
+    """A machine that is down will not come back."""
+    container_runtime.lose_disk(c, n)
+    c.machines[n].lost = True
 
 
 def _boot(machine: Machine) -> None:
@@ -74,18 +84,14 @@ def _one_of(nodes: Sequence[NodeId]) -> NodeId:
 @ignores_names
 def stop_control_plane(c: Cluster) -> None:
     """A control-plane node stops, with everything that runs on it."""
-    n = _one_of(c.scope.control_planes)
-    _lose_power(c, n)
-    for s, fixed in c.scope.static_pods.items():
-        if fixed.node == n and c.static_pods[s].running:
-            control_plane.stop_process(c, s)
+    lose_power(c, _one_of(c.scope.control_planes))
 
 
 @control_plane_repair.action(writes=("machines",))
 def start_control_plane(c: Cluster) -> None:
     """A control-plane node is started again."""
     machine = c.machines[_one_of(c.scope.control_planes)]
-    require(not machine.up)
+    require(not machine.up and not machine.lost)
     _boot(machine)
 
 
@@ -96,16 +102,15 @@ def start_control_plane(c: Cluster) -> None:
 def crash_node(c: Cluster, n: NodeId) -> None:
     """A worker fails and does not come back."""
     require(n not in c.scope.control_planes)
-    _lose_power(c, n)
-    container_runtime.lose_disk(c, n)
-    c.machines[n].lost = True
+    lose_power(c, n)
+    lose_forever(c, n)
 
 
 @faults.fault(writes=("machines[n]", "containers", "proxies[n].rules", "nodes[n].grace"))
 def reboot_node(c: Cluster, n: NodeId) -> None:
     """A worker goes down and comes back."""
     require(n not in c.scope.control_planes)
-    _lose_power(c, n)
+    lose_power(c, n)
 
 
 @reboot.action(writes=("machines[n]",))

@@ -42,6 +42,8 @@ class UserActions:
     """The actions on a node that the user takes only while its machine is down."""
     pods_per_replica: int = REPLACED_ONCE
     """How many pods a Deployment may have for each replica, including the pods that are being replaced."""
+    has_own_components: bool = False
+    """Whether a test has added components, which may name any node or pod."""
 
     @property
     def may_drain(self) -> bool:

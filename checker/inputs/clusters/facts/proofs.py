@@ -66,6 +66,8 @@ def _stopped_pods(scope: Scope) -> float:
     """The most pods of one workload that can stop. Only crashes of containers are known to stop one each."""
     budgets = {name: each.budget for name, each in scope.fault_budgets().items() if name != "stop-control-plane"}
     crashes = budgets.pop("crash-container")
-    if crashes is unbounded or any(each != 0 for each in (*budgets.values(), *scope.actions.values())):
+    if crashes is unbounded or any(
+        each != 0 for each in (*budgets.values(), *scope.actions.values(), *scope.own.values())
+    ):
         return math.inf
     return float(crashes)

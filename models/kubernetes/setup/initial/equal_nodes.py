@@ -38,7 +38,7 @@ def equal_nodes(scope: ClusterScope) -> list[tuple[NodeId, ...]]:
     They are equal except for their names and hostname labels, and neither occurs anywhere else: in a selector, a
     volume, a mapped port, an action of the user, or the name of a DaemonSet's pod. A reconcile function may know them.
     """
-    if scope.custom_objects:
+    if scope.custom_objects or scope.user.has_own_components:
         return []
     text = repr([getattr(scope, each.name) for each in attrs.fields(ClusterScope) if each.name not in _NODE_FIELDS])
     hostnames = Counter(spec.labels.get(HOSTNAME) for spec in scope.nodes.values())

@@ -30,7 +30,7 @@ def equal_pods(scope: ClusterScope, *, also_small: bool = False) -> list[tuple[P
 
 def unnamed_pools(scope: ClusterScope) -> list[tuple[PodId, ...]]:
     """The pool of each Deployment or ReplicaSet, unless a user action names a pod, or a reconcile function may."""
-    if scope.custom_objects:
+    if scope.custom_objects or scope.user.has_own_components:
         return []
     pools = [*scope.pods_of_deployment.values(), *(r.pods for r in scope.replica_sets.values() if r.deployment is None)]
     named = {name for names in scope.user.targets.values() for name in names}

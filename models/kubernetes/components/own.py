@@ -1,0 +1,135 @@
+"""The controllers and faults that a test adds to a cluster, and the functions with which they change it.
+
+They see the whole cluster, and may name any node or pod. So no reduction may assume that two of these are alike, or
+that two workloads are independent. Source: the project's own; see docs/python-tests.md.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from functools import wraps
+from typing import Any
+
+import attrs
+
+from clusterproof import Component, SpecError, require
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.components import apiserver, container_runtime, faults
+from clusterproof.models.kubernetes.state import Cluster, Machine
+from clusterproof.models.kubernetes.state.names import CronJobId, JobId, NodeId, PodId, WorkloadId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.runtime.external_inputs import calls_user_code
+
+KINDS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob")
+
+_MACHINE_FIELDS = tuple(Machine.__annotations__)
+
+
+def stop_node(c: Cluster, node: str, *, returns: bool = False) -> None:
+    """In an action: a machine loses its power, and everything on it stops. One that is down already stays so.
+
+    Args:
+        c: the state.
+        node: the name of the node.
+        returns: whether it starts again, at any later time. By default it is lost.
+    """
+    n = NodeId(node)
+    if n not in c.machines:
+        raise SpecError(f"stop_node: there is no node {node!r}.\n  write one of {', '.join(c.machines)}")
+    if c.machines[n].up:
+        faults.lose_power(c, n)
+    if not returns:
+        faults.lose_forever(c, n)
+
+
+def delete_pod(c: Cluster, pod: PodId, *, force: bool = False) -> None:
+    """In an action: `kubectl delete pod`, which ignores budgets. The action waits while the API server is down.
+
+    Nothing happens to a pod that is gone, or terminating already.
+
+    Args:
+        c: the state.
+        pod: a key of `c.pods`.
+        force: whether to remove the object at once, although its containers may still run.
+    """
+    if pod not in c.scope.all_pods:
+        raise SpecError(f"delete_pod: there is never a pod {pod!r}.\n  take one from pods_of(c, 'KIND/NAME')")
+    require(apiserver.is_serving(c))
+    if pod not in c.pods:
+        return
+    if force and not apiserver.is_held(c, pod):
+        apiserver.remove_pod(c, pod)
+    elif not c.pods[pod].deleting:
+        apiserver.delete_pod(c, pod)
+
+
+def zones_of(c: Cluster) -> dict[str, tuple[NodeId, ...]]:
+    """The nodes of each zone. Raises SpecError if no node has a zone."""
+    zones = grouped((node.labels[ZONE], n) for n, node in c.scope.nodes.items() if ZONE in node.labels)
+    if not zones:
+        raise SpecError('zones_of: no node has a zone.\n  add settings={"zones": 2} to system_from')
+    return {zone: tuple(nodes) for zone, nodes in zones.items()}
+
+
+def pods_of(c: Cluster, workload: str) -> tuple[PodId, ...]:
+    """The keys in `c.pods` of a workload such as "Deployment/web", also the terminating ones. Raises SpecError."""
+    return tuple(p for p in possible_pods(c.scope, workload) if p in c.pods)
+
+
+def possible_pods(scope: ClusterScope, workload: str) -> tuple[PodId, ...]:
+    """The pods that a workload may ever have. Raises SpecError for an unknown one."""
+    kind, _, name = workload.partition("/")
+    with suppress(KeyError):
+        if kind in ("Job", "CronJob"):
+            return tuple(p for j in possible_jobs(scope, workload) for p in scope.jobs[j].pods)
+        if kind in KINDS and (kind != "Pod" or name in scope.bare_pods):
+            return scope.pods_of_workload(WorkloadId(workload))
+    raise SpecError(
+        f"there is no workload {workload!r}.\n  write KIND/NAME or KIND/NAMESPACE/NAME, as in Deployment/web"
+    )
+
+
+def possible_jobs(scope: ClusterScope, workload: str) -> tuple[JobId, ...]:
+    """A Job itself, or the Jobs of a CronJob; none for another workload."""
+    kind, _, name = workload.partition("/")
+    if kind == "CronJob":
+        return scope.cron_jobs[CronJobId(name)].jobs
+    return (JobId(workload),) if kind == "Job" else ()
+
+
+def guarded(component: Component) -> Component:
+    """A copy whose actions raise SpecError if they assign to a machine, whose pods would go on serving."""
+    copy = attrs.evolve(component)
+    copy.actions = [attrs.evolve(each, component=copy, function=_guarded(each.function)) for each in component.actions]
+    return copy
+
+
+def _guarded(function: Callable[..., object]) -> Callable[..., object]:
+    @calls_user_code
+    @wraps(function)
+    def action(c: Cluster, *arguments: Any) -> object:
+        before = {n: _fields(machine) for n, machine in c.machines.items()}
+        result = function(c, *arguments)
+        for n, old in before.items():
+            new = _fields(c.machines[n])
+            changed = [name for name in old if old[name] != new[name]]
+            if changed and ("link" in changed or not _has_stopped(c, n)):
+                message = f"{function.__name__} sets `{changed[0]}` of the machine {n}, which its pods do not notice.\n"
+                raise SpecError(message + "  call stop_node(c, node), or stop_node(c, node, returns=True) for a reboot")
+        return result
+
+    return action
+
+
+def _fields(machine: Machine) -> dict[str, bool]:
+    return {name: getattr(machine, name) for name in _MACHINE_FIELDS}
+
+
+def _has_stopped(c: Cluster, n: NodeId) -> bool:
+    """Whether a machine is as `stop_node` leaves it."""
+    machine = c.machines[n]
+    if machine.up or machine.kubelet or machine.runtime or machine.proxy or not machine.disturbed:
+        return False
+    return not any(each.node == n and container_runtime.runs(c, p) for p, each in c.containers.items())
