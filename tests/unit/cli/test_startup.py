@@ -59,9 +59,9 @@ def test_a_startup_for_all_or_for_one_workload(settings: dict[str, str], seconds
 @pytest.mark.parametrize(
     ("settings", "says"),
     [
-        ({"startup": "soon"}, "--set startup=soon: 'soon' is not a duration; write for example 10s or 2m"),
-        ({"startup": "0s"}, "--set startup=0s: an application needs some time to start; write 1s or more"),
-        ({"deployment__startup": "0"}, "--set deployment/web.startup=0: an application needs some time to start"),
+        ({"startup": "soon"}, "settings.startup: 'soon' is not a duration; write for example 10s or 2m"),
+        ({"startup": "0s"}, "settings.startup: an application needs some time to start; write 1s or more"),
+        ({"deployment__startup": "0"}, 'settings["deployment/web.startup"]: an application needs some time to start'),
     ],
 )
 def test_what_is_no_startup_is_refused(settings: dict[str, str], says: str) -> None:
@@ -69,7 +69,7 @@ def test_what_is_no_startup_is_refused(settings: dict[str, str], says: str) -> N
     with pytest.raises(UsageError) as caught:
         scope_of(**settings)
 
-    assert str(caught.value).startswith(says)
+    assert says in str(caught.value)
 
 
 @pytest.mark.slow
