@@ -19,13 +19,14 @@ nav:
       - guides/undetermined.md
       - tutorial.md
   - Examples:
+      - examples/rollout/README.md
       - examples/application/README.md
       - examples/chart/README.md
       - examples/overlap/README.md
       - examples/drain/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
-  - Explore and check: [exploring.md, overlaps.md, verdicts.md, python-tests.md, pytest.md, check-files.md, ci.md, ray.md]
+  - Check and explore: [events.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, pytest.md, check-files.md, ci.md, ray.md]
   - Drill: [drill.md, diagnostics.md, drill-rules.md, live.md, changes.md, drill-json.md]
   - Inputs: [repositories.md, inputs.md, operator-kinds.md, request-path.md, dependencies.md]
   - Specifications: [language.md, api.md, operators.md, custom-controllers.md, testing-code.md, validating-logs.md]

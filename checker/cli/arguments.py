@@ -17,25 +17,37 @@ from clusterproof.checker.inputs.targets.request import DRAIN, ActionChoice, Req
 
 TARGET_HELP = "a built-in system, a check file, a folder of manifests, or FILE.py:system"
 
-COMMANDS = {
-    "drill": "commands.drill",
-    "init": "commands.init",
-    "needs": "commands.needs",
-    "check": "commands.check",
-    "explore": "commands.explore",
-    "validate": "commands.validate",
-    "explorer": "explorer.command",
-    "story": "clusters.story",
-    "replay": "commands.replay",
-    "pin": "commands.pin",
-    "graph": "commands.graph",
-    "kubectl": "clusters.kubectl",
-    "serve": "clusters.serve",
-    "footprint": "commands.footprint",
-    "list": "commands.listing",
-    "schema": "commands.schema",
-    "completion": "commands.completion",
+GROUPS = {
+    "find what goes wrong": {
+        "check": "commands.check",
+        "explore": "commands.explore",
+        "drill": "commands.drill",
+        "validate": "commands.validate",
+    },
+    "describe a repository": {
+        "init": "commands.init",
+        "needs": "commands.needs",
+    },
+    "look at a counterexample": {
+        "replay": "commands.replay",
+        "graph": "commands.graph",
+        "pin": "commands.pin",
+        "kubectl": "clusters.kubectl",
+        "serve": "clusters.serve",
+    },
+    "look at a system": {
+        "explorer": "explorer.command",
+        "story": "clusters.story",
+        "footprint": "commands.footprint",
+        "list": "commands.listing",
+    },
+    "set up editors and shells": {
+        "schema": "commands.schema",
+        "completion": "commands.completion",
+    },
 }
+"""The commands under the headings of --help."""
+COMMANDS = {name: module for group in GROUPS.values() for name, module in group.items()}
 """The module of each command, in this package; only the one that runs is imported."""
 
 
@@ -44,12 +56,16 @@ class Parser(argparse.ArgumentParser):
 
     make_epilog: Callable[[], str] | None = None
     """Makes a slow epilog on demand, so that only --help waits for it."""
+    make_help: Callable[[], str] | None = None
+    """Makes the whole text of --help, in place of argparse."""
 
     def __init__(self, prog: str, **options: Any) -> None:
         super().__init__(prog, formatter_class=argparse.RawDescriptionHelpFormatter, **options)
 
     def format_help(self) -> str:
         """The text of --help."""
+        if self.make_help is not None:
+            return self.make_help()
         self.epilog = self.make_epilog() if self.make_epilog else self.epilog
         return super().format_help()
 
@@ -74,10 +90,10 @@ def parse(argv: Sequence[str]) -> argparse.Namespace:
 
 def command_parser() -> argparse.ArgumentParser:
     """The parser of the whole command line."""
-    parser = Parser("clusterproof", description=help_texts.DESCRIPTION, epilog=help_texts.EXIT_CODES)
+    parser = Parser("clusterproof", usage="clusterproof COMMAND [options]", description=help_texts.DESCRIPTION)
     parser.add_argument("--version", action=_Version, nargs=0, help="print the version")
     parser.set_defaults(debug=False)
-    commands = parser.add_subparsers(dest="command", metavar="COMMAND", parser_class=Parser)
+    commands = parser.add_subparsers(dest="command", prog=parser.prog, metavar="COMMAND", parser_class=Parser)
     _add_searches(commands)
     _add_views(commands)
     _add_trace_commands(commands)
@@ -85,7 +101,17 @@ def command_parser() -> argparse.ArgumentParser:
     for name, each in commands.choices.items():
         if name not in ("schema", "completion"):
             each.add_argument("--debug", action="store_true", help=argparse.SUPPRESS)
+    parser.make_help = lambda: _overview(parser, commands)
     return parser
+
+
+def _overview(parser: Parser, commands: argparse._SubParsersAction[Parser]) -> str:
+    """The help of the whole program. argparse cannot put commands into groups."""
+    summaries = {each.dest: each.help for each in commands._choices_actions}  # noqa: SLF001
+    sections = [parser.format_usage(), help_texts.DESCRIPTION]
+    for heading, group in GROUPS.items():
+        sections.append("".join([f"{heading}:\n", *(f"  {name:<12}{summaries[name]}\n" for name in group)]))
+    return "\n".join([*sections, help_texts.OPTIONS, help_texts.EXIT_CODES])
 
 
 def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:

@@ -6,10 +6,13 @@ DESCRIPTION = """\
 clusterproof is a declarative state-machine specification language and model checker for Python,
 with a model of Kubernetes. It tells you what your cluster will do wrong before it does it.
 
-  clusterproof explore -f k8s/   find counterexamples in random runs with faults, and draw them
-  clusterproof check -f k8s/     prove or refute properties, for every order of events
-  clusterproof drill -f k8s/     which Services go down, when and for how long, and what to change
-  clusterproof init              write down what this repository deploys, in place of -f
+  clusterproof check -f k8s/ --event all    Does everything recover, in every order of steps?
+  clusterproof explore -f k8s/ --event all  Does a random mix of several events break it?
+  clusterproof drill -f k8s/                Which Services go down meanwhile, and for how long?
+"""
+
+OPTIONS = """\
+clusterproof COMMAND --help shows the options of a command, and clusterproof --version the version.
 """
 
 EXIT_CODES = """\
@@ -23,8 +26,9 @@ exit codes:
 
 CHECK = f"""\
 examples:
-  clusterproof check                               the built-in example, hello-server
-  clusterproof check -f k8s/                       your own manifests, on two workers
+  clusterproof check --event all                   the built-in example, hello-server
+  clusterproof check -f k8s/ --event all           do your manifests recover from each event?
+  clusterproof check -f k8s/                       do they stay up when a container crashes?
   clusterproof check -f k8s/ --fault crash-node=1  one worker may fail, too
   clusterproof check check.yaml                    a check file: manifests, faults, actions and more
   clusterproof check bridge.py:system              a system that you wrote in Python
@@ -47,7 +51,8 @@ traces_service_graph_request_total as text or as the answer of a Prometheus quer
 EXPLORE = """\
 examples:
   clusterproof explore                             the built-in example, for 45 s
-  clusterproof explore -f k8s/ --overlaps          rollouts, drains and faults, two at a time
+  clusterproof explore -f k8s/ --event all         does everything recover from up to four events?
+  clusterproof explore -f k8s/ --overlaps          which Services go down when two events overlap?
   clusterproof explore -f k8s/ --set workers=1..3  your own manifests, on one to three workers
   clusterproof explore -f k8s/ --set deployment/web.replicas=1..4 --set pdb/web.minAvailable=0..2
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
@@ -14,7 +14,12 @@ from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import frequency_rows
 from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
 from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline
-from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, notes_on_names, rests_on
+from clusterproof.checker.reports.proof_basis import (
+    audit_lines,
+    between_timers,
+    notes_on_names,
+    rests_on_in_plain_words,
+)
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
@@ -128,11 +133,25 @@ def _others(outcome: ReportData) -> Iterator[str]:
             text = listed(names, MAX_NAMES) + but(limits[:MAX_ASSUMED]) + more
             yield from headline(outcome.terminal, Verdict.PROVED, text, [])
         if plain and len(proved) == len(verdicts):
-            yield from headline(outcome.terminal, Verdict.PROVED, f"{properties(len(plain))}: {', '.join(plain)}", [])
+            yield from headline(
+                outcome.terminal, Verdict.PROVED, f"{properties(len(plain))}: {_names(plain, outcome)}", []
+            )
         elif len(plain) == 1 and not failed:
             yield from headline(outcome.terminal, Verdict.PROVED, plain[0], [])
         elif plain:
             yield f"{properties(len(plain), 'other')} hold{'s' * (len(plain) == 1)}."
+
+
+def _names(proved: Sequence[str], outcome: ReportData) -> str:
+    """The names of proved properties. Those that no manifests can break are counted, unless the user names them."""
+    if not outcome.subject.is_cluster or outcome.subject.named:
+        return ", ".join(proved)
+    from clusterproof.models.kubernetes.explain.limits import LAWS
+
+    names = [name for name in proved if name not in LAWS]
+    if 0 < len(names) < len(proved):
+        return f"{', '.join(names)}, and {len(proved) - len(names)} that Kubernetes always keeps"
+    return ", ".join(proved)
 
 
 def _nothing_checked(outcome: ReportData) -> Iterator[str]:
@@ -158,8 +177,8 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
     for heading, text in frequency_rows(result.coverage, MAX_FREQUENCIES) if result.coverage else ():
         yield heading, [text]
-    yield "rests on", rests_on(result)
-    yield "audit", audit_lines(result)
+    yield "rests on", rests_on_in_plain_words(result, is_cluster=subject.is_cluster)
+    yield "audit", audit_lines(result, brief=True)
     skipped = skipped_without_warning(subject.system, result.properties)
     named = dict.fromkeys(with_object(*one.key) for one in skipped)
     yield "skipped", [f"{listed(named, MAX_NAMES)}: {one.reason}" for one in skipped[:1]]
@@ -212,7 +231,7 @@ def extent(outcome: ReportData) -> str:
         return f"{found}, until every property was decided"
     if outcome.cut:
         return f"{found}, not all: {outcome.cut}"
-    return f"{found}, complete up to reductions" if result.reduced else f"all {found}"
+    return f"{found}, which cover every order of steps" if result.reduced else f"all {found}"
 
 
 def _next(outcome: ReportData) -> Iterator[str]:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Basis, in_order
 from clusterproof.checker.results.result import CheckResult, but
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.limits import Limit
-from clusterproof.wording import counted
+from clusterproof.wording import counted, series
 
 BASES = {
     Basis.PROMISE: "your promise",
@@ -33,15 +34,36 @@ def rests_on(result: CheckResult) -> Iterator[str]:
         yield "no reduction"
 
 
+def rests_on_in_plain_words(result: CheckResult, *, is_cluster: bool) -> Iterator[str]:
+    """The same without the names of reductions, and with the audit if it has ended well."""
+    if result.coverage is not None or all(one.verdict is not Verdict.PROVED for one in result.properties):
+        return
+    parts = ["a model of Kubernetes" if is_cluster else "the specification"]
+    if any(each.basis is Basis.PROMISE for each in result.reductions):
+        parts.append("your promise of symmetry")
+    if result.reductions:
+        parts.append("shortcuts in the search")
+    text = series(parts)
+    if result.audit is not None and _has_ended_well(result.audit):
+        text += f"; {counted(result.audit.runs, 'random run')} without them agreed"
+    yield text
+
+
+def _has_ended_well(audit: Audit) -> bool:
+    return not (audit.failed or audit.cut)
+
+
 def between_timers(result: CheckResult) -> Iterator[str]:
     """A line for the searches with finer clocks, if there were any."""
     if result.ticking is not None and result.ticking.states:
         yield f"and {counted(result.ticking.states, 'state')} with steps between two timers"
 
 
-def audit_lines(result: CheckResult) -> Iterator[str]:
-    """A line for the kernel and one for the audit, if they have tried the proofs."""
+def audit_lines(result: CheckResult, *, brief: bool = False) -> Iterator[str]:
+    """A line for the kernel and one for the audit, if they have tried the proofs. brief: none for a good audit."""
     audit, opinion = result.audit, result.second_opinion
+    if brief and audit is not None and _has_ended_well(audit):
+        audit = None
     has_proofs = any(one.verdict is Verdict.PROVED for one in result.properties)
     if opinion is not None and opinion.failed:
         yield "the kernel, a second implementation, contradicts a verdict. Please report this as a bug of clusterproof"

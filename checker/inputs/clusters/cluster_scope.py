@@ -10,7 +10,7 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import RECOVERY, UPGRADES, Request, is_number
+from clusterproof.checker.inputs.targets.request import RECOVERY, STORAGE_CLASSES, UPGRADES, Request, is_number
 from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
@@ -41,6 +41,7 @@ SETTINGS = (
     "dependencies",
     RECOVERY,
     UPGRADES,
+    STORAGE_CLASSES,
     *node_pools.SETTINGS,
 )
 SCHEDULERS = ("any-feasible-node", "highest-score")

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import MappingProxyType
-from typing import Any
+from typing import Any, get_args
 
 import attrs
 from attrs import Factory
@@ -24,14 +24,15 @@ from clusterproof.checker.inputs.clusters.parameters import (
 )
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.guessing.search import folders_among
-from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.omissions import choices, headline, refusal, sentence
 from clusterproof.checker.inputs.targets.programs import STANDARD_INPUT
-from clusterproof.checker.inputs.targets.request import RECOVERY, Request
+from clusterproof.checker.inputs.targets.request import RECOVERY, STORAGE_CLASSES, Request
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests, Topology
 from clusterproof.models.kubernetes.api.remarks import Flaw
+from clusterproof.models.kubernetes.api.storage import VolumeKind
 from clusterproof.models.kubernetes.api.versions import known_version
 from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 from clusterproof.models.kubernetes.manifests.errors import one_line
@@ -187,7 +188,18 @@ def read_topology(request: Request, nodes: Sequence[ParsedDocument] = ()) -> Top
     if request.is_on(RECOVERY) and "zones" in request.settings and not (request.nodes or request.cluster):
         request = attrs.evolve(request, settings={"workers": request.settings["zones"], **request.settings})
     topology = with_node_size(with_zones(with_workers(topology, request), request), request)
-    return attrs.evolve(topology, kubernetes_version=version or topology.kubernetes_version)
+    version = version or topology.kubernetes_version
+    return attrs.evolve(topology, kubernetes_version=version, storage_classes=_storage_classes(request))
+
+
+def _storage_classes(request: Request) -> dict[str, Any]:
+    """The kinds of volumes in a setting such as `default=local,fast=zonal`. Raises UsageError."""
+    pairs = (each.partition("=") for each in request.settings.get(STORAGE_CLASSES, "").split(",") if each)
+    found = {name: kind for name, _, kind in pairs}
+    for kind in found.values():
+        if kind not in get_args(VolumeKind):
+            raise unknown("kind of volume", kind, get_args(VolumeKind), request.place_of_setting(STORAGE_CLASSES))
+    return found
 
 
 def given_version(request: Request) -> str:

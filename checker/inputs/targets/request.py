@@ -36,7 +36,7 @@ MORE_SECONDS = 60.0
 NO_BOUNDS = Bounds()
 DRAIN = "--drain"
 """The option that drains a node, which is also the place of the action in messages."""
-RECOVERY, UPGRADES = "recovery", "upgrades"
+RECOVERY, UPGRADES, STORAGE_CLASSES = "recovery", "upgrades", "storage_classes"
 """The settings with which an event becomes an ordinary request, and so the request of a trace."""
 ALL_EVENTS = "all"
 

@@ -18,6 +18,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import (
     ALL_EVENTS,
     RECOVERY,
+    STORAGE_CLASSES,
     UPGRADES,
     ActionChoice,
     FaultChoice,
@@ -108,6 +109,9 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
             named = faults.get(question.start, FaultChoice(budget=0))
             if named.budget != "unbounded":
                 faults[question.start] = attrs.evolve(named, budget=named.budget + times)
+    if request.drill is not None and request.drill.storage_classes:  # traces keep the settings, but not the drill
+        declared = ",".join(f"{name}={kind}" for name, kind in request.drill.storage_classes.items())
+        settings.setdefault(STORAGE_CLASSES, declared)
     recovery = [CONVERGE]
     if UPGRADES in settings or any(each.action == DRAIN for each in actions):
         recovery.append(drain_is_not_blocked.name)

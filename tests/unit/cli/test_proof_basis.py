@@ -12,16 +12,18 @@ pytestmark = pytest.mark.slow
 NO_FAULTS = "--fault", "stop-control-plane=0", "--fault", "crash-container=0"
 
 
-def test_the_first_screen_names_reductions_audit_and_limits(command, here):
+def test_the_report_names_reductions_audit_and_limits(command, here):
     """A proof about two groups names its reductions, claims no more than these allow, and was audited."""
     (here / "app.yaml").write_text("---".join([workload("a"), service("a"), workload("b")]))
-    said = " ".join(command("check", "-f", "app.yaml", *NO_FAULTS, "--cores", "1").out.split())
+    words = "check", "-f", "app.yaml", *NO_FAULTS, "--cores", "1"
+    screen, said = (" ".join(command(*words, *more).out.split()) for more in ([], ["-v"]))
 
-    assert "complete up to reductions rests on arguments" in said
+    assert "rests on a model of Kubernetes and shortcuts in the search; " in screen
+    assert [word for word in ("reduction", "symmetry", "audit", "no-double-binding") if word in screen] == []
     assert "arguments (deployment order, placement symmetry, compositional verification) audit" in said
     assert "random runs without reductions broke no proof" in said
-    assert "service-available holds while one pod answers" in said
-    assert "searched all" not in said
+    assert "service-available holds while one pod answers" in screen
+    assert "searched all" not in screen
 
 
 def test_declared_symmetry_is_a_promise(command):

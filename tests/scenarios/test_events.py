@@ -1,0 +1,248 @@
+"""`--event`: a flawed application is REFUTED, its mended version is PROVED, and invented nodes raise no alarm."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import (
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    bare_pod,
+    budget,
+    disk,
+    mounts,
+    node,
+    ports,
+    requests,
+    spread,
+    webhook,
+    workload,
+)
+
+from clusterproof.checker.cli import main
+from clusterproof.testing import PropertyFailed, check, explore, system_from
+
+pytestmark = pytest.mark.slow
+
+ZONE = "topology.kubernetes.io/zone"
+EXPLORE = "explore --seed 1 --database none --examples 10 --bound seconds=600"
+TOLERATES_ALL = {"tolerations": [{"operator": "Exists"}]}
+
+
+def edge(surge: int):
+    strategy = {"rollingUpdate": {"maxSurge": surge, "maxUnavailable": 1 - surge}}
+    return workload("web", ports(80, hostPort=80), kind="DaemonSet", updateStrategy=strategy)
+
+
+PAIRS = {
+    "host port": ("rollout", [edge(1)], [edge(0)]),
+    "disk": (
+        "rollout",
+        [workload(pod=mounts("data")), disk()],
+        [workload(pod=mounts("data"), strategy={"type": "Recreate"}), disk()],
+    ),
+    "webhook": ("worker-lost", [app(), webhook()], [app(), webhook(failurePolicy="Ignore")]),
+    "budget": ("upgrade", [workload(), budget(minAvailable=1)], [workload(), budget(maxUnavailable=1)]),
+    "toleration": ("worker-lost", [workload(pod=TOLERATES_ALL)], [workload()]),
+    "anti-affinity": ("rollout --workers 1", [workload(pod=apart())], [workload()]),
+    "spread": (
+        "worker-lost --workers 2",
+        [workload(replicas=2, pod=spread())],
+        [workload(replicas=2, pod=spread(nodeTaintsPolicy="Honor"))],
+    ),
+}
+SOUND = {
+    "apart": [workload(replicas=3, pod=apart())],
+    "spread over nodes": [workload(replicas=3, pod=spread())],
+    "spread over zones": [workload(replicas=3, pod=spread(key=ZONE))],
+    "two pools": [workload(name, replicas=2, pod={"nodeSelector": {"pool": name}, **apart(name)}) for name in "ab"],
+    "large": [workload("web", requests(cpu="30", memory="100Gi"))],
+    "autoscaled": [workload("web", requests(cpu="1"), pod=apart()), autoscaler(3, 3)],
+    "missing claim": [workload(pod=mounts("data"))],
+    "pinned": [workload(pod={"nodeSelector": {"kubernetes.io/hostname": "big"}})],
+}
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch, capsys):
+    """Return a function that runs a command on some objects, and gives its JSON with the key `screen`."""
+    monkeypatch.chdir(tmp_path)
+
+    def running(words: str, *objects):
+        Path("app.yaml").write_text(as_text(*objects))
+        command, *options = words.split()
+        code = main([command, "-f", "app.yaml", "--cores", "1", "--try-fixes", "off", "--json", "out.json", *options])
+        printed = capsys.readouterr()
+        found = {} if code == 2 else json.loads(Path("out.json").read_text())
+        return found | {"code": code, "screen": " ".join((printed.out + printed.err).split())}
+
+    return running
+
+
+def cells(found):
+    return {(each["workload"].partition("/")[2], each["event"]): each["verdict"] for each in found["cells"]}
+
+
+@pytest.mark.parametrize("command", ["check", EXPLORE])
+@pytest.mark.parametrize("flaw", PAIRS)
+def test_the_flawed_version_fails_and_the_mended_one_passes(run, flaw, command):
+    """Both commands tell each flaw from its fix."""
+    event, *versions = PAIRS[flaw]
+
+    assert [run(f"{command} --event {event}", *each)["code"] for each in versions] == [1, 0]
+
+
+@pytest.mark.parametrize("flaw", PAIRS)
+def test_the_search_needs_no_simulator(run, flaw, monkeypatch):
+    """The search refutes each flaw by itself, so that no proof rests on the simulated runs."""
+    monkeypatch.setattr("clusterproof.checker.running.events.proving.played_alone", lambda *_: ())
+    event, flawed, _ = PAIRS[flaw]
+
+    assert set(cells(run(f"check --event {event}", *flawed)).values()) == {"REFUTED"}
+
+
+@pytest.mark.parametrize("name", SOUND)
+def test_invented_nodes_raise_no_alarm(run, name):
+    """Sound applications recover from all events on the assumed cluster."""
+    found = run(f"{EXPLORE} --event all", *SOUND[name])
+
+    assert found["code"] == 0, found["screen"]
+    assert "a spare worker in each zone and pool" in found["screen"]
+
+
+def test_described_nodes_keep_their_size(run):
+    """On real nodes without room for a further pod, a rollout never ends."""
+    Path("nodes.yaml").write_text(as_text(node("n1", size={"cpu": "4", "memory": "8Gi", "pods": "110"})))
+    found = run("check --event rollout --nodes nodes.yaml", workload("web", requests(cpu="3")), workload("small"))
+
+    assert cells(found) == {("web", "rollout"): "REFUTED", ("small", "rollout"): "PROVED"}
+
+
+def test_groups_give_the_verdicts_of_the_whole_cluster(run):
+    """Without reductions the same properties fail, and a blocked drain is blamed on its own workload."""
+    objects = workload(), workload("other"), budget(minAvailable=1)
+    divided, whole = (run(f"check --event upgrade --reductions {each}", *objects) for each in ("on", "off"))
+
+    assert cells(divided) == {("web", "upgrade"): "REFUTED", ("other", "upgrade"): "PROVED"}
+    assert cells(whole) == {("web", "upgrade"): "REFUTED", ("other", "upgrade"): "UNDETERMINED"}
+    for found in (divided, whole):
+        assert {each["name"] for each in found["properties"] if each["verdict"] != "PROVED"} == {"drain-is-not-blocked"}
+
+
+def test_an_unfinished_cell_takes_no_verdict_from_another(run):
+    """A bound that stops the search of a large workload leaves the proof of a small one."""
+    found = run("check --event upgrade --bound states=1500", workload("large", replicas=6), workload("small"))
+
+    assert found["code"] == 3
+    assert cells(found) == {("large", "upgrade"): "UNDETERMINED", ("small", "upgrade"): "PROVED"}
+
+
+def test_excused_workloads_are_named(run):
+    """A Deployment with a disk may wait for its worker, and a pod without a controller gets no proof."""
+    found = run("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
+
+    assert cells(found) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
+    assert "Deployment/web may wait until a lost worker returns (a volume claim)" in found["screen"]
+    assert "Pod/alone: nothing replaces" in found["screen"]
+
+
+@pytest.mark.parametrize("command", ["check", EXPLORE])
+def test_named_faults_and_properties_count(run, command):
+    """A named property replaces the question, and a named fault is added to the event."""
+    assert run(f"{command} --event container-crash --property service-available", app())["code"] == 1
+    assert run(f"{command} --event container-crash --fault crash-node=1", workload(pod=TOLERATES_ALL))["code"] == 1
+
+
+def test_hypothesis_shrinks_and_remembers_a_scenario(run):
+    """A webhook with two pods on two nodes needs two lost workers, which the database then gives at once."""
+    objects = app(replicas=2, pod=apart()), webhook()
+    words = "explore --event worker-lost --database kept --bound seconds=600"
+    first, again = (run(f"{words} {more}", *objects) for more in ("--seed 1 --examples 500", "--seed 2 --examples 1"))
+
+    assert "events worker-lost + worker-lost expected" in first["screen"]
+    assert again["code"] == 1
+
+
+def test_a_simulated_run_is_an_ordinary_trace(run):
+    """It replays and is drawn, and its pinned test fails until the manifests are mended."""
+    _, flawed, mended = PAIRS["budget"]
+    run(f"{EXPLORE} --event upgrade --out found", *flawed)
+    trace = str(next(Path("found").glob("*.json")))
+
+    assert [main(["replay", trace]), main(["graph", trace]), main(["pin", trace, "pinned"])] == [0, 0, 0]
+    assert "1 failed" in pytest_output("pinned")
+    Path("app.yaml").write_text(as_text(*mended))
+    assert "1 passed" in pytest_output("pinned")
+
+
+def pytest_output(*words: str) -> str:
+    command = [sys.executable, "-m", "pytest", "-v", "-p", "no:cacheprovider", *words]
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout
+
+
+@pytest.mark.parametrize("command", ["check --strict", EXPLORE])
+def test_the_default_warns_and_keeps_its_exit_code(run, command):
+    """Without the option, a rollout that never ends stands at the top, unless the user has asked something else."""
+    found = run(command, edge(1))
+
+    assert found["code"] == 0
+    assert re.match(
+        r"WARNING DaemonSet/web.*maxSurge: 0.*--event rollout.*next [^:]*:[^:]*--event all", found["screen"]
+    )
+    assert ("but DaemonSet/web does not recover" in found["screen"]) == command.startswith("check")
+    assert "unrecovered" not in run(f"{command} --property replicas-converge", edge(1))
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ("--event rolout", "rollout"),
+        ("--event zone-lost", "only a drill has zone-lost"),
+        ("--event all --set workers=1..3", "events take no range"),
+        ("--event all --part 1/2", "one --event NAME"),
+    ],
+)
+def test_wrong_options_are_refused(run, options, message):
+    """The message says what to write."""
+    found = run(f"check {options}", workload())
+
+    assert (found["code"], message in found["screen"]) == (2, True)
+
+
+def test_tests_take_events():
+    """`check` and `explore` raise for a flaw, and `check` returns the cells of a proof."""
+    for search in (check, explore):
+        with pytest.raises(PropertyFailed, match="replicas-converge"):
+            search(system_from(manifests=[edge(1)], events="rollout"))
+
+    assert [each.event for each in check(system_from(manifests=[edge(0)], events=["rollout"])).cells] == ["rollout"]
+
+
+def test_all_commands_and_their_next_steps_work_after_init(run, capsys):
+    """Each command reads the file that `init` has written, and advises only commands about this repository."""
+    Path("k8s").mkdir()
+    Path("k8s/web.yaml").write_text(as_text(app(pod=TOLERATES_ALL)))
+    todo = [["init"], ["drill"], ["check"], ["explore"], ["check", "--event", "rollout"]]
+    codes = {}
+    for words in todo:
+        quick = ["--try-fixes", "off", "--cores", "1"] if words[0] in ("check", "explore") else []
+        codes[" ".join(words)] = main([*words, *quick, *(["--examples", "3"] if words[0] == "explore" else [])])
+        printed = capsys.readouterr().out
+        assert words == ["list"] or "hello-server" not in printed
+        for step in re.findall(r": +clusterproof ([a-z].*)$", printed.partition("\n  next ")[2], re.MULTILINE):
+            todo += [] if shlex.split(step) in todo else [shlex.split(step)]
+
+    assert set(codes.values()) == {0, 1}, codes
+    assert (codes["check"], codes["explore"], codes["check --event rollout"]) == (1, 1, 0)
+    assert {"replay", "graph"} <= {words[0] for words in todo}
+    printed = pytest_output()
+    assert "after-worker-lost[Deployment/web] FAILED" in printed
+    assert "after-rollout[Deployment/web] PASSED" in printed
