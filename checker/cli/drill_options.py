@@ -33,7 +33,7 @@ exit codes:
 
 def drill_help() -> str:
     """The end of --help, with the events."""
-    from clusterproof.checker.drill.model.events import EVENTS  # it loads the model
+    from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS  # it loads the model
 
     width = max(len(event.name) for event in EVENTS)
     return DRILL_HELP.format(events="\n".join(f"  {event.name:{width}}  {event.says}" for event in EVENTS))

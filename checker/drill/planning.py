@@ -4,7 +4,6 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import EVENTS, Event, with_place
 from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too_large, with_dead_ends
@@ -23,6 +22,7 @@ from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_name
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.assumed_storage import with_assumed_storage
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS, Event, with_place
 from clusterproof.checker.inputs.clusters.facts.applications import Application, applications, with_addresses
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block, Doubt, blocks_in

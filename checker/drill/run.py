@@ -19,7 +19,6 @@ from clusterproof.checker.drill.fixes.confirmation import (
 from clusterproof.checker.drill.fixes.cures import cures_of
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import ApplicationFixes, JointTrials, tried_fixes
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.story import Cut
@@ -41,6 +40,7 @@ from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called

@@ -7,7 +7,6 @@ from typing import Any, get_args
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Origin, Placement, Source
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.planning import planned_drill
@@ -17,6 +16,7 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.world import why_unanswered
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded

@@ -10,13 +10,13 @@ from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, is_worse
-from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, EVENTS, Event, Kind
 from clusterproof.checker.overlaps.clusters import application_of, usable_workers, with_workers
 from clusterproof.checker.overlaps.pairs import DRAIN, ROLLOUT
 from clusterproof.checker.overlaps.result import Harm, TriedFix

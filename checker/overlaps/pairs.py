@@ -7,10 +7,10 @@ from itertools import combinations
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME
-from clusterproof.checker.drill.model.script import Script
-from clusterproof.checker.drill.model.scripts.nodes import drain
 from clusterproof.checker.drill.simulate.world import World
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
+from clusterproof.checker.inputs.clusters.events.script import Script
+from clusterproof.checker.inputs.clusters.events.scripts.nodes import drain
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
 from clusterproof.models.kubernetes.components import faults

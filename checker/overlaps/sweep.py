@@ -11,9 +11,7 @@ from functools import cached_property
 import attrs
 
 from clusterproof.checker import work_clock
-from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import FOREVER, Placement
-from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.outcomes.facts import UNNOTICED_SECONDS, Fact, RunOutcomes, defects_of
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.simulate.calls import Share
@@ -21,6 +19,8 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Span
 from clusterproof.checker.drill.simulate.world import Run, World
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
+from clusterproof.checker.inputs.clusters.events.script import Script
 from clusterproof.checker.overlaps.clusters import placements_of
 from clusterproof.checker.overlaps.pairs import (
     ACTIONS,

@@ -9,7 +9,6 @@ from typing import Any
 import pytest
 
 from clusterproof.checker.drill.change.judging import with_weaknesses
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.story import action_text, line_text
@@ -17,6 +16,7 @@ from clusterproof.checker.drill.report.words import cell, circumstances
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import printable

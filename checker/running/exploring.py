@@ -39,10 +39,10 @@ from clusterproof.checker.running.fix_trials import AnyTrials, with_trials
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_properties import joined, with_whole_bound
 from clusterproof.checker.running.joined_searches import found_nothing, has_walked, joined_searches
-from clusterproof.checker.running.one_check import unexplored
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.preparing import preparation_for, prepare_for_walks, prepared
 from clusterproof.checker.running.random_trials import RandomTrials
+from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.data_classes import define
 from clusterproof.system import Bounds, System
 

@@ -9,20 +9,18 @@ from collections.abc import Callable
 
 import attrs
 
-from clusterproof.checker.check.assumptions import assumptions_of
 from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
-from clusterproof.checker.check.obligations import Obligations
-from clusterproof.checker.check.selection import OnRefuted, result_for
+from clusterproof.checker.check.selection import OnRefuted
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.shared_traces import with_origin
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason, quoting
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import frozen
-from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
 from clusterproof.wording import counted
 
@@ -128,16 +126,3 @@ def with_first_runs(result: CheckResult, subject: Subject) -> CheckResult:
         return attrs.evolve(one, reason=joined_reasons([one.reason, tried])) if is_stopped else one
 
     return attrs.evolve(result, properties=tuple(map(completed, result.properties)))
-
-
-def unexplored(subject: Subject, compiled: Compiled | None = None) -> CheckResult:
-    """The result if no initial state was found in time: every property in scope is UNDETERMINED."""
-    compiled = compiled or Compiled(subject.system)
-    obligations = Obligations.of(compiled, subject.named or None)
-    results = obligations.results(lambda each: result_for(each, Verdict.UNDETERMINED, subject.incomplete))
-    return CheckResult(
-        engine=subject.request.engine,
-        timing=subject.system.timing,
-        properties=tuple(results.values()),
-        assumptions=assumptions_of(compiled),
-    )

@@ -16,7 +16,8 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
 from clusterproof.checker.reports.shared_traces import with_origin
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.running.one_check import decided, play_first, unexplored, with_first_runs
+from clusterproof.checker.running.one_check import decided, play_first, with_first_runs
+from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.data_classes import frozen

@@ -29,7 +29,8 @@ from clusterproof.checker.running.joined_groups import (
     stopped,
 )
 from clusterproof.checker.running.joined_properties import joined
-from clusterproof.checker.running.one_check import OneCheck, play_first, unexplored, with_time_left
+from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
+from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.parallel import ParallelSearches
 from clusterproof.checker.search.shared.stopping import deferred_interrupts

@@ -17,7 +17,7 @@ from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.one_check import unexplored
+from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.cluster_simulator.scenarios import Scenario, ScenarioPlayer
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer

@@ -8,7 +8,7 @@ from typing import Any
 import attrs
 from observed.recording import Counts, Recording
 
-from clusterproof.checker.drill.model.script import EventStep
+from clusterproof.checker.inputs.clusters.events.script import EventStep
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology

@@ -5,15 +5,15 @@ from math import inf
 
 import attrs
 
-from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.outcome import ServiceResult, permanent_outage
-from clusterproof.checker.drill.model.script import Transition, Wave
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change, with_objects
 from clusterproof.checker.drill.plan.deployers import ref_to
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
+from clusterproof.checker.inputs.clusters.events.script import Transition, Wave
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.groups import grouped

@@ -17,7 +17,6 @@ from clusterproof.checker.drill.change.judging import (
 )
 from clusterproof.checker.drill.change.reach import reached, within
 from clusterproof.checker.drill.change.reading import Side
-from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import Reason, Why
@@ -36,6 +35,7 @@ from clusterproof.checker.drill.rules.invented import disk_kind
 from clusterproof.checker.drill.rules.table import notes_of_change
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import DrillChoice
 from clusterproof.checker.reports.acceptance import with_accepted

@@ -6,14 +6,14 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.drain.factors import Factor, Obstacle
-from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import HOUR, Outcome, Placement, ServiceResult, Source
-from clusterproof.checker.drill.model.script import EventStep, Script
-from clusterproof.checker.drill.model.scripts.nodes import drain
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.simulate.obstacles import why_drain_waits, why_not_ready, why_pending
 from clusterproof.checker.drill.simulate.world import Run, World
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
+from clusterproof.checker.inputs.clusters.events.script import EventStep, Script
+from clusterproof.checker.inputs.clusters.events.scripts.nodes import drain
 from clusterproof.checker.search.simulator import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import pods_by_workload
 from clusterproof.checker.inputs.clusters.facts.simplifying import keys_in
+from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api

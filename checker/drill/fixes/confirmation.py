@@ -11,13 +11,13 @@ from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME, Reach
 from clusterproof.checker.drill.fixes.search import effects_between, helps, is_worse, loses_answer
 from clusterproof.checker.drill.fixes.trials import ApplicationFixes
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
-from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.model.story import EVENT, Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.checker.inputs.clusters.facts.applications import Application
+from clusterproof.checker.inputs.clusters.present import Eviction
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.catalogue.fix import Yaml, object_fix

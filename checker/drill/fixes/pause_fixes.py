@@ -4,10 +4,10 @@ from collections.abc import Iterable, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME, Kind
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Kind
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.groups import grouped

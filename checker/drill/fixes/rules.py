@@ -5,10 +5,10 @@ from enum import Enum, auto
 
 import attrs
 
-from clusterproof.checker.drill.model.events import Kind
-from clusterproof.checker.drill.plan.invented import Invented, missing_claims
+from clusterproof.checker.inputs.clusters.events.catalogue import Kind
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.targets import target_of
+from clusterproof.checker.inputs.clusters.invented import Invented, missing_claims
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.explain.catalogue import (
     budgets,

@@ -9,9 +9,9 @@ from attrs import Factory
 from clusterproof.checker.drill.fixes.causes import cause_of
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
-from clusterproof.checker.drill.model.events import EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
+from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS, Event
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix

@@ -13,7 +13,6 @@ import attrs
 
 from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.search import Rows, find_fixes, is_harm
-from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, Placement, ServiceResult, Source
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Why
@@ -26,6 +25,7 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Event
 from clusterproof.checker.inputs.clusters.facts.applications import Application, parts_of
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen

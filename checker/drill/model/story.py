@@ -7,6 +7,7 @@ from typing import Any
 
 from attrs import Factory
 
+from clusterproof.checker.inputs.clusters.events.script import Phrase
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
@@ -16,15 +17,6 @@ from clusterproof.system import Diagnosis
 
 EVENT = "event"
 """The kind of a reference to an event."""
-
-
-@frozen
-class Phrase:
-    """The template of a clause in a story. {0} is its first object."""
-
-    of_one: str
-    of_several: str = ""
-    """The template if it happens {n} times at once, where that differs."""
 
 
 @frozen

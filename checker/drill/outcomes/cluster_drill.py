@@ -4,15 +4,15 @@ from collections.abc import Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME, Event, Kind
 from clusterproof.checker.drill.model.outcome import WITH_SIZES, Origin, Outcome, Placement, ServiceResult, Source
-from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.outcomes.merging import Merging
 from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
-from clusterproof.checker.drill.plan.invented import Invented
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Event, Kind
+from clusterproof.checker.inputs.clusters.invented import Invented
+from clusterproof.checker.inputs.clusters.present import Eviction
 from clusterproof.data_classes import frozen
 
 MAX_DRAWN = 20

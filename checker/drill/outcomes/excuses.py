@@ -4,9 +4,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, LONGER_SECONDS, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import EVENT, Reason, Why
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Event
 from clusterproof.models.kubernetes.api.refs import Ref
 
 _ORDER = (Grade.OK, Grade.SOME, Grade.UNFINISHED, Grade.DOWN, Grade.NEVER)

@@ -8,7 +8,6 @@ from functools import partial
 import attrs
 
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, Stuck, permanent_outage
-from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.story import ACT, Defect, Premise, Reason, Why
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.obstacles import (
@@ -23,6 +22,7 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
 from clusterproof.checker.inputs.clusters.facts.targets import target_among
+from clusterproof.checker.inputs.clusters.present import Eviction
 from clusterproof.checker.search.simulator.records import Taken
 from clusterproof.models.kubernetes.components import eviction_manager
 from clusterproof.models.kubernetes.components.endpoints import Availability

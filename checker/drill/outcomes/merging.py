@@ -8,13 +8,13 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome, Placement, ServiceResult, Source
-from clusterproof.checker.drill.model.present import Eviction
 from clusterproof.checker.drill.model.story import Defect, Reason, Why
 from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, Fact
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
+from clusterproof.checker.inputs.clusters.present import Eviction
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.refs import Ref
 

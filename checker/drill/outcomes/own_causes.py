@@ -9,11 +9,11 @@ from collections.abc import Mapping
 import attrs
 
 from clusterproof.checker.drill.model.causes import Cause
-from clusterproof.checker.drill.model.events import NODE_FAULTS, Event, Kind
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
-from clusterproof.checker.drill.model.scripts.workloads import pulls_always
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.events.catalogue import NODE_FAULTS, Event, Kind
+from clusterproof.checker.inputs.clusters.events.scripts.workloads import pulls_always
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by

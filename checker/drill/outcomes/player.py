@@ -8,9 +8,7 @@ from functools import cached_property
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME, EVENTS, Event
 from clusterproof.checker.drill.model.outcome import FOREVER, WITH_SIZES, Origin, Outcome, Placement, Source
-from clusterproof.checker.drill.model.script import Script
 from clusterproof.checker.drill.model.story import EVENT, Reason, Scene, Why
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes, defects_of, evictions_in
 from clusterproof.checker.drill.outcomes.merging import PlacementResult
@@ -22,6 +20,8 @@ from clusterproof.checker.drill.simulate.strikes import Strike, strikes_of
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.world import World, why_unanswered
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, EVENTS, Event
+from clusterproof.checker.inputs.clusters.events.script import Script
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.search.simulator.records import LimitError, OutOfIdsError
 from clusterproof.data_classes import frozen

@@ -9,9 +9,7 @@ from functools import partial
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME, Event
 from clusterproof.checker.drill.model.outcome import Origin, ServiceResult
-from clusterproof.checker.drill.model.script import EventStep, Script
 from clusterproof.checker.drill.model.story import ACT, Reason, Why
 from clusterproof.checker.drill.outcomes.facts import with_premise
 from clusterproof.checker.drill.outcomes.player import Player
@@ -21,6 +19,8 @@ from clusterproof.checker.drill.simulate.obstacles import why_down, why_unschedu
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.strikes import strikes_of
 from clusterproof.checker.drill.simulate.world import World
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Event
+from clusterproof.checker.inputs.clusters.events.script import EventStep, Script
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped

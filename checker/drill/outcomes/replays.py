@@ -8,7 +8,6 @@ from collections.abc import Collection, Iterator, Mapping
 
 import attrs
 
-from clusterproof.checker.drill.model.events import BY_NAME, CHANGE
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import Premise
 from clusterproof.checker.drill.outcomes.cluster_drill import Drill
@@ -16,6 +15,7 @@ from clusterproof.checker.drill.outcomes.excuses import with_excuses
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.assumed_storage import assumed_disks
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHANGE
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.storage import VolumeKind
 from clusterproof.models.kubernetes.setup.workloads import full_name

@@ -4,14 +4,14 @@ from collections.abc import Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
-from clusterproof.checker.drill.model.script import Script
-from clusterproof.checker.drill.model.story import Clause, Phrase, Scene
+from clusterproof.checker.drill.model.story import Clause, Scene
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.outcomes.story import Moment, moments
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.world import World
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
+from clusterproof.checker.inputs.clusters.events.script import Phrase, Script
 from clusterproof.models.kubernetes.explain.picture import Picture, picture
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 

@@ -3,12 +3,13 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome
-from clusterproof.checker.drill.model.story import EVENT, Clause, Line, Phrase
+from clusterproof.checker.drill.model.story import EVENT, Clause, Line
 from clusterproof.checker.drill.outcomes.facts import Fact, RunOutcomes
 from clusterproof.checker.drill.simulate.calls import Call
 from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import Span
 from clusterproof.checker.drill.simulate.world import Run, World
+from clusterproof.checker.inputs.clusters.events.script import Phrase
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.search.simulator.records import Taken
 from clusterproof.data_classes import frozen

@@ -8,7 +8,7 @@ from collections.abc import Collection, Mapping, Sequence
 from statistics import median_high
 from typing import Literal
 
-from clusterproof.checker.drill.model.present import RealWorkload
+from clusterproof.checker.inputs.clusters.present import RealWorkload
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api

@@ -4,11 +4,11 @@ from collections.abc import Iterable, Sequence
 
 from clusterproof.checker.drill.model.causes import Cause, Harm
 from clusterproof.checker.drill.model.codes import CODES, Rank
-from clusterproof.checker.drill.model.events import BY_NAME, CHANGE, NODE_FAULTS, Kind
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.report.running import is_add_on, urgency
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHANGE, NODE_FAULTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.reports.answers import Answer, findings, is_expected
 from clusterproof.checker.reports.diagnostic import Level

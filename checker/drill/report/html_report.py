@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.coverage import coverage_lines, coverage_notes, read_text
 from clusterproof.checker.drill.report.diagnostics import FURTHER_FIX, Describer
@@ -16,6 +15,7 @@ from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import harmful
 from clusterproof.checker.drill.report.words import MAX_NAMES, outage_text, short_names, some_names
 from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour

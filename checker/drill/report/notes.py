@@ -20,13 +20,13 @@ from typing import Any
 
 from attrs import evolve
 
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.words import age, amount, date, moment, some_names
 from clusterproof.checker.drill.rules.rule import Wording
 from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Answer, State
 from clusterproof.checker.reports.repository import in_repository

@@ -2,11 +2,11 @@
 
 from collections.abc import Sequence
 
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.drains import replacement_fails
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.programs import named
 from clusterproof.models.kubernetes.api.refs import Ref
 

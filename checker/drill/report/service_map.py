@@ -5,7 +5,6 @@ from math import inf
 
 import attrs
 
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, ServiceResult
 from clusterproof.checker.drill.report.answers import Accepted, accepted_outages
 from clusterproof.checker.drill.report.findings import findings_of
@@ -14,6 +13,7 @@ from clusterproof.checker.drill.report.needs import NEEDED_FOR, needs_of
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.words import cell, how_often, short_names, some_names
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.render.maps.service_map import Box, Fate, Level, Link, MapEvent, Role, ServiceMap, Status
 from clusterproof.wording import counted

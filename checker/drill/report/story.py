@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from functools import partial
 
-from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Clause, Line, Premise, Reason, Why
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.diagnosis.admission import against_refusal
 from clusterproof.models.kubernetes.explain.diagnosis.references import selector_advice

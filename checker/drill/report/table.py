@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.words import cell
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.data_classes import frozen
 
 WIDTH, GAP = 100, 2

@@ -5,10 +5,10 @@ from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
 from math import ceil, inf
 
-from clusterproof.checker.drill.model.events import Event, Kind
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome
 from clusterproof.checker.drill.model.story import Premise
 from clusterproof.checker.drill.report.story import assuming, reason_text
+from clusterproof.checker.inputs.clusters.events.catalogue import Event, Kind
 from clusterproof.checker.render.escape import printable
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
 from clusterproof.wording import duration, listed, series

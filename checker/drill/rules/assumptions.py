@@ -4,9 +4,7 @@ from collections.abc import Iterator
 
 from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.drill.model.story import Premise
-from clusterproof.checker.drill.plan.invented import missing_claims
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
 from clusterproof.checker.drill.simulate.timeline import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
@@ -16,8 +14,10 @@ from clusterproof.checker.inputs.clusters.assumed_storage import (
     claims_a_host_path,
     missing_classes,
 )
+from clusterproof.checker.inputs.clusters.events.scripts.nodes import REBOOT_SECONDS
 from clusterproof.checker.inputs.clusters.facts import quorums
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin
+from clusterproof.checker.inputs.clusters.invented import missing_claims
 from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
 from clusterproof.models.kubernetes import api

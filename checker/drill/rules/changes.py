@@ -4,13 +4,13 @@ import re
 from collections.abc import Iterator
 from functools import partial
 
-from clusterproof.checker.drill.model.events import CHANGE
 from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.plan.appliers import Delivery
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.deployers import ref_to
 from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
 from clusterproof.checker.drill.rules.rule import Facts, error, question, warning
+from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.checker.inputs.clusters.selecting import selects, services_by_workload

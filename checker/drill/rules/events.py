@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.events import Kind
 from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
+from clusterproof.checker.inputs.clusters.events.catalogue import Kind
 from clusterproof.checker.inputs.clusters.facts.quorums import is_protected
 from clusterproof.models.kubernetes.setup.workloads import full_name
 

@@ -6,9 +6,9 @@ from typing import Any
 
 from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import DAY, HOUR, WEEK, Grade, ServiceResult
-from clusterproof.checker.drill.model.present import Present, RealWorkload
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, why_unready
 from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked, warning
+from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus

@@ -7,18 +7,18 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker.drill.drain.records import Drain
-from clusterproof.checker.drill.model.events import Event
 from clusterproof.checker.drill.model.notes import Basis, Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.present import Eviction, Present
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.plan.lost_names import LostName
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.present import Eviction, Present
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.data_classes import frozen

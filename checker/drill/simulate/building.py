@@ -5,8 +5,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.plan.invented import invented_facts
 from clusterproof.checker.drill.plan.present import with_present_nodes
 from clusterproof.checker.drill.plan.shrinking import fewer_nodes
 from clusterproof.checker.drill.simulate.capacity import ROLLING
@@ -15,6 +13,8 @@ from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited
 from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels, shunned_labels, with_wanted_labels
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.simplifying import Simplifier
+from clusterproof.checker.inputs.clusters.invented import invented_facts
+from clusterproof.checker.inputs.clusters.present import Present
 from clusterproof.checker.inputs.clusters.programs import is_load_generator
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, only_workloads, replicas_of

@@ -10,15 +10,9 @@ from typing import Any
 import attrs
 from attrs import Factory
 
-from clusterproof.checker.drill.model.events import BY_NAME, Release
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.model.script import Site, Transition
-from clusterproof.checker.drill.model.scripts.nodes import drainable
-from clusterproof.checker.drill.model.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.drill.model.story import Cut, Defect, Reason, Why
 from clusterproof.checker.drill.plan.failing_starts import failing_starts
-from clusterproof.checker.drill.plan.invented import Invented
 from clusterproof.checker.drill.plan.present import existing_pods, with_present_pods
 from clusterproof.checker.drill.plan.shape import shape_of
 from clusterproof.checker.drill.plan.shrinking import with_fewer_pods
@@ -27,13 +21,19 @@ from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.drill.simulate.versions import versions_of, with_missing
 from clusterproof.checker.inputs.clusters.assumed_labels import without_labels
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Release
+from clusterproof.checker.inputs.clusters.events.script import Site, Transition
+from clusterproof.checker.inputs.clusters.events.scripts.nodes import drainable
+from clusterproof.checker.inputs.clusters.events.scripts.workloads import released_replicas, sizes
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.facts.quotas import counted_namespaces
 from clusterproof.checker.inputs.clusters.facts.related_objects import selected_jobs
 from clusterproof.checker.inputs.clusters.facts.storage import disk_users
+from clusterproof.checker.inputs.clusters.invented import Invented
 from clusterproof.checker.inputs.clusters.node_pools import Pools
+from clusterproof.checker.inputs.clusters.present import Present
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import FixedPod

@@ -5,10 +5,10 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.events import Event
-from clusterproof.checker.drill.model.script import Script, Site
-from clusterproof.checker.drill.model.scripts.nodes import repair
 from clusterproof.checker.drill.simulate.world import World
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
+from clusterproof.checker.inputs.clusters.events.script import Script, Site
+from clusterproof.checker.inputs.clusters.events.scripts.nodes import repair
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.data_classes import frozen

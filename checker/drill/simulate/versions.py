@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 import attrs
 
-from clusterproof.checker.drill.model.script import Transition
+from clusterproof.checker.inputs.clusters.events.script import Transition
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,

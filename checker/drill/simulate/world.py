@@ -11,10 +11,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof import Action
-from clusterproof.checker.drill.model.events import Event, Release
 from clusterproof.checker.drill.model.outcome import Placement, Source
-from clusterproof.checker.drill.model.script import EventStep, Script
-from clusterproof.checker.drill.model.scripts.nodes import new_nodes, without_machine
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster, scope_of
 from clusterproof.checker.drill.simulate.first_state import RealState
@@ -27,6 +24,9 @@ from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
 from clusterproof.checker.drill.simulate.timeline import Timeline, with_failovers
 from clusterproof.checker.drill.simulate.versions import delete_missing
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
+from clusterproof.checker.inputs.clusters.events.catalogue import Event, Release
+from clusterproof.checker.inputs.clusters.events.script import EventStep, Script
+from clusterproof.checker.inputs.clusters.events.scripts.nodes import new_nodes, without_machine
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.simulator.records import LimitError, Mark, OutOfIdsError, StepLimitError, Taken

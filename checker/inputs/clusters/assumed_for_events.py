@@ -8,7 +8,6 @@ from itertools import count
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.drill.plan.invented import Invented, missing_claims
 from clusterproof.checker.inputs.clusters.assumed_capacity import with_min_replicas, with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.assumed_labels import (
     shunned_labels,
@@ -23,6 +22,7 @@ from clusterproof.checker.inputs.clusters.assumed_storage import (
     with_assumed_storage,
 )
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_topology
+from clusterproof.checker.inputs.clusters.invented import Invented, missing_claims
 from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api

@@ -103,9 +103,6 @@ def read_inputs(
     ]
     request.secret_values.update(*(each.secret_values for each in applied))
     applied = with_parameters(applied, request)
-    applied[0] = attrs.evolve(
-        applied[0], warnings=(*request.warnings, *applied[0].warnings), omitted=(*request.omitted, *applied[0].omitted)
-    )
     if not (any(modelled(applied[0])) or may_be_empty or (keep_going and applied[0].omitted)):
         others = [
             f"{other.kind}/{other.metadata.name} ({other.api_version}) is not modelled" for other in applied[0].others

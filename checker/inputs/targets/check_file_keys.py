@@ -155,7 +155,7 @@ def _scope() -> Schema:
 
 
 def _events() -> Schema:
-    from clusterproof.checker.drill.model.events import CHECKED_EVENTS
+    from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 
     return _one_or_more({"enum": [ALL_EVENTS, *CHECKED_EVENTS]})
 

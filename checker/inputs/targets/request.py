@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
     from clusterproof.checker.inputs.repository.sources import Declaration
     from clusterproof.checker.inputs.repository.workspace import Settings
-    from clusterproof.models.kubernetes.api.omissions import Omission
     from clusterproof.models.kubernetes.api.storage import VolumeKind
 
 Budget = int | Literal["unbounded"]
@@ -144,10 +143,6 @@ class Request:
     is_rendered: bool = field(default=False, eq=False, repr=False)
     secret_values: set[str] = field(factory=set, eq=False, repr=False)
     """The values to mask in `texts`. Reading the manifests adds them, also for all copies of this request."""
-    omitted: tuple[Omission, ...] = ()
-    """The objects that are missing from `texts`, because they could not be read or rendered."""
-    warnings: tuple[str, ...] = ()
-    """Warnings from reading `texts`."""
     cluster: str = ""
     """The configuration of a kind cluster."""
     events: tuple[str, ...] = ()
@@ -232,7 +227,7 @@ class Request:
     def to_json(self) -> dict[str, Any]:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
         data = attrs.asdict(self, filter=lambda each, _: bool(each.eq))  # without what is only for rendering
-        del data["omitted"], data["warnings"], data["places"], data["check_file"], data["accept"], data["drill"]
+        del data["places"], data["check_file"], data["accept"], data["drill"]
         del data["overlaps"], data["events"]
         if not self.needs:
             del data["needs"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from clusterproof.checker.drill.model.events import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons

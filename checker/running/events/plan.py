@@ -8,9 +8,9 @@ from typing import Self
 
 import attrs
 
-from clusterproof.checker.drill.model.events import CHECKED_EVENTS, EVENTS, Event
 from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, upgrades_of
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, EVENTS, Event
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
 from clusterproof.checker.inputs.clusters.patching import patched_inputs
 from clusterproof.checker.inputs.targets import builtins

@@ -26,8 +26,9 @@ from clusterproof.checker.running.events.cells import cell_parts, joined_cells, 
 from clusterproof.checker.running.events.plan import EventPlan, Question, WorkloadGroup
 from clusterproof.checker.running.joined_groups import GroupResult, combined_results, in_requested_order, stopped
 from clusterproof.checker.running.joined_properties import joined
-from clusterproof.checker.running.one_check import OneCheck, unexplored, with_time_left
+from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.separate_groups import OWN_TIMERS, check_groups
+from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.parallel import ParallelSearches
 from clusterproof.checker.search.shared.stopping import deferred_interrupts

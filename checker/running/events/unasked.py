@@ -7,7 +7,7 @@ from contextlib import suppress
 
 import attrs
 
-from clusterproof.checker.drill.model.events import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject

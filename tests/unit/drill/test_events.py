@@ -10,14 +10,14 @@ import pytest
 from support.kubernetes.builder import app, as_text, autoscaler, requests
 
 from clusterproof.checker.cli.drill_options import drill_help
-from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Placement, Source
-from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.strikes import strikes_of
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, EVENTS
+from clusterproof.checker.inputs.clusters.events.script import EventStep
 from clusterproof.checker.inputs.clusters.node_pools import PROVIDERS, pools_of
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.models.kubernetes.api import NodeSpec

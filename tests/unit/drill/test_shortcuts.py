@@ -25,11 +25,11 @@ from support.kubernetes.drills import Drill, drill_cells, workers
 from support.kubernetes.shortcuts import strike_everything
 
 from clusterproof.checker.drill import planning
-from clusterproof.checker.drill.model.events import EVENTS
 from clusterproof.checker.drill.outcomes import player
 from clusterproof.checker.drill.outcomes.twins import twins_in
 from clusterproof.checker.drill.simulate import strikes
 from clusterproof.checker.drill.simulate.capacity import has_ample_capacity
+from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.api import NodeSpec
 

@@ -18,9 +18,7 @@ from support.harness.effort import scaled
 from support.kubernetes import builder
 from support.kubernetes.builder import NO_PROBE, RECREATE, as_text, node, ports
 
-from clusterproof.checker.drill.model.events import BY_NAME
 from clusterproof.checker.drill.model.outcome import Grade, Outcome
-from clusterproof.checker.drill.model.script import EventStep
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
@@ -28,6 +26,8 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.timeline import DOWN
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
+from clusterproof.checker.inputs.clusters.events.script import EventStep
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.models.kubernetes.api.written import is_part_of

@@ -14,7 +14,6 @@ from support.harness.effort import scaled
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.model.causes import Cause, Harm
 from clusterproof.checker.drill.model.codes import CODES
-from clusterproof.checker.drill.model.events import BY_NAME, EVENTS
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.report.answers import drill_answers
@@ -23,6 +22,7 @@ from clusterproof.checker.drill.report.screen import Screen, full_text
 from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, EVENTS
 from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject, block_lines, markdown_block
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.api import Source

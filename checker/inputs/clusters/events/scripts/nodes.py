@@ -6,8 +6,7 @@ from itertools import pairwise
 
 import attrs
 
-from clusterproof.checker.drill.model.script import EventStep, Script, Site
-from clusterproof.checker.drill.model.story import Phrase
+from clusterproof.checker.inputs.clusters.events.script import EventStep, Phrase, Script, Site
 from clusterproof.checker.inputs.clusters.node_pools import Pools, Replacement
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.groups import grouped

@@ -1,4 +1,4 @@
-"""The events of a drill. Each is declared here and nowhere else; docs/extending.md shows how to add one."""
+"""The events of all commands. Each is declared here and nowhere else; docs/extending.md shows how to add one."""
 
 from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
@@ -6,11 +6,10 @@ from typing import Any, Literal
 
 import attrs
 
-from clusterproof.checker.drill.model.script import EventStep, Script, Site
-from clusterproof.checker.drill.model.scripts import workloads
-from clusterproof.checker.drill.model.scripts.nodes import REBOOT, START, replacement, upgrade
-from clusterproof.checker.drill.model.scripts.workloads import apply_change
-from clusterproof.checker.drill.model.story import Phrase
+from clusterproof.checker.inputs.clusters.events.script import EventStep, Phrase, Script, Site
+from clusterproof.checker.inputs.clusters.events.scripts import workloads
+from clusterproof.checker.inputs.clusters.events.scripts.nodes import REBOOT, START, replacement, upgrade
+from clusterproof.checker.inputs.clusters.events.scripts.workloads import apply_change
 from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import faults

@@ -8,9 +8,8 @@ import attrs
 from attrs import Factory
 
 from clusterproof import Action
-from clusterproof.checker.drill.model.present import Present
-from clusterproof.checker.drill.model.story import Phrase
 from clusterproof.checker.inputs.clusters.node_pools import Pools
+from clusterproof.checker.inputs.clusters.present import Present
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import ConfigMap
@@ -18,6 +17,15 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.setup.workloads import Workload
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
+
+
+@frozen
+class Phrase:
+    """The template of a clause in a story. {0} is its first object."""
+
+    of_one: str
+    of_several: str = ""
+    """The template if it happens {n} times at once, where that differs."""
 
 
 @frozen(kw_only=True)

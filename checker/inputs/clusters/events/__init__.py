@@ -1,0 +1,1 @@
+"""The events that may happen to a cluster. All commands take them from `catalogue.py`."""
