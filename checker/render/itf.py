@@ -24,6 +24,7 @@ from clusterproof.checker.atomic_files import write_result
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.render.outages.reading import outage_from_json
 from clusterproof.checker.render.phrases import title
+from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.trace import (
     Change,
     Fate,
@@ -216,7 +217,8 @@ def _plain(value: Any) -> Any:
     """A record of a trace, or the value of one of its fields, as data for JSON."""
     if attrs.has(type(value)):
         fields = attrs.asdict(value, recurse=False).items()
-        return {KEYS.get(name, name): _plain(inner) for name, inner in fields if inner or name not in OPTIONAL}
+        optional = {*OPTIONAL} - {"events"} if isinstance(value, Outage) else OPTIONAL  # a dead end may need no event
+        return {KEYS.get(name, name): _plain(inner) for name, inner in fields if inner or name not in optional}
     if isinstance(value, tuple):
         return [*map(_plain, value)]
     return value.value if isinstance(value, Enum) else value

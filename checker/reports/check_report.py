@@ -52,13 +52,15 @@ def check_report(
     fail_on = "undetermined" if is_interrupted else fail_on
     answers = expected.marked(verdict_answers(result.properties, subject, fail_on))
     pairs = zip(result.properties, answers, strict=True)
+    verdicts = [Verdict.PROVED if is_expected(each) else one.counts_as for one, each in pairs]
+    verdicts += (each.verdict for each in result.cells if each.verdict is Verdict.UNDETERMINED)
     inputs = inputs_of(subject.request)
     others = [*inputs, *map(Path, [*options.baseline, *destinations_of(options).values()])]
     outcome = ReportData(
         subject=subject,
         result=result,
         evidence=write_evidence(result.traces, Path(options.out), others) if options.out else Evidence(),
-        exit_code=exit_code([Verdict.PROVED if is_expected(each) else one.counts_as for one, each in pairs], fail_on),
+        exit_code=exit_code(verdicts, fail_on),
         terminal=Terminal.of(sys.stdout),
         answers=answers,
         command=command,

@@ -138,7 +138,7 @@ class ReportData:
             reason = "a file could not be written"
         elif self.exit_code == 0 and self.result.caveats:
             reason += ", within the limits above"
-        if self.exit_code == 3 and worst is Verdict.PROVED:
+        if self.exit_code == 3 and worst is Verdict.PROVED and self.strict:
             reason = f"there are {'warnings' if self.warnings else 'limits'}, and --strict was given"
         elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
             reason = "UNDETERMINED is allowed"

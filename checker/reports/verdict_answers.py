@@ -63,6 +63,9 @@ def _finding(one: PropertyResult, subject: Subject, written: Sequence[Any]) -> A
     names = [*([change.object_name] if change else []), *filter(None, one.object_name.split(", "))]
     found = [each for each in (_object(name, written) for name in names) if each is not None] if written else []
     file, line = _place(found[0], change) if found else _place_of_property(one.name, subject)
+    objects = (*names, *map(name_of, found))
+    if subject.request.events and one.object_name.startswith("Node/") and len(_objects_to_change(one)) > 1:
+        objects = (one.object_name,)  # whoever accepts one cause of a blocked drain has not accepted the others
     return Answer(
         name=one.name,
         about=one.object_name,
@@ -75,8 +78,13 @@ def _finding(one: PropertyResult, subject: Subject, written: Sequence[Any]) -> A
         story=() if trace is None else _story(trace),
         file=file,
         line=line,
-        objects=(*names, *map(name_of, found)),
+        objects=objects,
     )
+
+
+def _objects_to_change(one: PropertyResult) -> set[str]:
+    lines = (line for trace in one.traces if trace.why for line in trace.why.change)
+    return {SuggestedChange.of(line).object_name for line in lines} - {""}
 
 
 def _advice(trace: Trace | None) -> str:

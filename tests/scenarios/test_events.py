@@ -21,6 +21,7 @@ from support.kubernetes.builder import (
     mounts,
     node,
     ports,
+    postgres,
     requests,
     spread,
     webhook,
@@ -64,6 +65,7 @@ SOUND = {
     "spread over nodes": [workload(replicas=3, pod=spread())],
     "spread over zones": [workload(replicas=3, pod=spread(key=ZONE))],
     "two pools": [workload(name, replicas=2, pod={"nodeSelector": {"pool": name}, **apart(name)}) for name in "ab"],
+    "one host port": [workload(name, ports(80, hostPort=80)) for name in "abc"],
     "large": [workload("web", requests(cpu="30", memory="100Gi"))],
     "autoscaled": [workload("web", requests(cpu="1"), pod=apart()), autoscaler(3, 3)],
     "missing claim": [workload(pod=mounts("data"))],
@@ -143,6 +145,23 @@ def test_an_unfinished_cell_takes_no_verdict_from_another(run):
 
     assert found["code"] == 3
     assert cells(found) == {("large", "upgrade"): "UNDETERMINED", ("small", "upgrade"): "PROVED"}
+
+
+def test_what_no_search_has_gets_no_proof(run):
+    """The pods of an operator and the loss of a control-plane node with ordinary pods stay UNDETERMINED."""
+    found = run("check --event upgrade", workload(), postgres(1))
+    assert (found["code"], cells(found)["db", "upgrade"]) == (3, "UNDETERMINED")
+
+    Path("nodes.yaml").write_text(as_text(node("n1", {"node-role.kubernetes.io/control-plane": "true"})))
+    found = run("check --event upgrade --event worker-lost --nodes nodes.yaml", workload(), budget(minAvailable=1))
+    assert cells(found) == {("web", "upgrade"): "REFUTED", ("web", "worker-lost"): "UNDETERMINED"}
+
+
+def test_one_accepted_cause_of_a_blocked_drain_leaves_the_other(run):
+    """Two budgets block the same drain, and accepting one of them does not pass the check."""
+    objects = [each for name in "ab" for each in (workload(name), budget(name, {"app": name}, minAvailable=1))]
+
+    assert run("check --event upgrade --accept a:drain-is-not-blocked", *objects)["code"] == 1
 
 
 def test_excused_workloads_are_named(run):

@@ -9,6 +9,7 @@ from clusterproof.checker.inputs.clusters.assumed_labels import wanted_labels
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.node_ports import ports_conflict
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, template_of, workloads_of
 
@@ -44,7 +45,10 @@ def domains_to_spread(manifests: api.Manifests) -> Iterator[tuple[Workload, str,
     index = WorkloadIndex(each for each in workloads_of(manifests) if replicas_of(each))
     for workload in index.workloads:
         yield from ((workload, key, domains) for key, domains in _required_domains(workload, index, spare=0))
-        for each in hard_constraints(template_of(workload).spec):  # a domain that is away counts as an empty one
+        spec = template_of(workload).spec
+        if rivals := [each for each in index.workloads if ports_conflict(spec, template_of(each).spec)]:
+            yield workload, HOSTNAME, sum(replicas_of(each) or 0 for each in rivals)
+        for each in hard_constraints(spec):  # a domain that is away counts as an empty one
             yield workload, each.topology_key, math.ceil((replicas_of(workload) or 0) / each.max_skew)
 
 

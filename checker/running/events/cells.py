@@ -10,11 +10,13 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict, combined
-from clusterproof.checker.running.events.plan import EventPlan, Question, WorkloadGroup
+from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, EventPlan, Question, WorkloadGroup
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 
+NOT_ASKED = ("Pod", "Job", "CronJob")
+"""The default question does not ask that these run again, so they get no proof."""
 Owners = Mapping[str, Collection[str]]
 """The workloads behind each workload, pod and Service, by names such as `Pod/web-a`."""
 
@@ -22,6 +24,7 @@ Owners = Mapping[str, Collection[str]]
 def cells_of(plan: EventPlan) -> list[tuple[str, str]]:
     """The workload and the event of each cell, row by row."""
     cells = {(row, each.event) for group in plan.groups for each in group.questions for row in _rows(group, each)}
+    cells |= {(row, event) for row in plan.of_operators for _, event in cells}
     return sorted(cells, key=lambda cell: (cell[0], [*CHECKED_EVENTS].index(cell[1])))
 
 
@@ -63,12 +66,15 @@ def cell_parts(
 
 
 def joined_cells(plan: EventPlan, parts: Iterable[EventCell]) -> Iterator[EventCell]:
-    """Each cell with the most serious verdict of its parts. Nothing proves that a pod without a controller recovers."""
+    """Each cell with the most serious verdict of its parts."""
     by_cell = grouped(((each.workload, each.event), each) for each in parts)
     for workload, event in cells_of(plan):
+        if workload in plan.of_operators:
+            yield EventCell(workload=workload, event=event, verdict=Verdict.UNDETERMINED, reason=MADE_BY_OPERATOR)
+            continue
         own = by_cell.get((workload, event), [])
         verdict = combined(each.verdict for each in own)
-        if verdict is Verdict.PROVED and Ref.named(workload).kind == "Pod" and not plan.request.properties:
+        if verdict is Verdict.PROVED and Ref.named(workload).kind in NOT_ASKED and not plan.request.properties:
             verdict = None
         decisive = [each for each in own if each.verdict is verdict and verdict is not None]
         reason = joined_reasons(each.reason for each in decisive)

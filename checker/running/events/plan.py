@@ -31,6 +31,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.setup.initial.groups import names_in
 from clusterproof.models.kubernetes.setup.workloads import full_name, waits_for_deletion
 from clusterproof.properties.control_plane_loss import SURVIVE
@@ -41,8 +42,9 @@ from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed, listed
 
-ROLLOUT, DRAIN, LOSS, OUTAGE = "rollout", "drain", "crash-node", "stop-control-plane"
+ROLLOUT, DRAIN, LOSS, REBOOT, OUTAGE = "rollout", "drain", "crash-node", "reboot-node", "stop-control-plane"
 """The faults and commands among `Event.starts` that need more than a budget."""
+MADE_BY_OPERATOR = "an operator makes some pods, which only clusterproof drill simulates"
 
 
 @frozen
@@ -158,6 +160,21 @@ def _changed_subject(
     return events_subject(title, request, attrs.evolve(preparation, inputs=patched))
 
 
+def shared_control_planes(subject: Subject) -> list[str]:
+    """The control-plane nodes that also take ordinary pods. No fault of a worker strikes them."""
+    scope = subject.system.initial_states[0].scope
+    return [f"Node/{n}" for n, node in scope.nodes.items() if n in scope.control_planes and not node.taints]
+
+
+def _of_operators(subject: Subject) -> tuple[str, ...]:
+    """The custom objects for which a known operator makes pods."""
+    custom = [each for each in subject.applied[0].others if each.is_custom]
+    if not custom:
+        return ()
+    kinds = table_of(subject.request.drill.kinds if subject.request.drill else ())
+    return tuple(str(Ref.to(each)) for each in custom if (each.api_version.partition("/")[0], each.kind) in kinds)
+
+
 def _excused(subject: Subject) -> Iterator[str]:
     """The workloads that need not recover, with the reasons."""
     scope = subject.system.initial_states[0].scope
@@ -168,6 +185,12 @@ def _excused(subject: Subject) -> Iterator[str]:
     found = {name: excuse for n in workers for name, excuse in excuses(scope, n).items() if name not in bare}
     for excuse, names in grouped((excuse, name) for name, excuse in found.items()).items():
         yield f"{', '.join(names)} may wait until a lost worker returns ({excuse.value})"
+    if scope.excuses_lost_workers and (subject.request.faults[LOSS].budget != 1 or scope.user.drains):
+        yield "all workloads may wait while a second node is away or being drained"
+    if scope.excuses_lost_workers and (shared := shared_control_planes(subject)):
+        yield f"{listed(shared)}: a worker that also runs the control plane is never lost"
+    if made := _of_operators(subject):
+        yield f"{listed(made)}: {MADE_BY_OPERATOR}"
     if bare:
         yield f"{listed(bare)}: nothing replaces a pod without a controller"
 
@@ -181,6 +204,8 @@ class EventPlan:
     inputs: Inputs
     groups: tuple[WorkloadGroup, ...]
     """The smallest first."""
+    of_operators: tuple[str, ...]
+    """The custom objects whose pods no search has."""
 
     @classmethod
     def of(cls, subject: Subject) -> Self:
@@ -197,7 +222,13 @@ class EventPlan:
             if own := tuple(each for each in questions if each.workload in ("", *workloads)):
                 groups.append(WorkloadGroup(workloads, objects, own))
         request = attrs.evolve(subject.request, properties=subject.named)
-        return cls(title=subject.title, request=request, inputs=subject.inputs, groups=tuple(groups))
+        return cls(
+            title=subject.title,
+            request=request,
+            inputs=subject.inputs,
+            groups=tuple(groups),
+            of_operators=_of_operators(subject),
+        )
 
     def request_for(self, group: WorkloadGroup, questions: Sequence[Question], times: int = 1) -> Request:
         """The ordinary request for some questions about a group. times: as in `with_questions`."""

@@ -17,13 +17,21 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_relative_paths
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reductions import Reduction
-from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, StopReason
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.alone import one_placement, played_alone, simulation_of
 from clusterproof.checker.running.events.cells import cell_parts, joined_cells, owners_in
-from clusterproof.checker.running.events.plan import EventPlan, Question, WorkloadGroup
+from clusterproof.checker.running.events.plan import (
+    LOSS,
+    MADE_BY_OPERATOR,
+    REBOOT,
+    EventPlan,
+    Question,
+    WorkloadGroup,
+    shared_control_planes,
+)
 from clusterproof.checker.running.joined_groups import GroupResult, combined_results, in_requested_order, stopped
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
@@ -34,6 +42,7 @@ from clusterproof.checker.search.shared.parallel import ParallelSearches
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import frozen
+from clusterproof.limits import Limit, LimitKind
 from clusterproof.system import Bounds
 
 
@@ -74,6 +83,11 @@ def check_events(
         result = attrs.evolve(result, assumptions=(*result.assumptions, OWN_TIMERS))
     cells = tuple(joined_cells(plan, (cell for each in found for cell in each.cells)))
     properties = tuple(map(_with_one_trace_for_each_event, result.properties))
+    properties += tuple(
+        PropertyResult(name=name, object_name=each, verdict=Verdict.UNDETERMINED, reason=MADE_BY_OPERATOR)
+        for name in dict.fromkeys(one.name for one in properties)
+        for each in plan.of_operators
+    )
     result = attrs.evolve(result, properties=properties, cells=cells, seconds=work_clock.now() - limit.started)
     return in_requested_order(result, subject)
 
@@ -81,7 +95,7 @@ def check_events(
 def _with_one_trace_for_each_event(one: PropertyResult) -> PropertyResult:
     first: dict[object, Trace] = {}
     for trace in sorted(one.traces, key=lambda each: len(each.steps)):
-        first.setdefault((trace.events, trace.says), trace)
+        first.setdefault((trace.events, trace.says, *trace.run["request"]["group"]), trace)
     return attrs.evolve(one, traces=tuple(first.values()))
 
 
@@ -188,10 +202,14 @@ def _with_cells(search: _Search, subject: Subject, found: GroupResult) -> _Searc
     """The result of a search together with that of the simulator, whose traces are real in any case."""
     simulated = {one.key for one in search.refuted}
     properties = [*search.refuted]
+    limits = []
+    if search.question.start in (LOSS, REBOOT):
+        detail = "the loss of a worker that also runs the control plane"
+        limits = [Limit(LimitKind.UNMODELLED_INPUT, name, detail) for name in shared_control_planes(subject)]
     for one in found.result.properties:
         if one.key not in simulated:
             traces = (attrs.evolve(each, events=(search.question.event,)) for each in one.traces)
-            properties.append(attrs.evolve(one, traces=tuple(traces)))
+            properties.append(limited(attrs.evolve(one, traces=tuple(traces)), limits))
     return _Searched(
         result=attrs.evolve(found.result, properties=tuple(properties)),
         initial_states=found.initial_states,

@@ -277,7 +277,9 @@ def _is_upgraded(c: Cluster, n: NodeId) -> bool:
     scope = c.scope
     if not scope.user.upgrades or n in scope.user.drains:
         return False
-    return n not in scope.control_planes and not scope.nodes[n].unschedulable
+    if n not in scope.nodes or scope.nodes[n].unschedulable:
+        return False
+    return n not in scope.control_planes or not scope.nodes[n].taints  # without a taint, it is a worker, too
 
 
 def _may_drain(c: Cluster, n: NodeId) -> bool:

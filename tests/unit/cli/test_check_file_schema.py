@@ -36,7 +36,8 @@ def check_files() -> Iterator[dict[str, Any]]:
     for value in VALUES:
         yield {"no such key": value}
         declared = {"manifests": "x", "sources": "x"}
-        yield from ({**(declared if name in DECLARING else {}), name: value} for name in KEYS)
+        keys = (name for name in KEYS if name != "events")  # the names of events are checked after parsing
+        yield from ({**(declared if name in DECLARING else {}), name: value} for name in keys)
         yield from ({"sources": [{kind: "x", name: value}]} for kind in SOURCES for name in (*SOURCES["chart"], kind))
         yield from ({**declared, "environments": {"a": {name: value}}} for name in ("sources", "drill", "target"))
         yield from ({"bounds": {name: value}} for name in BOUNDS)
@@ -77,6 +78,8 @@ def test_the_schema_agrees_with_the_parser(here: Path, schema: Draft7Validator) 
         ("actions: [{scale: deployment/web, replicas: 2..4}, {cordon: }, {drain: worker, budget: 2}]", True),
         ("drill: {events: [worker-lost]}\naccept: ['any<=10s until 2030-12-31 because it is a cache']", True),
         ("drill: {events: [worker-los]}", False),
+        ("events: all", True),
+        ("events: [zone-lost]", False),
         ("actions: [{scale: deployment/web}]", False),
         ("actions: [{drain: worker, cordon: worker}]", False),
     ],
