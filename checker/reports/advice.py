@@ -1,4 +1,4 @@
-"""Suggestions after a check: at most four commands, each with its purpose."""
+"""Suggestions after a check: a few commands, each with its purpose."""
 
 from __future__ import annotations
 
@@ -30,10 +30,11 @@ MORE_FAULTS = (
 )
 
 
-def next_steps(outcome: ReportData) -> list[tuple[str, str]]:
-    """Useful next commands, each with a reason."""
+def next_steps(outcome: ReportData, limit: int = MAX_COMMANDS) -> list[tuple[str, str]]:
+    """Useful next commands, each with a reason. The one for events comes first, and takes no other's place."""
     steps = _after_exploring if outcome.command == "explore" else _steps
-    return list(dict(chain(_with_events(outcome), _with_more_workers(outcome), steps(outcome))).items())[:MAX_COMMANDS]
+    others = dict(chain(_with_more_workers(outcome), steps(outcome)))
+    return [*_with_events(outcome), *list(others.items())[:limit]]
 
 
 def _with_events(outcome: ReportData) -> Iterator[tuple[str, str]]:

@@ -236,5 +236,5 @@ def extent(outcome: ReportData) -> str:
 
 def _next(outcome: ReportData) -> Iterator[str]:
     """The next commands. Each stays on one line, so that it can be copied."""
-    for number, (command, reason) in enumerate(next_steps(outcome)[:MAX_NEXT_STEPS]):
+    for number, (command, reason) in enumerate(next_steps(outcome, MAX_NEXT_STEPS)):
         yield f"  {'' if number else 'next':<{COLUMN - 2}}{reason}: {printable(command)}"

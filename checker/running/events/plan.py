@@ -33,7 +33,7 @@ from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.setup.initial.groups import names_in
-from clusterproof.models.kubernetes.setup.workloads import full_name, waits_for_deletion
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, waits_for_deletion
 from clusterproof.properties.control_plane_loss import SURVIVE
 from clusterproof.properties.excuses import excuses
 from clusterproof.properties.nodes import drain_is_not_blocked
@@ -89,8 +89,8 @@ def events_of(request: Request) -> list[Event]:
 
 def _questions(request: Request, manifests: api.Manifests) -> Iterator[Question]:
     running = (each for each in manifests.deployments if not each.paused)  # kubectl refuses to restart a paused one
-    sets = (each for each in (*manifests.stateful_sets, *manifests.daemon_sets) if not waits_for_deletion(each))
-    rolled = [*map(full_name, running), *map(full_name, sets)]
+    sets: list[Workload] = [*manifests.stateful_sets, *manifests.daemon_sets]
+    rolled = [*map(full_name, running), *(full_name(each) for each in sets if not waits_for_deletion(each))]
     for event in events_of(request):
         for start in event.starts:
             yield from (Question(event.name, start, each) for each in (rolled if start == ROLLOUT else [""]))

@@ -30,6 +30,7 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.records import hints_of_fields
 
 MIN_INSTANTS, INSTANTS_PER_POD = 40, 8
 """A cluster that still changes after this many instants is probably in a loop. A rollout takes up to 4 for each pod."""
@@ -70,7 +71,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         actions = [each for component in system.components for each in component.actions]
         self._keys: dict[Action[Any], tuple[int]] = {}
         orders = {each: lambda *_, action=each: self._keys.get(action, ()) for each in actions}
-        maps = (each.name for each in attrs.fields(Cluster) if isinstance(getattr(first, each.name), Map))
+        maps = (name for name in hints_of_fields(Cluster) if isinstance(getattr(first, name), Map))
         super().__init__(attrs.evolve(system, initial=first), orders=orders, constants=["scope", *maps])
         possible = [each for each in actions if not each.urgent and system.budgets.get(each) != 0]
         self.disturbances = [each for each in possible if each.fairness is None]

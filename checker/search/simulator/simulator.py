@@ -30,6 +30,7 @@ from clusterproof.checker.search.simulator.tasks import (
     values_of,
 )
 from clusterproof.checker.search.simulator.unknown import IdNeeded, UnknownId
+from clusterproof.claims import Property
 from clusterproof.components import Action, unbounded
 from clusterproof.declared_action import gate_arguments
 from clusterproof.errors import SpecError
@@ -134,7 +135,7 @@ class Simulator(Generic[S]):
         return state
 
     # ---------------------------------------------------------------- making tasks
-    def _domains(self, action: Action[Any]) -> list[tuple[Any, ...]]:
+    def _domains(self, action: Action[Any] | Property[Any]) -> list[tuple[Any, ...]]:
         return [values_of(hint, self._ids, f"{action}({name})") for name, hint in action.parameters.items()]
 
     def _add(self, action: Action[Any], number: int) -> None:

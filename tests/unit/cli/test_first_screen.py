@@ -164,7 +164,7 @@ def test_what_has_no_answer_says_what_to_do() -> None:
     lines = screen(*open_ones, cut=seconds_bound(5))
 
     assert lines[:2] == ["UNDETERMINED  calm", "  reason    the search stopped at the bound of 5 seconds"]
-    assert "  next      search for up to an hour: clusterproof check --bound seconds=3600" in lines
+    assert "            search for up to an hour: clusterproof check --bound seconds=3600" in lines
 
 
 def test_assumptions_are_chosen_by_their_kind() -> None:
