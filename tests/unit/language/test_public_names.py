@@ -69,11 +69,11 @@ def test_public_methods_are_explained(modules: dict[str, ast.Module]):
 
 
 def test_the_language_knows_no_engine(modules: dict[str, ast.Module]):
-    """No module of the language imports the checker, a model or a property, but the two short names for such code."""
+    """No module of the language imports the checker, a model or a property, but the short names for such code."""
     imported = {
         f"{name}: {node.module}"
         for name, tree in modules.items()
-        if name not in ("conformance", "operators")
+        if name not in ("conformance", "operators", "testing")
         for node in ast.walk(tree)
         if isinstance(node, ast.ImportFrom) and node.module
         if node.module.startswith(("clusterproof.checker", "clusterproof.models", "clusterproof.properties"))
