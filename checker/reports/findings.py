@@ -157,7 +157,7 @@ def _cause(trace: Trace) -> object:
 
 def _order(finding: Finding) -> tuple[int, bool, int, bool]:
     """First comes what never recovers in a cluster, then few causes, then the outages of a search by events."""
-    is_endless = any(each.focus and (each.stutters or each.loop_from is not None) for each in finding.traces)
+    is_endless = any(each.focus and (each.stutters or each.loop_from is not None) for each in finding.traces[:1])
     causes = min((len(each.events) or each.faults for each in finding.traces), default=0)
     is_no_outage = any(each.events and not each.outage for each in finding.traces)
     return finding.outnumbered_pods, not is_endless, causes, is_no_outage

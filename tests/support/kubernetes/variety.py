@@ -170,6 +170,7 @@ SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
         actions={"drain": 1},
         faults={"stop-control-plane": 1},
     ),
+    "upgrade": _system(deployment(), workers=2, upgrades=True, actions={"drain": 1}),
     "slow to listen": _system(deployment(), service(), startup_seconds=10, actions={"delete-pod": 1}),
     "cordon": _system(deployment(), workers=2, actions={"cordon": 1, "uncordon": 1, "delete-pod": 1}),
     "StatefulSet scaled": _system(stateful_set(), scales=(1, 3), actions={"scale-stateful-set": 1, "delete-pod": 1}),
