@@ -62,7 +62,7 @@ def test_refused_pods_fail_every_command(ask: Ask, command: tuple[str, ...], wor
 
 @pytest.mark.parametrize("command", [CHECK, DRILL], ids=["check", "drill"])
 def test_a_runtime_class_counts_and_is_named(ask: Ask, command: tuple[str, ...]) -> None:
-    """Its overhead fills a quota. If the pods fit, its gate changes no exit code."""
+    """Its overhead fills a quota; if the pods fit, its gate changes no exit code."""
     web = workload(container=requests(cpu="10m"), pod={"runtimeClassName": "sandbox"})
 
     assert ask([web, *CLASSES, quota({"requests.cpu": "200m"})], *command)[0] == 1

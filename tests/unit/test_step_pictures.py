@@ -166,7 +166,7 @@ def test_an_older_trace_is_drawn_without_marks() -> None:
 
 
 def test_local_steps_are_folded() -> None:
-    """Steps that change only private variables share a row, which keeps their values. A deadlock is named."""
+    """Steps that change only private variables share a row, which keeps their values; a deadlock is named."""
     trace = trace_of(STUCK)
 
     assert rows_of(trace) == [[0], [1, 2, 3]]

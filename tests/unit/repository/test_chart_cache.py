@@ -138,7 +138,7 @@ def test_an_archive_stays_in_its_folder(name):
 
 
 def test_a_private_repository_gets_the_login_of_its_url(server, drill):
-    """Without `helm repo add`, the screen has the server's answer. With it, the index is still a fresh one."""
+    """Without `helm repo add`, the screen has the server's answer; with it, the index is still a fresh one."""
     publish(server, "1.0.0")
     server.authorization = "Basic YTpi"  # a:b
     write(releases(server, "http", "1.x"))

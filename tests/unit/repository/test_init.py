@@ -194,7 +194,7 @@ APPLICATION = custom(ARGO, "Application", "web", source={"repoURL": "", "path": 
     ],
 )
 def test_a_source_that_nothing_reaches_is_a_comment(files, deployers, is_unreached):
-    """That holds only beside Flux or Argo CD. A script's silence marks a guess, and switches nothing off."""
+    """That holds only beside Flux or Argo CD; a script's silence marks a guess, and switches nothing off."""
     write(files)
     units = read_folder(Path(), Settings()).units
     written({})

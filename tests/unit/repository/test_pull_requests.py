@@ -251,7 +251,7 @@ def test_a_memory_limit_is_not_checked(change, before):
     ],
 )
 def test_a_warning_about_the_input_is_shown_once(change, flawed, words):
-    """The change that brings it has the warning. A later one does not, even if it moves the lines."""
+    """The change that brings it has the warning; a later one does not, even if it moves the lines."""
     files = {"clusterproof.yaml": "sources: [k8s, extra]", "k8s/web.yaml": WEB, "extra/env.yaml": SETTINGS}
     files["extra/kustomization.yaml"] = "resources: [env.yaml]"
     assert words in change(files, flawed)[1]
