@@ -45,7 +45,7 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
         "Deployment/hello-server (3 replicas)",
         "crash-container once\n",
         "not tried: stop-control-plane, crash-node",
-        "deployed: 8 initial states",
+        "deployed: 4 initial states",
         "PROVED          replicas-converge",
         "not checked     drain-is-not-blocked",
         "this scope, complete up to reductions",

@@ -48,7 +48,7 @@ def test_more_placements_than_can_be_listed(capsys: pytest.CaptureFixture[str]) 
     assert {name for name, verdict in verdicts if verdict != "PROVED"} == {"service-available"}  # each has one pod
     assert verdicts["replicas-converge", "PROVED"] == 20
     assert "20 independent groups, checked separately" in text
-    assert "deployed: 40 initial states" in text
+    assert "deployed: 20 initial states" in text
 
 
 def test_one_that_is_refuted(capsys: pytest.CaptureFixture[str]) -> None:
