@@ -63,7 +63,7 @@ def test_scores_keep_replicas_apart(spec: str, capsys: pytest.CaptureFixture[str
     text = " ".join(capsys.readouterr().out.split())
 
     assert (code, [one["verdict"] for one in data["properties"]]) == (0, ["PROVED"])
-    assert (data["exhaustive"], data["states"]) == (True, 578)
+    assert (data["exhaustive"], data["states"]) == (True, 289)
     assert "scheduler highest-score: a node with the highest score" in text
     assert "nodes of 4 cores and 8 GiB without other pods" in text
     assert "the scheduler may choose any node on which a pod fits" not in text
