@@ -291,7 +291,7 @@ def test_random_comparisons(monkeypatch):
 
 
 def test_time_for_counterexamples(monkeypatch):
-    """Proofs may take half of the time that is left: a counterexample needs a search in all orders."""
+    """Proofs may take a tenth of the time that is left: a counterexample needs a search in all orders."""
     limits = []
 
     def engine(part: Compiled, left: Sequence[PropertyInstance], options: Options) -> EngineRun:
@@ -302,7 +302,7 @@ def test_time_for_counterexamples(monkeypatch):
     monkeypatch.setattr(choice, "run_learned", engine)
     check_system(comparison_traps.compared_and_read(), bounds=Bounds(seconds=10_000))
 
-    assert limits[0] <= 5_000 < limits[-1]
+    assert limits[0] <= 9_000 < limits[-1]
 
 
 def test_exceptions_in_steps_that_do_not_exist(monkeypatch):
