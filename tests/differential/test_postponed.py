@@ -291,7 +291,7 @@ def test_random_comparisons(monkeypatch):
 
 
 def test_time_for_counterexamples(monkeypatch):
-    """Proofs may take a tenth of the time that is left: a counterexample needs a search in all orders."""
+    """Proofs may take nine tenths of the time that is left: a counterexample needs a search in all orders."""
     limits = []
 
     def engine(part: Compiled, left: Sequence[PropertyInstance], options: Options) -> EngineRun:
