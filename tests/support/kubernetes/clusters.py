@@ -262,10 +262,7 @@ def small_system(
     delays: bool = False,
     properties: Iterable[str | Property[Any]] = CATALOGUE,
 ) -> System[Cluster]:
-    """Return a system with only the given faults and user actions, and with all properties unless told otherwise.
-
-    Containers listen as soon as they are ready, unless startup_seconds says otherwise.
-    """
+    """Return a system with only the given faults and user actions; by default, ready containers listen at once."""
     budgets = {k: v if isinstance(v, FaultBudget) else FaultBudget(budget=v) for k, v in (faults or {}).items()}
     user_actions = UserActions(
         scales={WEB: scales} if scales else {},
