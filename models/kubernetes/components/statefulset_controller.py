@@ -1,4 +1,4 @@
-"""The StatefulSet controller: it maintains pods with fixed names, in order. Each step writes one pod.
+"""The StatefulSet controller: it maintains pods with fixed names, in order.
 
 The controller does not create PersistentVolumeClaims here: the claims of all possible pods exist from the beginning.
 
@@ -111,12 +111,18 @@ def create_pod(c: Cluster, s: StatefulSetId, ordinal: Ordinal) -> None:
 def delete_pod(c: Cluster, s: StatefulSetId, ordinal: Ordinal) -> None:
     """Delete a pod: a surplus one, one with an old template, or one that has ended.
 
+    With OrderedReady, the next sync waits for that pod, so this step also deletes the others within maxUnavailable.
+
     Source: stateful_set_control.go (processReplica, processCondemned, updateStatefulSet)
     """
     require(ordinal in c.scope.stateful_sets[s].pods)
-    require(Write("delete", ordinal) in shared(writes, c, s))
-    held = require(pod_of(c, s, ordinal))
-    apiserver.delete_pod(c, held[0])
+    deleted = [Ordinal(w.ordinal) for w in shared(writes, c, s) if w.verb == "delete"]
+    require(ordinal in deleted)
+    if manifest_of(c, s).pod_management_policy == "Parallel":
+        deleted = [ordinal]
+    require(ordinal == deleted[0])
+    for each in deleted:
+        apiserver.delete_pod(c, require(pod_of(c, s, each))[0])
 
 
 # ---------------------------------------------------------------- revisions
