@@ -8,7 +8,7 @@ from __future__ import annotations
 from clusterproof import Claims, Whenever, claim, eventually_always, leads_to, step
 from clusterproof.models.kubernetes.components import quotas, webhooks
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import NamespaceId, QuotaId, WebhookConfigurationId
+from clusterproof.models.kubernetes.state.names import NamespaceId, PodId, QuotaId, WebhookConfigurationId
 
 
 @step(name="quotas-are-kept")
@@ -16,12 +16,22 @@ def quotas_are_kept(before: Cluster, after: Cluster, q: QuotaId) -> Claims:
     """The API server creates no object that would exceed a ResourceQuota."""
     if not before.quotas[q].exists:
         return
-    had, has = quotas.current_usage(before, q), quotas.current_usage(after, q)
+    overdue = [p for p in before.scope.quotas[q].pods if _may_be_overdue(before, p)]
+    had, has = quotas.current_usage(before, q, overdue), quotas.current_usage(after, q, overdue)
     hard = before.scope.quotas[q].manifest.hard
     created = [p for p in before.scope.quotas[q].pods if p in after.pods and p not in before.pods]
     if created or has.get("count/replicasets.apps", 0) > had.get("count/replicasets.apps", 0):
         over = [name for name, limit in hard.items() if has[name] > max(limit, had[name])]
         yield claim(not over, "what is used is within spec.hard of the quota", q, *created)
+
+
+def _may_be_overdue(c: Cluster, p: PodId) -> bool:
+    """Whether a deleted pod may have outlived its grace period. It never counts again, even if its node returns.
+
+    Source: QuotaV1Pod in pkg/quota/v1/evaluator/core/pods.go
+    """
+    pod = c.pods.get(p)
+    return pod is not None and pod.deleting and pod.node is not None and c.machines[pod.node].disturbed
 
 
 @eventually_always(name="webhooks-answer")

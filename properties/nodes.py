@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from clusterproof import Claims, StepInfo, Whenever, always, claim, leads_to, step
 from clusterproof.equal_names import ignores_names
-from clusterproof.models.kubernetes.components import node_objects
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of, pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
+from clusterproof.models.kubernetes.decisions.taint_eviction import Action, process_pod_on_node
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.state import Cluster, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
@@ -112,7 +112,7 @@ def evictions_respect_the_budget(before: Cluster, after: Cluster, by: StepInfo, 
 def no_mass_eviction_after_outage(before: Cluster, after: Cluster, by: StepInfo, p: PodId) -> Claims:
     """An outage of the control plane does not evict pods from healthy nodes.
 
-    A node that the user has taken out of service is not healthy.
+    This excuses a node that the user may delete or take out of service, and evictions by a node's own taints.
     """
     pod = before.pods.get(p)
     if pod is None:
@@ -122,5 +122,11 @@ def no_mass_eviction_after_outage(before: Cluster, after: Cluster, by: StepInfo,
     if by.component != "taint-eviction" or pod.deleting or ((new := after.pods.get(p)) and not new.deleting):
         yield claim(True, says, p)
     elif pod.node is not None:
-        unhealthy = before.machines[pod.node].disturbed or node_objects.is_out_of_service(before, pod.node)
-        yield claim(unhealthy, says, p, pod.node)
+        yield claim(_has_reason_to_evict(before, p, pod.node), says, p, pod.node)
+
+
+def _has_reason_to_evict(c: Cluster, p: PodId, n: NodeId) -> bool:
+    if c.machines[n].disturbed or n in c.removable_nodes:
+        return True
+    tolerations = c.scope.template(p, c.pods[p].owner).spec.tolerations
+    return process_pod_on_node(tolerations, c.scope.nodes[n].taints, scheduled=False).action is not Action.CANCEL

@@ -10,10 +10,10 @@ from clusterproof import Claims, StepInfo, always, claim, eventually_always, ste
 from clusterproof.models.kubernetes.components import daemonset_controller, statefulset_controller
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.endpoints import really_ready
-from clusterproof.models.kubernetes.decisions.statefulset import get_stateful_set_max_unavailable
+from clusterproof.models.kubernetes.decisions.statefulset import StatefulSetView, get_stateful_set_max_unavailable
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import DaemonSetId, Ordinal, PodId, StatefulSetId
-from clusterproof.models.kubernetes.state.pods import ENDED
+from clusterproof.models.kubernetes.state.pods import ENDED, is_available
 from clusterproof.properties.excuses import lost_workers
 from clusterproof.properties.workloads import CONVERGE, really_available, was_created
 
@@ -92,6 +92,10 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
 # ---------------------------------------------------------------- rolling update
 
 
+def _max_unavailable(view: StatefulSetView) -> int:
+    return get_stateful_set_max_unavailable(view.max_unavailable if view.gate else 1, view.replicas)
+
+
 def _available_ordinals(c: Cluster, s: StatefulSetId) -> list[PodId]:
     return [p for _, p, _ in statefulset_controller.pods_of(c, s) if really_available(p, c)]
 
@@ -102,10 +106,9 @@ def stateful_set_keeps_its_floor(before: Cluster, after: Cluster, by: StepInfo, 
     if by.component != "statefulset-controller" or s not in before.stateful_sets or s not in after.stateful_sets:
         return
     view = statefulset_controller.view(before, s)
-    allowed = get_stateful_set_max_unavailable(view.max_unavailable if view.gate else 1, view.replicas)
     had, have = _available_ordinals(before, s), _available_ordinals(after, s)
     lost = [p for p in had if p not in have]
-    kept = len(have) >= min(view.replicas - allowed, len(had))
+    kept = len(have) >= min(view.replicas - _max_unavailable(view), len(had))
     yield claim(kept, "the controller leaves at least replicas - maxUnavailable pods available", s, *lost)
 
 
@@ -190,21 +193,28 @@ def surplus_pods_go_from_the_top(before: Cluster, after: Cluster, by: StepInfo, 
 
 @step(name=ORDER)
 def updates_go_from_the_top(before: Cluster, after: Cluster, by: StepInfo, s: StatefulSetId) -> Claims:
-    """An update replaces pods from the highest ordinal down to the partition, one after the other."""
+    """An update replaces pods from the highest ordinal down to the partition, maxUnavailable at a time.
+
+    From 1.37 on, an update with policy Parallel replaces unavailable pods out of turn.
+    """
     if by.component != "statefulset-controller" or s not in before.stateful_sets:
         return
-    manifest, stateful_set = statefulset_controller.manifest_of(before, s), before.stateful_sets[s]
+    view = statefulset_controller.view(before, s)
+    wanted = range(view.start, view.start + view.replicas)
+    begins_with_unavailable = view.replaces_broken_pods and view.pod_management_policy == "Parallel"
     old, new = _by_ordinal(before, s), _by_ordinal(after, s)
     for ordinal in _deleted(old, new):
-        if manifest.start <= ordinal < manifest.start + stateful_set.replicas and old[ordinal][1].phase not in ENDED:
-            above = [
-                p
-                for n, (p, pod) in old.items()
-                if n > ordinal and pod.owner != stateful_set.template and not pod.deleting
-            ]
-            updated = ordinal >= manifest.start + manifest.partition and manifest.strategy == "RollingUpdate"
-            yield claim(updated, "only pods from the partition on are updated", old[ordinal][0])
-            yield claim(not above, "every pod with a higher ordinal is updated or terminating", old[ordinal][0], *above)
+        p, pod = old[ordinal]
+        if ordinal not in wanted or pod.phase in ENDED:
+            continue
+        updated = ordinal >= view.start + view.partition and view.strategy == "RollingUpdate"
+        yield claim(updated, "only pods from the partition on are updated", p)
+        if begins_with_unavailable and not (_is_healthy(pod) and is_available(pod)):
+            continue
+        higher = (old[n] for n in old if ordinal < n < wanted.stop)
+        skipped = [other for other, each in higher if each.owner != view.update_revision and not each.deleting]
+        says = "the pod is among the maxUnavailable highest ones that wait for the update"
+        yield claim(len(skipped) < _max_unavailable(view), says, p, *skipped)
 
 
 def _deleted(old: dict[Ordinal, tuple[PodId, Pod]], new: dict[Ordinal, tuple[PodId, Pod]]) -> list[Ordinal]:

@@ -16,6 +16,7 @@ from support.kubernetes.builder import (
     app,
     as_text,
     autoscaler,
+    bare_pod,
     budget,
     cron_job,
     job,
@@ -112,13 +113,6 @@ REFUTED_BY = {
         {"partition-node": 1},
         scope={"workers": 2},
     ),
-    # From 1.37 on, a parallel update replaces an unavailable pod out of turn.
-    "ordinals-in-order": Case(
-        [workload(kind="StatefulSet", replicas=2, podManagementPolicy="Parallel")],
-        CRASH,
-        [{"rollout": "statefulset/web"}],
-        {"workers": 1, "kubernetes_version": "1.37"},
-    ),
     "lost-pods-are-replaced": Case(
         [workload(kind="StatefulSet")], LOSS, [{"delete_node": "kind-worker", "only_if_down": True}]
     ),
@@ -135,17 +129,35 @@ REFUTED_BY = {
         scope={"workers": 1, "node_cpu": 1},
         files={"apply": workload("dns", requests(cpu=1), pod={"priorityClassName": "system-cluster-critical"})},
     ),
-    # The quota stops counting a pod that is cut off, and that pod still runs when its node returns.
-    "quotas-are-kept": Case([workload(), quota({"pods": 1})], {"partition-node": 1}, scope={"workers": 2}),
     # A pod that bypasses the scheduler starts before one that is already bound.
     "node-capacity": Case(
         [workload("web", requests(cpu=1)), workload("agent", requests(cpu=1), pod={"nodeName": "kind-worker"})],
         scope={"workers": 1, "node_cpu": 1, "start": "apply"},
     ),
-    "no-mass-eviction-after-outage": Case(
-        [workload(pod={"tolerations": [TAINT | {"operator": "Exists", "tolerationSeconds": 60}]})],
-        scope={"start": "apply"},
-        files={"nodes": node("worker", taints=[TAINT])},
+}
+
+UPDATE = [{"rollout": "statefulset/web"}]
+PARALLEL = workload(kind="StatefulSet", replicas=2, podManagementPolicy="Parallel")
+IN_PAIRS = workload(kind="StatefulSet", replicas=2, updateStrategy={"rollingUpdate": {"maxUnavailable": 2}})
+RECENT = {"workers": 1, "kubernetes_version": "1.37"}
+LAWFUL = {
+    "an unavailable pod is updated first": ("ordinals-in-order", Case([PARALLEL], CRASH, UPDATE, RECENT)),
+    "two pods are updated at once": ("ordinals-in-order", Case([IN_PAIRS], {}, UPDATE, RECENT)),
+    "an update does not wait for a surplus pod": (
+        "ordinals-in-order",
+        Case([PARALLEL], actions=[*UPDATE, {"scale": "statefulset/web", "replicas": 1}]),
+    ),
+    "a node returns with a pod that no longer counts": (
+        "quotas-are-kept",
+        Case([workload(), quota({"pods": 1})], {"partition-node": 1}, scope={"workers": 2}),
+    ),
+    "a pod tolerates a taint of its node for a minute": (
+        "no-mass-eviction-after-outage",
+        Case(
+            [bare_pod(tolerations=[TAINT | {"operator": "Exists", "tolerationSeconds": 60}])],
+            scope={"start": "apply"},
+            files={"nodes": node("worker", taints=[TAINT])},
+        ),
     ),
 }
 
@@ -157,6 +169,25 @@ def test_manifests_refute_the_property(tmp_path: Path, name: str) -> None:
     found = check_system(system, audit=False).properties
 
     assert (name, Verdict.REFUTED) in {(each.name, each.verdict) for each in found}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "case"), LAWFUL.values(), ids=LAWFUL)
+def test_intended_behaviour_breaks_no_law(tmp_path: Path, name: str, case: Case) -> None:
+    """The laws have the exceptions that Kubernetes makes on purpose."""
+    found = check_system(system_from(str(case.check_file(tmp_path, name))), audit=False).properties
+
+    assert {each.verdict for each in found if each.name == name and each.verdict} == {Verdict.PROVED}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("pods", "verdict"), [(2, Verdict.REFUTED), (1, Verdict.PROVED)])
+def test_an_ordered_update_deletes_max_unavailable_pods(tmp_path: Path, pods: int, verdict: Verdict) -> None:
+    """OrderedReady does not keep an update from taking both pods of a Service at once."""
+    web = app(kind="StatefulSet", replicas=2, updateStrategy={"rollingUpdate": {"maxUnavailable": pods}})
+    file = Case([web], {}, UPDATE, RECENT).check_file(tmp_path, "service-available")
+
+    assert [each.verdict for each in check_system(system_from(str(file)), audit=False).properties] == [verdict]
 
 
 def test_each_default_property_is_refuted_or_a_law() -> None:

@@ -6,7 +6,7 @@ controller subtracts deleted ones. Source: plugin/pkg/admission/resourcequota, p
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 
 from clusterproof import require
 from clusterproof.models.kubernetes.api import PodSpec
@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.decisions import resource_quota as decisions
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.admission_state import Resource
-from clusterproof.models.kubernetes.state.names import QuotaId
+from clusterproof.models.kubernetes.state.names import PodId, QuotaId
 
 
 def of_namespace(c: Cluster, namespace: str) -> list[QuotaId]:
@@ -65,13 +65,13 @@ def charge(c: Cluster, namespace: str, usage: Mapping[str, int], spec: PodSpec |
             quota.resource_version = etcd.commit(c)
 
 
-def current_usage(c: Cluster, q: QuotaId) -> dict[str, int]:
-    """The real usage of a quota now. Source: quota.CalculateUsage"""
+def current_usage(c: Cluster, q: QuotaId, without: Container[PodId] = ()) -> dict[str, int]:
+    """The real usage of a quota now, without that of some pods. Source: quota.CalculateUsage"""
     scope, forgets_lost = c.scope.quotas[q], c.quotas[q].lost.due()
     used = dict.fromkeys(scope.manifest.hard, 0)
     if any(resource not in COUNTED_KINDS.values() for resource in used):
         for p in scope.pods:
-            pod = c.pods.get(p)
+            pod = None if p in without else c.pods.get(p)
             if pod is not None and decisions.quota_v1_pod(
                 pod.phase.value, deleting=pod.deleting, stuck=forgets_lost and _is_stuck(c, pod)
             ):

@@ -34,10 +34,13 @@ LAWS = frozenset(
         "init-containers-run-first",
         "job-pods-count-once",
         "no-double-binding",
+        "no-mass-eviction-after-outage",
         "no-new-pod-on-an-unschedulable-node",
         "no-write-while-control-plane-down",
+        "ordinals-in-order",
         "orphans-stay",
         "preemption-spares-the-important",
+        "quotas-are-kept",
     }
 )
 """Properties that Kubernetes keeps whatever the manifests say. Only a defect of the model can refute them."""
