@@ -31,7 +31,7 @@ from clusterproof.checker.reports.gaps import omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.verdict_answers import verdict_answers
 from clusterproof.checker.reports.words import command_of, from_here
-from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.checking import check_subject
@@ -41,9 +41,6 @@ from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, folder_of_test, saved_text, warn_of_mistakes
 from clusterproof.runtime.compiled import Compiled
-
-Key = tuple[str, str]
-"""The name of a property, and the object that it is about."""
 
 
 class CheckFile(pytest.File):
@@ -123,7 +120,7 @@ class CheckFile(pytest.File):
         return check_subject(subject, ProgressLine(), OneCheck(workers=workers))[0]
 
     @cached_property
-    def verdicts(self) -> dict[Key, PropertyResult]:
+    def verdicts(self) -> dict[PropertyKey, PropertyResult]:
         """The results by property and object."""
         return {one.key: one for one in self.result.properties}
 
@@ -142,7 +139,7 @@ class PropertyItem(FileItem):
 
     parent: CheckFile
 
-    def __init__(self, *, key: Key, **options: Any) -> None:
+    def __init__(self, *, key: PropertyKey, **options: Any) -> None:
         super().__init__(**options)
         self.key = key
         self.stay_in(self.parent.nodeid)

@@ -35,7 +35,8 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     these = "with the changed manifests"
     names = listed(trial.properties, MAX_NAMES)
     reason = f": {trial.reason}" if trial.reason else ""
-    undecided = f"whether it breaks {names} is not decided" if names else ""
+    broken = "something else" if property_name in trial.properties else names
+    undecided = f"whether it breaks {broken} is not decided" if names else ""
     others = "; ".join(filter(None, (trial.reason, undecided)))
     but = f", but {trial.reason}" if trial.reason else ""
     return {

@@ -29,6 +29,9 @@ VERSION = 1
 NO_MACHINE_CODE = "the search was slow: there is no compiled code for this machine, and numba is missing"
 """The line in `diagnostics` if a fast engine could not run."""
 
+PropertyKey = tuple[str, str]
+"""The name of a property, and the object that it is about."""
+
 
 @frozen(kw_only=True)
 class PropertyResult(Displayed):
@@ -65,7 +68,7 @@ class PropertyResult(Displayed):
         return self.limits if self.verdict is Verdict.PROVED else ()
 
     @property
-    def key(self) -> tuple[str, str]:
+    def key(self) -> PropertyKey:
         """The names of the property and of the object."""
         return self.name, self.object_name
 

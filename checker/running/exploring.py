@@ -82,7 +82,7 @@ def prepare_scopes(
     first = prepare_for_walks(asked, scopes[0], progress, seconds, by_groups=False)
     makers: list[Callable[[], System[Any]]] = [partial(_system, each) for each in _with_settings_of(first, scopes)]
     makers[0] = lambda: first.system
-    ranges = ", ".join(f"{key}={text}" for key, text in request.settings.items() if ".." in text)
+    ranges = ", ".join(f"{key}={request.settings[key]}" for key in request.ranges)
     row = ("scopes", f"{len(scopes)}, of which the first is shown above; Hypothesis draws from {ranges}")
     choices = [ScopeChoice(make=make, settings=given) for make, given in zip(makers, settings, strict=True)]
     return attrs.evolve(first, facts=(*first.facts, row)), choices

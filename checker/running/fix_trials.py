@@ -22,7 +22,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.verdict_answers import verdict_answers
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, parts_of
-from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
@@ -42,9 +42,6 @@ SHARE_OF_STATES = 4
 MAX_CHECKS = 4
 """The number of checks that all short trials together may run. No trial of one finding runs more."""
 _FINE = (Verdict.PROVED, None)
-
-Key = tuple[str, str]
-"""The name and the object of a property."""
 
 
 class AnyTrials(Protocol):
@@ -185,7 +182,7 @@ def trial_of(
     return trial
 
 
-def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult, wanted: set[Key]) -> Trial:
+def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult, wanted: set[PropertyKey]) -> Trial:
     """Judge a fix such as Recreate again, without the outage that it asks the user to accept."""
     from clusterproof.models.kubernetes.explain.diagnosis.diagnose import OUTAGE_PROPERTIES
 
@@ -197,7 +194,7 @@ def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult,
 
 
 def _judged(
-    first: CheckResult, result: CheckResult, wanted: set[Key], changes: Sequence[str]
+    first: CheckResult, result: CheckResult, wanted: set[PropertyKey], changes: Sequence[str]
 ) -> tuple[Trial, list[Trace]]:
     """The effect of some changes on the wanted properties and on the others, and the counterexamples against them."""
     before, after = _by_key(first), _by_key(result)
@@ -226,7 +223,7 @@ def _judged(
     return Trial(effect=effect, changes=tuple(changes), properties=names, reason=reason), left
 
 
-def _by_key(result: CheckResult) -> Mapping[Key, PropertyResult]:
+def _by_key(result: CheckResult) -> Mapping[PropertyKey, PropertyResult]:
     return {one.key: one for one in result.properties}
 
 

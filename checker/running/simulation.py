@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Sequence
+from functools import cached_property
 
 import attrs
 from attrs import field
@@ -14,7 +15,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.shared_traces import trace_with_request
 from clusterproof.checker.results.coverage import Coverage
-from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
+from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.unexplored import unexplored
@@ -25,9 +26,6 @@ from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
-
-Key = tuple[str, str]
-"""The name and the object of a property."""
 
 
 def with_sampled_start(request: Request) -> Request:
@@ -61,7 +59,7 @@ class Simulation:
         self._compiled = self._compiled or Compiled(self.subject.system)
         return self._compiled
 
-    @property
+    @cached_property
     def open_instances(self) -> Sequence[PropertyInstance]:
         """The properties in scope, for each of their objects."""
         return Obligations.of(self.compiled, None).open
@@ -73,7 +71,7 @@ class Simulation:
         return self._players[placement]
 
     def broken_by(
-        self, scenario: Scenario, known: Collection[Key] = (), placement: int = 0, *, judges_steps: bool = False
+        self, scenario: Scenario, known: Collection[PropertyKey] = (), placement: int = 0, *, judges_steps: bool = False
     ) -> list[Counterexample]:
         """Play a scenario, and return its counterexamples.
 

@@ -157,6 +157,42 @@ def test_what_no_search_has_gets_no_proof(run):
     assert cells(found) == {("web", "upgrade"): "REFUTED", ("web", "worker-lost"): "UNDETERMINED"}
 
 
+def test_a_broken_neighbour_refutes_no_rollout(run):
+    """A workload that never starts has its own cells, also if a quota puts another into its group."""
+    limit = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "team"}, "spec": {"hard": {"cpu": "9"}}}
+    found = run("check --event rollout", workload("a", requests(cpu="1")), workload("b"), limit)
+
+    assert cells(found) == {("a", "rollout"): "PROVED", ("b", "rollout"): "REFUTED"}
+
+
+def test_an_undetermined_cell_has_its_reason_beside_a_refuted_one(run):
+    """The screen says why, although the same property is REFUTED for another workload."""
+    found = run("check --event rollout", edge(1), postgres(1))
+
+    assert "UNDETERMINED replicas-converge reason an operator makes" in found["screen"]
+
+
+def test_invented_zones_are_named(run):
+    """Three pods that need a zone each cannot surge, and the screen says how many zones it has assumed."""
+    found = run("check --event rollout", workload(replicas=3, pod=apart(key=ZONE)))
+
+    assert (found["code"], "so they have 3 zones" in found["screen"]) == (1, True)
+
+
+@pytest.mark.parametrize(
+    ("manifest", "message"),
+    [
+        (workload(kind="DaemonSet", updateStrategy={"type": "OnDelete"}), "no workload has a rollout"),
+        (workload(replicas=120, pod=spread()), "--workers N"),
+    ],
+)
+def test_an_event_that_cannot_be_checked_is_refused(run, manifest, message):
+    """The message says why, and what to write."""
+    found = run("check --event rollout", manifest)
+
+    assert (found["code"], message in found["screen"]) == (2, True)
+
+
 def test_one_accepted_cause_of_a_blocked_drain_leaves_the_other(run):
     """Two budgets block the same drain, and accepting one of them does not pass the check."""
     objects = [each for name in "ab" for each in (workload(name), budget(name, {"app": name}, minAvailable=1))]

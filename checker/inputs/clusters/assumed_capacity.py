@@ -25,7 +25,7 @@ MAX_POD_REQUESTS = {"cpu": 64_000, "memory": 2**40}
 """Few machines can run a pod of more than 64 cores or 1 TiB. It is probably a mistake, such as 100 for 100m."""
 
 
-def with_min_replicas(manifests: api.Manifests) -> api.Manifests:
+def with_autoscaled_replicas(manifests: api.Manifests) -> api.Manifests:
     """The manifests with at least as many replicas as their autoscalers keep."""
     least = {"/".join(each.target): each.manifest.min_replicas for each in build_autoscalers([manifests]).values()}
 

@@ -8,7 +8,7 @@ from itertools import count
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.inputs.clusters.assumed_capacity import with_min_replicas, with_unlimited_capacity
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_autoscaled_replicas, with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.assumed_labels import (
     shunned_labels,
     wanted_labels,
@@ -24,12 +24,14 @@ from clusterproof.checker.inputs.clusters.assumed_storage import (
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_topology
 from clusterproof.checker.inputs.clusters.invented import Invented, missing_claims
 from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
-from clusterproof.wording import listed, series
+from clusterproof.wording import counted, listed, series
 
 
 def with_harmless_cluster(inputs: Inputs, request: Request) -> Inputs:
@@ -39,7 +41,7 @@ def with_harmless_cluster(inputs: Inputs, request: Request) -> Inputs:
 
 def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
     topology, applied = inputs.topology, inputs.applied
-    manifests = with_min_replicas(applied[0])
+    manifests = with_autoscaled_replicas(applied[0])
     sizes = [resource for key, resource in SIZES.items() if key in request.settings]
     assumed = [] if sizes else ["room for all pods"]
     if not request.cluster:
@@ -47,6 +49,9 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
         if "workers" not in request.settings:
             topology = _with_spares(topology)
             assumed.append("a spare worker in each zone and pool")
+        zones = {node.labels[ZONE] for node in topology.nodes if ZONE in node.labels}
+        if zones and "zones" not in request.settings:
+            assumed.insert(0, counted(len(zones), "zone"))
         if any(wanted_labels(manifests)):
             assumed.append("the labels that pods ask for")
         usual = {key for node in inputs.topology.nodes for key in node.labels}
@@ -74,6 +79,9 @@ def _candidates(inputs: Inputs, request: Request, manifests: api.Manifests) -> I
         workers = max(workers, len(_workers(inputs.topology)))
     pools = len(set(wanted_labels(manifests)))
     given = request.settings.get("workers")
+    if workers >= MAX_NODES and not given:
+        problem = f"the pods keep apart or spread over {workers} workers, and at most {MAX_NODES} nodes can be checked"
+        raise UsageError(f"{problem}; write your number of workers with --workers N, or use clusterproof drill")
     for number in [int(given)] if given else range(workers, workers * max(pools, 1) + 1):
         size = {"workers": str(number), **({"zones": str(min(zones, number))} if zones else {})}
         topology = read_topology(attrs.evolve(request, settings={**defaults, **size, **request.settings}))

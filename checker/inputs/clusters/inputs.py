@@ -12,7 +12,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.inputs.clusters.assumed_capacity import with_capacity, with_min_replicas
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_autoscaled_replicas, with_capacity
 from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_labels
 from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.parameters import (
@@ -127,7 +127,7 @@ def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Reque
     Nothing changes if more than MAX_ASSUMED are needed, because every worker makes a check longer.
     """
     present = sum(node.role == "worker" for node in inputs.topology.nodes)
-    needed = max(workers_and_zones(with_min_replicas(inputs.applied[0]), spare=0))
+    needed = max(workers_and_zones(with_autoscaled_replicas(inputs.applied[0]), spare=0))
     if request.nodes or request.cluster or "workers" in request.settings or not present < needed <= MAX_ASSUMED:
         return inputs, request
     request = attrs.evolve(request, settings={**request.settings, "workers": str(needed)})
@@ -141,7 +141,7 @@ def with_assumed_nodes(inputs: Inputs, request: Request) -> Inputs:
     """Give the nodes the capacity and the labels that pods require, unless the user describes them."""
     topology, manifests, assumed = inputs.topology, inputs.applied[0], [*inputs.assumed]
     if not (request.nodes or SIZES.keys() & request.settings.keys()):
-        larger = with_capacity(topology, with_min_replicas(manifests))
+        larger = with_capacity(topology, with_autoscaled_replicas(manifests))
         if larger != topology:
             assumed.append(
                 SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")

@@ -7,9 +7,9 @@ from typing import Any
 
 from clusterproof import Action
 from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.checker.running.events.plan import LOSS, OUTAGE, ROLLOUT, EventPlan, Question, WorkloadGroup
-from clusterproof.checker.running.simulation import Key, Simulation, with_sampled_start
+from clusterproof.checker.running.simulation import Simulation, with_sampled_start
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario, ScenarioPlayer
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
@@ -53,7 +53,7 @@ def played_alone(
     if simulation.failure:
         return
     yield from ((None, simulation.result(each)) for each in always)
-    broken: dict[tuple[str, str], set[Key]] = {}
+    broken: dict[tuple[str, str], set[PropertyKey]] = {}
     # A rollout takes the most steps. A failure although the worker returns says more than one without it.
     for question in sorted(group.questions, key=lambda each: (each.start == ROLLOUT, each.start == LOSS)):
         known = broken.setdefault(question.column, {each.instance.key for each in always})

@@ -44,6 +44,8 @@ def workloads_behind(one: PropertyResult, owners: Owners) -> set[str]:
     """The workloads that a verdict is about; for a drain that hangs, those that it waits for. Empty if unknown."""
     if one.object_name in owners:
         return set(owners[one.object_name])
+    if not one.traces:
+        return set()
     pods = (name for name in owners if Ref.named(name).kind == "Pod")
     paths = {name: f"pods[{Ref.named(name).qualified_name}].awaited" for name in pods}
     awaited = (name for trace in one.traces for name, path in paths.items() if trace.states[-1].get(path))
@@ -56,7 +58,10 @@ def cell_parts(
     """What each verdict of a question says about each workload. One without a known owner counts for all of them."""
     rows = set(_rows(group, question))
     for one in results:
-        behind = workloads_behind(one, owners) & rows
+        owned = workloads_behind(one, owners)
+        behind = owned & rows
+        if owned and not behind and any(not trace.events for trace in one.traces):
+            continue  # another workload is broken without any event, which this rollout has not caused
         for row in behind or rows:
             yield EventCell(workload=row, event=question.event, verdict=one.verdict, reason=one.reason, keys=(one.key,))
         if one.verdict is Verdict.REFUTED and behind and one.object_name not in owners:

@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Prepar
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import joined_reasons
-from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason, quoting, seconds_bound
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Trial
@@ -27,7 +27,7 @@ from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_searches import joined_searches
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.random_trials import NO_TIME
-from clusterproof.checker.running.simulation import Key, Simulation
+from clusterproof.checker.running.simulation import Simulation
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
@@ -89,7 +89,7 @@ class _Scenarios:
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
         return self._result(simulation, found, self._cut(end) or (quoting("", problem) if problem else None))
 
-    def drawn(self, group: WorkloadGroup, known: Collection[Key], groups_left: int) -> Iterator[CheckResult]:
+    def drawn(self, group: WorkloadGroup, known: Collection[PropertyKey], groups_left: int) -> Iterator[CheckResult]:
         """The result for the scenarios that Hypothesis draws in a share of the time; none if no time is left."""
         now = work_clock.now()
         end = now + (self.started + DRAWING_END * self.search.seconds - now) / groups_left

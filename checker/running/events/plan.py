@@ -133,6 +133,9 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Su
     without = with_questions(request, ())
     inputs = preparation.inputs or read_inputs(builtins.with_manifests(without))
     questions = [*_questions(request, inputs.applied[0])]
+    if not questions:
+        why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
+        raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
     unstarted = Preparation(bounds=Bounds(states=0), separate_groups=preparation.separate_groups, inputs=inputs)
     subject = resolve(with_questions(request, questions), unstarted, title=title)
     assert subject.topology is not None

@@ -24,7 +24,7 @@ from clusterproof.properties.workloads import CONVERGE
 from clusterproof.system import Bounds
 
 MAX_STEPS = 6_000
-"""The allowance of all runs together. A Deployment of one pod takes about 150."""
+"""The allowance of all runs together."""
 MAX_INSTANCES = 10_000
 """A group with more instances of actions takes too long to deploy."""
 UNTRIED = tuple(name for name, each in CHECKED_EVENTS.items() if not DEFAULT_FAULTS.keys() >= set(each.starts))

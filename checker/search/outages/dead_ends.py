@@ -16,6 +16,7 @@ from clusterproof.checker.search.outages.waiting import for_ever
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.walks.schedule import is_disturbance
 from clusterproof.models.kubernetes.check_scope import HEALS
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.models.kubernetes.state.needs import Presence
@@ -45,9 +46,7 @@ def dead_end_in(compiled: Compiled, found: Counterexample, says: str, false: Col
 def _pods_of(c: Cluster, subject: str) -> list[PodId]:
     """The pods of an object. Those of a node or a pod come with the other pods of their workloads."""
     scope = c.scope
-    workloads: dict[str, Sequence[PodId]] = {f"Deployment/{d}": pods for d, pods in scope.pods_of_deployment.items()}
-    workloads |= {f"StatefulSet/{s}": each.all_pods for s, each in scope.stateful_sets.items()}
-    workloads |= {f"DaemonSet/{d}": each.all_pods for d, each in scope.daemon_sets.items()}
+    workloads: dict[str, Sequence[PodId]] = {each.name: each.pods for each in pod_pools(scope)}
     workloads |= {j: each.pods for j, each in scope.jobs.items()}
     named = workloads | {f"Service/{s}": pods for s, pods in scope.pods_of_service.items()}
     if subject in named:
