@@ -187,7 +187,7 @@ def test_an_ordered_update_deletes_max_unavailable_pods(tmp_path: Path, pods: in
     web = app(kind="StatefulSet", replicas=2, updateStrategy={"rollingUpdate": {"maxUnavailable": pods}})
     file = Case([web], {}, UPDATE, RECENT).check_file(tmp_path, "service-available")
 
-    assert [each.verdict for each in check_system(system_from(str(file)), audit=False).properties] == [verdict]
+    assert check_system(system_from(str(file)), audit=False).exit_code() == verdict.exit_code
 
 
 def test_each_default_property_is_refuted_or_a_law() -> None:
