@@ -17,7 +17,9 @@ from support.kubernetes.builder import (
     autoscaler,
     bare_pod,
     budget,
+    cron_job,
     disk,
+    job,
     mounts,
     node,
     ports,
@@ -191,6 +193,15 @@ def test_an_event_that_cannot_be_checked_is_refused(run, manifest, message):
     found = run("check --event rollout", manifest)
 
     assert (found["code"], message in found["screen"]) == (2, True)
+
+
+def test_an_event_also_strikes_after_the_runs_of_a_cron_job(run):
+    """The finished pod of a Job keeps a budget from counting, and the fix leaves that pod out."""
+    objects = workload(), budget(maxUnavailable=1), cron_job(job(app="web"), "0 * * * *")
+    found = run(f"{EXPLORE} --examples 1 --event upgrade --try-fixes on", *objects)
+
+    assert found["code"] == 1
+    assert re.search("leave out the pods of Jobs.* tried .*find no counterexample", found["screen"]), found["screen"]
 
 
 def test_one_accepted_cause_of_a_blocked_drain_leaves_the_other(run):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from itertools import product
 from typing import Any
 
 from clusterproof import Action
@@ -57,11 +58,12 @@ def played_alone(
     # A rollout takes the most steps. A failure although the worker returns says more than one without it.
     for question in sorted(group.questions, key=lambda each: (each.start == ROLLOUT, each.start == LOSS)):
         known = broken.setdefault(question.column, {each.instance.key for each in always})
-        for move in _moves(question, simulation.player()):
+        player = simulation.player()
+        for move, starts_late in product(_moves(question, player), player.late_starts):
             if not may_go_on():
                 return
             judges_steps = is_named or question.start == OUTAGE
-            found = simulation.broken_by(Scenario((move,)), known, judges_steps=judges_steps)
+            found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=judges_steps)
             known.update(each.instance.key for each in found)
             yield from ((question, simulation.result(each, [question.event])) for each in found)
 

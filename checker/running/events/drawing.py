@@ -139,7 +139,12 @@ def _scenarios(simulation: Simulation) -> st.SearchStrategy[tuple[Scenario, int]
         instants=st.sampled_from(INSTANTS),
         is_repaired=st.sampled_from((True, False)),
     )
-    scenarios = st.builds(Scenario, st.lists(moves, min_size=1, max_size=MAX_MOVES).map(tuple), st.integers(0, ORDERS))
+    scenarios = st.builds(
+        Scenario,
+        moves=st.lists(moves, min_size=1, max_size=MAX_MOVES).map(tuple),
+        order=st.integers(0, ORDERS),
+        starts_late=st.sampled_from(player.late_starts),
+    )
     return st.tuples(scenarios, st.integers(0, len(simulation.subject.system.initial_states) - 1))
 
 

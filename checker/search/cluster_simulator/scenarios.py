@@ -60,6 +60,8 @@ class Scenario:
     moves: tuple[Move, ...] = ()
     order: int = 0
     """The seed of the order of steps, and of their choices. With 0, components act in turn, and pods spread out."""
+    starts_late: bool = False
+    """Whether the first move waits until nothing changes, as after the runs of a CronJob."""
 
 
 class ScenarioPlayer(Simulator[Cluster]):
@@ -85,6 +87,8 @@ class ScenarioPlayer(Simulator[Cluster]):
         self.recording = True
         self.settle()
         self._start = self.mark()
+        self.late_starts = (False, True) if self.seconds_left() else (False,)
+        """The values of `Scenario.starts_late` that differ. Without a running timer, waiting changes nothing."""
 
     def targets(self, action: Action[Any]) -> list[tuple[Any, ...]]:
         """The first arguments of an action. Nodes are listed by their pods, so that a position keeps its victim."""
@@ -107,6 +111,8 @@ class ScenarioPlayer(Simulator[Cluster]):
         self._keys = {each: (draw(self.seed, str(each)),) for each in self._actions if scenario.order}
         self.rewind()
         try:
+            if scenario.starts_late:
+                self._wait(self._patience)
             for move in scenario.moves:
                 self._make(move)
             return self._ends_badly()

@@ -73,12 +73,13 @@ def _blocked(
     budget, manifest = c.budgets[b], c.scope.budgets[b]
     name = f"PodDisruptionBudget/{b}"
     counts = f"healthy pods: {budget.current_healthy}, needed: {budget.desired_healthy}"
-    if wanted_status(c, b) is None:
+    can_count = wanted_status(c, b) is not None
+    if not can_count:
         owners = dict.fromkeys(each.controller for each in covered_pods(c, b) if each.controller)
         unscaled = (each for each in owners if JobId(each) in c.scope.jobs or each.startswith("DaemonSet/"))
         counts = f"it cannot count its pods, because it also selects those of {series(unscaled)}"
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({counts})"
-    if budget.desired_healthy < budget.expected_pods:
+    if can_count and budget.desired_healthy < budget.expected_pods:
         if missing and missing.change and all(c.pods[p].ready for p in pods):
             return Diagnosis(happened=(happened, *missing.happened), change=missing.change, about=tuple(pods))
         words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
