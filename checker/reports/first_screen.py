@@ -88,7 +88,9 @@ def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
     A property has several verdicts if it is about several objects. It is listed once, and not if one is REFUTED.
     """
     already_shown = {one.name for one in outcome.result.properties if one.verdict is Verdict.REFUTED}
-    if outcome.result.cells:  # each UNDETERMINED in the table needs its reason
+    if outcome.result.cells and not outcome.cut.endswith(
+        FIRST_REFUTATION
+    ):  # each UNDETERMINED in the table needs its reason
         already_shown.clear()
     groups: list[tuple[str, list[str]]] = []
     for reason, found in _by_reason(outcome, Verdict.UNDETERMINED).items():

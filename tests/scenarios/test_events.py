@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import yaml
 from support.kubernetes.builder import (
     apart,
     app,
@@ -247,6 +248,14 @@ def test_a_simulated_run_is_an_ordinary_trace(run):
     assert "1 failed" in pytest_output("pinned")
     Path("app.yaml").write_text(as_text(*mended))
     assert "1 passed" in pytest_output("pinned")
+
+
+def test_the_picture_of_the_readme_is_current(run, checkout):
+    """docs/pictures/rollout.svg is what the example draws; copy it from `--out` after a change."""
+    docs = checkout.root / "docs"
+    run("check --event rollout --out found", yaml.safe_load((docs / "examples/rollout/edge.yaml").read_text()))
+
+    assert next(Path("found").glob("*.svg")).read_text() == (docs / "pictures/rollout.svg").read_text()
 
 
 def pytest_output(*words: str) -> str:
