@@ -30,6 +30,7 @@ from clusterproof.models.kubernetes.state.names import (
 )
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.external_inputs import calls_user_code
+from clusterproof.signatures import annotations_of, signature_of
 
 _WORKLOAD = "__clusterproof_workload__"
 
@@ -126,6 +127,11 @@ def workload_of(prop: Property[Any]) -> str:
     return getattr(prop.function, _WORKLOAD, "")
 
 
+def lacks_about(prop: Property[Any]) -> bool:
+    """Whether a property expects a workload, but would get the cluster, which has a field `pods`, too."""
+    return any(hint in (WorkloadState, WorkloadState.__name__) for hint in annotations_of(prop.function).values())
+
+
 def _refuse_mistakes(prop: object) -> None:
     if not isinstance(prop, Property):
         raise SpecError("@about takes a property.\n  write @always or @eventually_always below it")
@@ -133,8 +139,9 @@ def _refuse_mistakes(prop: object) -> None:
         raise SpecError(
             f"{prop.name}: @{prop.kind} depends on other workloads.\n  leave out @about, and take a Cluster"
         )
-    if prop.parameters:
-        raise SpecError(f"{prop.name}: @about passes only the workload.\n  leave out {', '.join(prop.parameters)}")
+    if len(signature_of(prop.function).parameters) != 1:  # its type is known, so it needs no annotation
+        wanted = f"def {prop.function.__name__}(workload: WorkloadState)"
+        raise SpecError(f"{prop.name}: @about passes only the workload.\n  write {wanted}")
 
 
 def _workload_in(c: Cluster, name: WorkloadId) -> WorkloadState:

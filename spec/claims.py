@@ -219,6 +219,8 @@ class Property(Generic[S_contra]):
             message = f"{self.name}: the state is missing among the parameters.\n"
             raise SpecError(message + f"  write def {self.function.__name__}{states} for @{self.kind}")
         for name in names:
+            if name not in hints and name in names[: self.states]:
+                raise SpecError(f"{self.name}({name}): annotate {name} with the class of the state")
             if name not in hints:
                 raise SpecError(f"{self.name}({name}): annotate {name}, its type says which objects it takes")
             if hints[name] is StepInfo and self.kind != "step":

@@ -112,7 +112,9 @@ class Action(_Named, Generic[P]):
             raise SpecError(message + "  define actions and their types at the top level of a module") from None
         if not names:
             raise SpecError(f"{self}() takes no state.\n  write def {self.name}(state: YourState, ...) -> None")
-        for name in names:
+        if names[0] not in hints:  # the tests of purity find the methods of the state through it
+            raise SpecError(f"{self}({names[0]}): annotate {names[0]} with the class of the state")
+        for name in names[1:]:
             if name not in hints:
                 raise SpecError(f"{self}({name}): annotate {name}, its type says which values it takes")
         return {name: hints[name] for name in names[1:]}

@@ -20,6 +20,7 @@ from clusterproof.checker.drill.traces import refuse_large, write_traces
 from clusterproof.checker.inputs.targets.argument_types import FilePath, ManifestsArgument
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.python_arguments import one_or_several
+from clusterproof.checker.inputs.targets.request import ALL_EVENTS
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.reports.answers import Answer, all_findings
@@ -74,7 +75,7 @@ def drill(
 
     Args:
         manifests, settings, needs, namespace, nodes, cluster, beside: as for `system_from`.
-        events: the only events, such as "rollout", "upgrade" and "worker-lost".
+        events: the only events, such as "rollout", "upgrade" and "worker-lost"; default: "all".
         accept: the accepted outages, such as "worker-lost<=60s".
         fixes: whether to search for the changes that help, which takes several times as long.
         allow_findings: whether to return all findings instead of failing. A missing answer still fails.
@@ -92,7 +93,7 @@ def drill(
         raise UsageError('a drill takes no system; pass the manifests, as in drill("k8s/", events=["rollout"])')
     keys = {
         "manifests": one_or_several(manifests),
-        "drill": {"events": events},
+        "drill": {"events": () if events in (ALL_EVENTS, [ALL_EVENTS]) else events},
         "accept": accept,
         "settings": settings,
         "needs": needs,
@@ -103,6 +104,12 @@ def drill(
     asked = request_from(keys, str(beside))
     with InOneLine():
         plan = planned_drill(expanded(asked))
+    return _findings(plan, out, fixes=fixes, allow_findings=allow_findings)
+
+
+def _findings(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bool) -> list[Finding]:
+    """Run the drill. Returns and raises as `drill` does."""
+    __tracebackhide__ = True
     result = plan.run(Runner(), has_fixes=fixes, is_brief=not fixes)
     if result.is_interrupted:
         raise KeyboardInterrupt

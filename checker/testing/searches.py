@@ -51,6 +51,7 @@ def check(
         SpecError: if the specification is wrong.
     """
     __tracebackhide__ = True
+    _require_system(system)
     properties = _names(properties)
     if source := source_of(system):
         from clusterproof.checker.running.in_tests import check_source  # Hypothesis is slow to load
@@ -101,6 +102,7 @@ def explore(
     from clusterproof.checker.explore import explore_system  # Hypothesis is slow to load
     from clusterproof.checker.testing import conventions
 
+    _require_system(system)
     properties = _names(properties)
     profile = profile or conventions.default_profile()
     seed = conventions.default_seed(profile) if seed is None else seed
@@ -154,6 +156,12 @@ def explore_overlaps(
         raise PropertyFailed(f"\n{report.text}{row('seed', str(seed))}")
     if source.request.properties:
         explore(system, bounds=Bounds(seconds=seconds), seed=seed, out=out)
+
+
+def _require_system(given: object) -> None:
+    __tracebackhide__ = True
+    if not isinstance(given, System):
+        raise UsageError(f"a {type(given).__name__} is no system; pass system_from(manifests=...) or System(...)")
 
 
 def _names(properties: Iterable[str] | None) -> list[str] | None:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from types import FunctionType
 from typing import Any
 
 import attrs
 
 from clusterproof.checker.inputs.targets.argument_types import Fault, FilePath, ManifestsArgument, UserAction
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Budget
 from clusterproof.checker.running.building import build_system, request_from
 from clusterproof.claims import Property
@@ -42,17 +44,12 @@ def system_from(
         target: a built-in system, a check file, `FILE.py:system` or `module:system`.
         manifests: one or several of: a file, a folder, a text of YAML, an object as a dict, a `Chart`.
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
-        namespace: the only namespace to use.
-        nodes: a file with the output of `kubectl get nodes -o yaml`.
-        cluster: a kind configuration that describes the nodes.
-        events: `"all"`, or some such as `["rollout", "upgrade"]`. They take the place of the default faults, and unless
-            you name properties, everything must recover from each. Only `check` and `explore` take such a system.
+        namespace, nodes, cluster, needs: as in a check file; see docs/check-files.md.
+        events: `"all"`, or some such as `["rollout"]`, from which everything must recover; for `check` and `explore`.
         faults: the budget of each fault: `{"crash-node": 1}`, or `{"crash-node": {"budget": 1, "heals": False}}`.
         actions: the things that the user may do: `[{"scale": "deployment/web", "replicas": [2, 3]}]`.
         settings: further settings, such as `workers`, `zones` and `timing`: the `scope` of a check file.
-        needs: the Services that each workload needs, and for what: `{"web": {"db": "requests"}}`.
-        properties: the properties to check: built-in ones by name, also those that are checked only on request, and
-            your own. One with `@about` is checked on the group of its workload, any other on the whole cluster.
+        properties: built-in ones by name, and your own. One without `@about` is checked on the whole cluster.
         components: your own controllers and faults, which take a `Cluster`. Then all workloads are checked together.
         seconds: the time limit for finding the initial states.
         beside: the file that paths are relative to, usually `__file__`; default: the current directory.
@@ -65,7 +62,7 @@ def system_from(
     __tracebackhide__ = True
     from clusterproof.checker.inputs.targets.python_arguments import one_or_several  # loads the model
 
-    chosen = one_or_several(properties)
+    names, own = _names_and_own(one_or_several(properties))
     keys = {
         "target": target,
         "manifests": manifests,
@@ -77,9 +74,18 @@ def system_from(
         "actions": actions,
         "settings": settings,
         "needs": needs,
-        "properties": [each.name if isinstance(each, Property) else each for each in chosen],
+        "properties": names,
         "reductions": reductions,
     }
-    own = tuple(each for each in chosen if isinstance(each, Property))
     asked = attrs.evolve(request_from(keys, str(beside)), group=tuple(one_or_several(group or ())), own_properties=own)
     return build_system(asked, seconds, one_or_several(components))
+
+
+def _names_and_own(properties: Sequence[object]) -> tuple[list[object], tuple[Property[Any], ...]]:
+    """The names of all properties, and the test's own ones. The reader of check files refuses what is no name."""
+    __tracebackhide__ = True
+    for each in properties:
+        if isinstance(each, FunctionType):
+            raise UsageError(f"properties: {each.__name__} is no property; write @always above it, and yield claims")
+    own = tuple(each for each in properties if isinstance(each, Property))
+    return [each.name if isinstance(each, Property) else each for each in properties], own

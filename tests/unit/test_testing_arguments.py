@@ -12,12 +12,21 @@ import pytest
 from support.kubernetes.builder import as_text, workload
 from support.systems.small import nothing_is_lost, shop
 
-from clusterproof import Bounds, testing
+from clusterproof import Bounds, Claims, always, claim, testing
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.request import ActionChoice
 from clusterproof.checker.running.building import request_from, source_of
 from clusterproof.models.kubernetes.components.user_commands import COMMANDS, PARAMETERS
-from clusterproof.testing import PropertyFailed, UsageError, UserAction, check, explore, system_from
+from clusterproof.testing import (
+    PropertyFailed,
+    UsageError,
+    UserAction,
+    WorkloadState,
+    about,
+    check,
+    explore,
+    system_from,
+)
 
 WEB = workload(replicas=1)
 SCALE = {"action": "scale", "object_name": "deployment/web"}
@@ -85,6 +94,35 @@ def test_a_named_property_needs_an_answer(search: Any, name: str) -> None:
 
     with pytest.raises(PropertyFailed, match=name):
         search(system, bounds=Bounds(states=50, seconds=2))
+
+
+@pytest.mark.slow
+def test_about_needs_no_annotation() -> None:
+    """It always passes a workload."""
+
+    @about("Deployment/web")
+    @always
+    def has_two(web):
+        yield claim(web.ready == 2, "two pods are ready")
+
+    check(system_from(manifests=workload(replicas=2), faults=NO_FAULTS, properties=[has_two]))
+    with pytest.raises(PropertyFailed, match="REFUTED"):
+        check(system_from(manifests=WEB, faults=NO_FAULTS, properties=[has_two]))
+
+
+def test_what_is_forgotten_is_named() -> None:
+    """Without `@about`, this property would count the pods of all workloads."""
+
+    def has_two(web: WorkloadState) -> Claims:
+        yield claim(len(web.pods) == 2, "there are two pods")
+
+    with pytest.raises(UsageError, match="write @always"):
+        system_from(manifests=WEB, properties=[has_two])
+    with pytest.raises(UsageError, match="write @about"):
+        system_from(manifests=WEB, properties=[always(has_two)])
+    for search in (check, explore):
+        with pytest.raises(UsageError, match="pass system_from"):
+            search("k8s/")
 
 
 def test_a_failure_names_its_files(tmp_path: Path) -> None:

@@ -49,7 +49,7 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
 )
 from clusterproof.properties.catalogue import CATALOGUE, CLUSTER_WIDE, OPT_IN
 from clusterproof.properties.control_plane_loss import SURVIVE, excused_workloads
-from clusterproof.properties.own import workload_of
+from clusterproof.properties.own import lacks_about, workload_of
 from clusterproof.properties.shares import is_about_services, keeps_to_its_share, never_waits_for_resources
 from clusterproof.system import Bounds, System
 from clusterproof.wording import dashed, listed
@@ -146,6 +146,8 @@ def chosen_properties(request: Request) -> list[Property[Any]]:
 def _refuse_unknown_workloads(properties: Sequence[Property[Any]], inputs: Inputs) -> None:
     known = names_in(inputs.applied)
     for prop in properties:
+        if lacks_about(prop):
+            raise UsageError(f'{prop.name} takes a WorkloadState; write @about("KIND/NAME") above @{prop.kind}')
         if (name := workload_of(prop)) and name not in known:
             raise unknown("workload", name, sorted(known), prop.name)
 
