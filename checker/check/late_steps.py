@@ -104,10 +104,9 @@ class _Runs:
 
     def limit(self, delays: Delays) -> Limit:
         """The limit of a proof that these delays break."""
-        names = series(sorted(delays), "or")
-        if any(map(self._is_in_loop, delays.values())):
-            return Limit(LimitKind.STOPPED_CLOCK, detail=f"{names} repeats in no time")
-        return Limit(LimitKind.INSTANT_STEP, names)
+        if repeated := next(filter(None, map(self._repeated_from, delays.values())), None):
+            return Limit(LimitKind.STOPPED_CLOCK, detail=f"{series(sorted(repeated), 'or')} repeats in no time")
+        return Limit(LimitKind.INSTANT_STEP, series(sorted(delays), "or"))
 
     def _judge_run(self, allowed: frozenset[str], instances: Sequence[PropertyInstance]) -> None:
         delays: Delays = {}
@@ -171,16 +170,19 @@ class _Runs:
         timers = (self._compiled.schema.value_at(row, slot) for slot in read)
         return any(timer is not None and timer.seconds == 0 for timer in timers)
 
-    def _is_in_loop(self, row: str) -> bool:
-        """Whether the urgent steps from a row seem to go on forever."""
-        seen = set()
+    def _repeated_from(self, row: str) -> set[str]:
+        """The actions that return to an earlier row, if the urgent steps from this one seem to go on forever."""
+        seen, repeated = set(), set()
         for _ in range(LOOP_LENGTH):
             seen.add(row)
             try:
                 urgent = [each for each in self._choices(row).steps if self._compiled.is_awaited(row, each)]
             except (SpecError, UserCodeError):
-                return False
+                return set()
             if not urgent:
-                return False
-            row = self._random.choice(urgent).row
-        return len(seen) < LOOP_LENGTH
+                return set()
+            step = self._random.choice(urgent)
+            row = step.row
+            if row in seen:
+                repeated.add(str(step.instance.action))
+        return repeated

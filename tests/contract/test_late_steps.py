@@ -94,3 +94,23 @@ def test_a_loop_is_a_stopped_clock() -> None:
     (limit,) = check_system(hasty(blinks=True, within_seconds=20)).caveats
 
     assert (limit.kind, limit.detail) == (LimitKind.STOPPED_CLOCK, "lamp.switch repeats in no time")
+
+
+def test_a_step_before_the_loop_is_not_said_to_repeat() -> None:
+    """The limit names the steps of the loop, even if another one was late."""
+
+    @process
+    async def client(s: Store) -> None:
+        await label("write", within_seconds=20)
+        s.is_stale, s.lamp = s.lease.due(), True
+
+    @process
+    async def waiter(s: Store) -> None:
+        await label("start")
+        while not s.lamp:
+            await label("look")
+            await label("again")
+
+    (limit,) = check_system(System(Store(), components=[client, waiter], properties=[writes_in_time])).caveats
+
+    assert limit.detail == "waiter.again or waiter.look repeats in no time"
