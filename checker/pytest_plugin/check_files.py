@@ -27,7 +27,7 @@ from clusterproof.checker.reports.acceptance import Accepted, with_accepted
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.expected import accepted_of
-from clusterproof.checker.reports.gaps import omission_gaps
+from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.verdict_answers import verdict_answers
 from clusterproof.checker.reports.words import command_of, from_here
@@ -97,6 +97,9 @@ class CheckFile(pytest.File):
             raise self.CollectError(message_and_code(error)[0]) from None
         if self.request.drill is None:
             yield from gap_items(self, omission_gaps(subject.omitted))
+        for name, text in subject.without_object(each.prop.name for each in property_instances).items():
+            gap = Gap(kind="no answer", about=name, text=text, fails=not self.request.allow_undetermined)
+            yield from gap_items(self, [gap])
         if self.request.events:
             yield from self._event_items()
             return

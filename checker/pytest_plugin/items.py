@@ -32,7 +32,7 @@ def gap_items(parent: pytest.File, gaps: Iterable[Gap]) -> Iterator[GapItem]:
 
 
 class GapItem(FileItem):
-    """Fails for an object that Kubernetes would refuse, and is skipped for anything else that was left out."""
+    """Fails for a refused object or a missing answer, and is skipped for anything else that was left out."""
 
     def __init__(self, *, gap: Gap, **options: Any) -> None:
         super().__init__(**options)

@@ -200,6 +200,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         ],
     )
     warnings = [
+        *outcome.without_object,
         *result.warnings,
         *subject.file_warnings,
         *outcome.never_happened,

@@ -79,9 +79,17 @@ class ReportData:
         return [f"the fault {name} never happened" for name in struck] + [f"{name} never happened" for name in fired]
 
     @property
+    def without_object(self) -> list[str]:
+        """Named properties that are about no object, as sentences."""
+        if not self.result.properties and not self.result.explorations:
+            return []  # no search has looked for objects
+        return [*self.subject.without_object(one.name for one in self.result.properties).values()]
+
+    @property
     def warnings(self) -> list[str]:
         """The warnings, such as values outside their type, actions without effect, ignored fields."""
-        return [*self.result.warnings, *self.subject.file_warnings, *self.subject.warnings, *self.never_happened]
+        of_input = [*self.subject.file_warnings, *self.subject.warnings]
+        return [*self.without_object, *self.result.warnings, *of_input, *self.never_happened]
 
     @property
     def strict_warnings(self) -> list[str]:

@@ -56,8 +56,8 @@ def passed(
     allowed = {Verdict.PROVED, None} | ({Verdict.UNDETERMINED} if allow_undetermined else set())
     if failed := [one for one in result.properties if one.verdict not in allowed]:
         raise PropertyFailed("\n".join(["", *filter(None, _failure_lines(failed, subject, out)), *notes]))
-    if missing := set(subject.named if subject else ()) - {one.name for one in result.properties}:
-        raise PropertyFailed(f"nothing was checked for {min(missing)}: the manifests have no object that it is about")
+    if subject and (missing := subject.without_object(one.name for one in result.properties)):
+        raise PropertyFailed("\n".join(missing.values()))
     if not any(one.counts_as for one in result.properties):
         reasons = "; ".join(map(str, result.not_checked)) or "the system has no properties"
         raise PropertyFailed(f"nothing was checked: {reasons}")

@@ -39,6 +39,11 @@ def test_findings_are_returned_if_they_do_not_fail():
     assert "start the new pod first" in allowed.fix
 
 
+def test_all_events_can_be_named():
+    """The word is that of `system_from`."""
+    assert drill(RECREATED, events="all", allow_findings=True) == drill(RECREATED, allow_findings=True) != []
+
+
 def test_a_missing_answer_is_never_allowed():
     """A refused object and an impossible event fail, and a drill of nothing is not one of the built-in example."""
     with pytest.raises(PropertyFailed, match="replicas"):

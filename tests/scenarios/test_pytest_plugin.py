@@ -65,6 +65,15 @@ def test_what_is_out_of_scope_is_skipped(pytester: pytest.Pytester) -> None:
     asked.stdout.fnmatch_lines(["drain-is-not-blocked [[]Node/kind-worker]: UNDETERMINED: vacuous: needs drain"])
 
 
+def test_a_named_property_without_object_fails(pytester: pytest.Pytester) -> None:
+    """It is skipped if the file allows missing answers."""
+    text = "manifests: k8s\nproperties: [jobs-finish, node-capacity]\n"
+    (pytester.path / "web.clusterproof.yaml").write_text(text)
+    run(pytester, "-k", "jobs-finish").assert_outcomes(failed=1)
+    (pytester.path / "web.clusterproof.yaml").write_text(text + "undetermined: allow\n")
+    run(pytester, "-k", "jobs-finish").assert_outcomes(skipped=1)
+
+
 def test_a_broken_manifest_turns_the_right_item_red(pytester: pytest.Pytester) -> None:
     """Three replicas on two nodes fail exactly the right test, with the full explanation."""
     break_it(pytester.path)

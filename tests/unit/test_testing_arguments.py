@@ -97,6 +97,18 @@ def test_a_named_property_needs_an_answer(search: Any, name: str) -> None:
 
 
 @pytest.mark.slow
+def test_the_command_warns_of_a_named_property_without_object(tmp_path: Path, capsys: Any) -> None:
+    """Only `--strict` fails for it."""
+    (tmp_path / "web.yaml").write_text(as_text(WEB))
+    command = ["check", "-f", str(tmp_path), "--property", "node-capacity"]
+
+    assert main([*command, "--property", "jobs-finish"]) == 0
+    assert "nothing was checked for jobs-finish" in capsys.readouterr().out
+    assert main([*command, "--property", "jobs-finish", "--strict"]) == 3
+    assert main([*command, "--strict"]) == 0
+
+
+@pytest.mark.slow
 def test_about_needs_no_annotation() -> None:
     """It always passes a workload."""
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
@@ -106,6 +106,15 @@ class Subject:
     def elsewhere(self) -> frozenset[str]:
         """The properties that other parts of the check are about, too."""
         return self.part.elsewhere if self.part else frozenset()
+
+    def without_object(self, answered: Iterable[str]) -> dict[str, str]:
+        """A sentence for each named property of a cluster that is about no object. answered: those that have one."""
+        known = self.elsewhere.union(answered)
+        return {
+            name: f"nothing was checked for {name}: the manifests have no object that it is about"
+            for name in self.named
+            if self.is_cluster and not self.is_idle and name not in known
+        }
 
     @property
     def is_decided(self) -> bool:
