@@ -18,18 +18,23 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.world import why_unanswered
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import TraceFileError, write_trace
 from clusterproof.checker.reports.shared_traces import as_file, with_relative_paths
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.search.replay.building import build_run, shown_steps
-from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.replay import ReplayError, require_same_states, step_text, steps_named
 from clusterproof.checker.search.replay.whole_run import Run
+from clusterproof.checker.search.shared.breadth_first import Path as Execution
+from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.models.kubernetes.api.storage import VolumeKind
+from clusterproof.runtime.compiled import Compiled
 
+CHANGED = "probably because the manifests have changed"
 PRESENT = "present"
 MAX_SIZE = 60
 """Pods times nodes. A trace has whole states, which grow with this product."""
@@ -77,9 +82,46 @@ def played_again(recorded: Trace, request: Request) -> tuple[Trace, Run]:
     # The releases that recorded one node, and no list, gave the pods of a dump other names.
     then = recorded.run.get(PRESENT)
     has_other_names = origin.placement.source is Source.REAL and not (isinstance(then, Mapping) and "nodes" in then)
-    if not has_other_names and [*map(str, trace.steps)] != [*map(str, recorded.steps)]:
-        raise ReplayError("the cluster now takes other steps, probably because the manifests have changed")
+    if has_other_names or [*map(str, trace.steps)] == [*map(str, recorded.steps)]:
+        return trace, run
+    remember(run.compiled)
+    try:  # another release may have simulated the steps of an instant in another order
+        trace, run = _trace_along(run.compiled, recorded_path(run.compiled, recorded), origin)
+        require_same_states(recorded, trace)
+    except ReplayError as error:
+        raise ReplayError(f"the cluster now takes other steps, {CHANGED}") from error
     return trace, run
+
+
+def recorded_path(compiled: Compiled, recorded: Trace) -> Execution:
+    """Take the steps of a simulated trace from the initial state. Raises ReplayError and TraceFileError."""
+    try:
+        steps = steps_named(compiled, [(str(step), str(label)) for step, label in recorded.run["steps"]])
+    except (TypeError, ValueError):
+        raise TraceFileError("'steps' should be a list of pairs; write the trace again") from None
+    rows = compiled.initial_rows()
+    for step in steps:
+        rows.append(_after(compiled, rows[-1], step))
+    return Execution(steps=tuple(steps), rows=tuple(rows))
+
+
+def _after(compiled: Compiled, row: str, step: StepName) -> str:
+    """The row after a step. In a simulation, the clock may stop between two timers."""
+    instance, label = step
+    possible = compiled.steps(row).steps
+    found = {each.label: each.row for each in possible if each.instance is instance}
+    seconds = label.strip("+s")
+    is_busy = any(each.instance is not instance and compiled.is_awaited(row, each) for each in possible)
+    if instance is compiled.clock and is_number(seconds) and not is_busy:
+        found.update(filter(None, [compiled.advance_clock(row, int(seconds))]))
+    if label not in found:
+        raise ReplayError(f"{step_text(instance, label)} is no longer possible, {CHANGED}")
+    return found[label]
+
+
+def run_along(compiled: Compiled, path: Execution) -> Run:
+    """The states of a simulated trace."""
+    return Run(compiled=compiled, steps=path.steps, rows=path.rows, shown=[0, *shown_steps(compiled, path.steps, None)])
 
 
 def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
@@ -89,11 +131,13 @@ def _traced(player: Player, origin: Origin) -> tuple[Trace, Run]:
         compiled, path = world.on_rows(BY_NAME[origin.event], script)
     except LimitError as error:
         raise ReplayError(f"the run cannot be simulated to its end: {reason_text(why_unanswered(error))}") from None
-    shown = [0, *shown_steps(compiled, path.steps, None)]
-    run = Run(compiled=compiled, steps=path.steps, rows=path.rows, shown=shown)
+    return _trace_along(compiled, path, origin)
+
+
+def _trace_along(compiled: Compiled, path: Execution, origin: Origin) -> tuple[Trace, Run]:
     trace = build_run(compiled, path, is_replayed=False)
     says = f"when {BY_NAME[origin.event].says}"
-    return attrs.evolve(trace, says=says, run={**trace.run, DRILL: _to_json(origin)}), run
+    return attrs.evolve(trace, says=says, run={**trace.run, DRILL: _to_json(origin)}), run_along(compiled, path)
 
 
 def _choice_to_json(plan: DrillPlan) -> dict[str, object]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -23,7 +22,14 @@ from clusterproof.checker.search.replay.building import RUN, as_run, build_trace
 from clusterproof.checker.search.replay.differences import state_values
 from clusterproof.checker.search.replay.exceptions import RAISED_BY, RaisingRun
 from clusterproof.checker.search.replay.pinned import found_along, properties_named
-from clusterproof.checker.search.replay.replay import START_SEED, ReplayError, replay_steps, start_of, steps_named
+from clusterproof.checker.search.replay.replay import (
+    START_SEED,
+    ReplayError,
+    replay_steps,
+    require_same_states,
+    start_of,
+    steps_named,
+)
 from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path as Execution
@@ -32,8 +38,6 @@ from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds
-
-_KEY = re.compile(r"\[[^\]]*\]")
 
 
 @frozen(kw_only=True)
@@ -231,24 +235,9 @@ def _step_names(data: Any) -> list[list[str]]:
     return data
 
 
-def _field_of(slot: str) -> str:
-    """The field of a slot, without ids: `pods[].phase` for `pods[web-a].phase`."""
-    return _KEY.sub("[]", slot)
-
-
 def _compare(recorded: Trace, compiled: Compiled, found: Counterexample, trace: Trace) -> None:
-    """Raises ReplayError for the first state that differs from the recorded one.
-
-    A field that only one of them has is ignored, because the model may have changed since.
-    """
-    was_known, is_known = ({_field_of(slot) for state in each.states for slot in state} for each in (recorded, trace))
-    known = was_known & is_known
-    if len(recorded.states) != len(trace.states):
-        raise ReplayError(f"the file has {len(recorded.states)} states, replaying gives {len(trace.states)}")
-    for number, (then, now) in enumerate(zip(recorded.states, trace.states, strict=True)):
-        for slot in dict.fromkeys([*then, *now]):
-            if then.get(slot) != now.get(slot) and _field_of(slot) in known:
-                raise ReplayError(f"after step {number}, {slot} is {now.get(slot)!r}, but was {then.get(slot)!r}")
+    """Raises ReplayError for the first state or step that differs from the recorded one."""
+    require_same_states(recorded, trace)
     for number, (step, again) in enumerate(zip(recorded.steps, trace.steps, strict=True), start=1):
         if str(step) != str(again):
             raise ReplayError(f"step {number} is {again}, but was {step}")

@@ -9,6 +9,7 @@ import pytest
 from support.kubernetes.group_manifests import service, workload
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 
 pytestmark = pytest.mark.slow
 
@@ -43,6 +44,16 @@ def test_replay_notices_changed_manifests(capsys: pytest.CaptureFixture[str]) ->
 
     assert main(["replay", TRACE]) == 2
     assert "the manifests have changed" in capsys.readouterr().err
+
+
+def test_a_trace_replays_in_its_own_order(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A release whose simulator has another order of steps still takes those of the trace."""
+    monkeypatch.setattr(SimulatedCluster, "_orders", lambda _: {})
+    main(["drill", "-f", "k8s.yaml", "--workers=2", "--event=worker-lost", "--cores=1", "--out=later/out"])
+    then, later = (json.loads(Path(each, TRACE).read_text())["#meta"]["run"]["steps"] for each in (".", "later"))
+
+    assert then != later
+    assert main(["replay", TRACE]) == 0
 
 
 def test_a_damaged_trace_gets_one_line(capsys: pytest.CaptureFixture[str]) -> None:

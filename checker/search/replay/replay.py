@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping, Sequence
 from itertools import zip_longest
 from typing import Any
 
+from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.runtime.clock import seconds_of
 from clusterproof.runtime.compiled import Compiled
@@ -17,6 +19,8 @@ START_SEED = "start_seed"
 
 TICKS = "ticks"
 """The key in `Trace.run` that says whether the timers of an untimed system keep their lengths."""
+
+_KEY = re.compile(r"\[[^\]]*\]")
 
 
 class ReplayError(Exception):
@@ -152,3 +156,23 @@ def _split(text: str, known: Collection[str]) -> tuple[str, str]:
         if name in known:
             return name, " -> ".join(parts[count:])
     return parts[0], " -> ".join(parts[1:])
+
+
+def require_same_states(recorded: Trace, trace: Trace) -> None:
+    """Raises ReplayError for the first state that differs from the recorded one.
+
+    A field that only one of them has is ignored, because the model may have changed since.
+    """
+    was_known, is_known = ({_field_of(slot) for state in each.states for slot in state} for each in (recorded, trace))
+    known = was_known & is_known
+    if len(recorded.states) != len(trace.states):
+        raise ReplayError(f"the file has {len(recorded.states)} states, replaying gives {len(trace.states)}")
+    for number, (then, now) in enumerate(zip(recorded.states, trace.states, strict=True)):
+        for slot in dict.fromkeys([*then, *now]):
+            if then.get(slot) != now.get(slot) and _field_of(slot) in known:
+                raise ReplayError(f"after step {number}, {slot} is {now.get(slot)!r}, but was {then.get(slot)!r}")
+
+
+def _field_of(slot: str) -> str:
+    """The field of a slot, without ids: `pods[].phase` for `pods[web-a].phase`."""
+    return _KEY.sub("[]", slot)
