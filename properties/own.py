@@ -9,7 +9,7 @@ Source: the project's own; see docs/guides/test-your-manifests.md.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, Self
 
 import attrs
 
@@ -35,8 +35,8 @@ from clusterproof.signatures import annotations_of, signature_of
 _WORKLOAD = "__clusterproof_workload__"
 
 
-class Pod(NamedTuple):
-    """A pod that exists in the API server."""
+class _PodItems(NamedTuple):
+    """Users unpack these tuples, so their lengths must stay. As in `os.stat_result`, later fields have only names."""
 
     node: str
     """Empty until the pod is scheduled."""
@@ -45,10 +45,23 @@ class Pod(NamedTuple):
     ready: bool
     """Whether it listens, passes its readiness probe and is not terminating, whatever its status says."""
     terminating: bool
+
+
+class Pod(_PodItems):
+    """A pod that exists in the API server. As a tuple, it is (node, zone, ready, terminating)."""
+
     running: bool = False
     """Whether its containers really run, whatever its status says."""
     revision: int = 1
     """The number of its pod template: 1 for the first, 2 after a rollout. A rollback returns to the earlier number."""
+
+    def __new__(
+        cls, node: str, zone: str, ready: bool, terminating: bool, *, running: bool = False, revision: int = 1
+    ) -> Self:
+        """Make a pod."""
+        pod = super().__new__(cls, node, zone, ready, terminating)
+        pod.running, pod.revision = running, revision
+        return pod
 
 
 class Container(NamedTuple):
@@ -70,13 +83,24 @@ class Job(NamedTuple):
     has_failed: bool
 
 
-class WorkloadState(NamedTuple):
-    """A workload in one state of the cluster."""
-
+class _WorkloadItems(NamedTuple):
     pods: tuple[Pod, ...]
+
+
+class WorkloadState(_WorkloadItems):
+    """A workload in one state of the cluster. As a tuple, it has only its pods."""
+
     containers: tuple[Container, ...] = ()
     jobs: tuple[Job, ...] = ()
     """The Job itself, or the Jobs of a CronJob."""
+
+    def __new__(
+        cls, pods: tuple[Pod, ...], *, containers: tuple[Container, ...] = (), jobs: tuple[Job, ...] = ()
+    ) -> Self:
+        """Make the state of a workload."""
+        workload = super().__new__(cls, pods)
+        workload.containers, workload.jobs = containers, jobs
+        return workload
 
     @property
     def running(self) -> int:
@@ -147,8 +171,9 @@ def _refuse_mistakes(prop: object) -> None:
 def _workload_in(c: Cluster, name: WorkloadId) -> WorkloadState:
     """The pods are sorted, because their names may depend on other workloads."""
     pool = possible_pods(c.scope, name)
+    pods = (_pod_in(c, p) for p in pool if p in c.pods)
     return WorkloadState(
-        pods=tuple(sorted(_pod_in(c, p) for p in pool if p in c.pods)),
+        pods=tuple(sorted(pods, key=lambda pod: (*pod, pod.running, pod.revision))),
         containers=tuple(sorted(_container_in(c, p) for p in pool if runs(c, p))),
         jobs=tuple(_job_in(c, j) for j in possible_jobs(c.scope, name) if j in c.jobs),
     )

@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.testing import PropertyFailed, check, explore, system_from
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.properties.own import WorkloadState, about
+from clusterproof.properties.own import Pod, WorkloadState, about
 
 pytestmark = pytest.mark.slow
 
@@ -118,3 +118,16 @@ def test_mistakes_are_named(tmp_path):
         about("web")
     with pytest.raises(SpecError, match="depends on other workloads"):
         about("Deployment/web")(reachable(one_is_ready.function))
+
+
+def test_the_view_unpacks_as_in_its_first_release(tmp_path):
+    """Later fields change neither the length nor the equality of its tuples."""
+
+    @about("Deployment/web")
+    @always
+    def unpacks(web: WorkloadState) -> Claims:
+        (pods,) = web
+        rebuilt = tuple(Pod(node, zone, ready, terminating) for node, zone, ready, terminating in pods)
+        yield claim(web == WorkloadState(rebuilt) and web.running == sum(pod.running for pod in pods), "it is rebuilt")
+
+    assert check(system_of(tmp_path, workload("web"), properties=[unpacks])).exit_code() == 0
