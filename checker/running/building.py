@@ -167,9 +167,21 @@ def build_system(asked: Request, seconds: float, components: Sequence[object] = 
     if not is_cluster(request):
         return source.whole()
     unstarted = source.subject(attrs.evolve(source.preparation(), bounds=Bounds(states=0), separate_groups=False))
+    return _system_of(attrs.evolve(source, inputs=unstarted.inputs))
+
+
+def _system_of(source: Source) -> System[Any]:
     system = object.__new__(_ClusterSystem)
-    system.source = attrs.evolve(source, inputs=unstarted.inputs)
+    system.source = source
     return system
+
+
+def as_in_0_3(system: System[Any]) -> System[Any] | None:
+    """A cluster from `system_from` as release 0.3 built it; None for another system."""
+    source = source_of(system)
+    if source is None:
+        return None
+    return _system_of(attrs.evolve(source, request=attrs.evolve(source.request, as_in_0_3=True)))
 
 
 def as_pinned(system: System[Any], steps: Sequence[str] = (), *, simulated: bool = False) -> System[Any]:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Any
 
-from clusterproof.checker.running.building import as_pinned, as_searched
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.running.building import as_in_0_3, as_pinned, as_searched
 from clusterproof.checker.search.replay.pinned import broken_along, properties_named
 from clusterproof.checker.search.replay.replay import (
     START_SEED,
@@ -18,6 +20,11 @@ from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.checker.testing.failures import PropertyFailed, counterexamples_text, folder_of_test
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import System
+
+_PIN_AGAIN = (
+    "These steps fail only as clusterproof 0.3 read the manifests: without needs of the API server and minimums of "
+    "autoscalers. Run the check again, and pin its trace instead; if it passes, delete this test."
+)
 
 
 def assert_fixed(
@@ -44,6 +51,7 @@ def assert_fixed(
         loop_from: for a liveness property, the number of steps before the loop that the last step closes.
         sliced: whether the steps are those of a slice, as earlier releases pinned them. The missing steps are added.
         simulated: whether the steps begin in a placement that the simulator has found, as those of a check do.
+            If not, they may be older, and are also tried on the cluster that release 0.3 built.
 
     Raises:
         PropertyFailed: with the steps. Also if the system no longer has one of the actions, the object or the property,
@@ -51,15 +59,22 @@ def assert_fixed(
     """
     __tracebackhide__ = True
     steps = list(steps)  # an iterator would be empty after its first use
-    whole = Compiled(as_pinned(system, steps, simulated=simulated))
+
+    def trace_in(tried: System[Any]) -> Trace | None:
+        whole = Compiled(as_pinned(tried, steps, simulated=simulated))
+        parts = properties_named(whole, property_name, object_name)
+        traces = (broken_along(whole, each, steps, says=says, loop_from=loop_from, sliced=sliced) for each in parts)
+        return next(filter(None, traces), None)
+
     try:
-        property_instances = properties_named(whole, property_name, object_name)
-        for instance in property_instances:
-            found = broken_along(whole, instance, steps, says=says, loop_from=loop_from, sliced=sliced)
-            if found is not None:
-                raise PropertyFailed("\n" + counterexamples_text([found], folder_of_test()))
+        if found := trace_in(system):
+            raise PropertyFailed("\n" + counterexamples_text([found], folder_of_test()))
     except ReplayError as error:
         raise PropertyFailed(f"{error}; if that is meant, delete this test") from None
+    if not simulated and (earlier := as_in_0_3(system)):
+        with suppress(ReplayError):  # it lacks one of the steps, so they are newer
+            if found := trace_in(earlier):
+                raise PropertyFailed(f"\n{counterexamples_text([found], folder_of_test())}\n{_PIN_AGAIN}")
 
 
 def replay(
@@ -86,8 +101,18 @@ def replay(
     Raises:
         ReplayError: if a step is not possible.
     """
-    system = as_searched(system, group, sampled=sampled, simulated=simulated)
-    compiled = Compiled(with_exchanged_states(system) if start_seed is None else system)
-    first = start_of(compiled, {"initial": start, START_SEED: start_seed})
-    taken = replay_steps(compiled, first, steps_written(compiled, steps))
-    return [compiled.schema.state(row) for row in taken]
+    steps = list(steps)
+
+    def states_in(tried: System[Any]) -> list[Any]:
+        searched = as_searched(tried, group, sampled=sampled, simulated=simulated)
+        compiled = Compiled(with_exchanged_states(searched) if start_seed is None else searched)
+        first = start_of(compiled, {"initial": start, START_SEED: start_seed})
+        return [compiled.schema.state(row) for row in replay_steps(compiled, first, steps_written(compiled, steps))]
+
+    try:
+        return states_in(system)
+    except ReplayError:
+        if not simulated and (earlier := as_in_0_3(system)):
+            with suppress(ReplayError):
+                return states_in(earlier)
+        raise

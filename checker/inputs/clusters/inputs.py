@@ -141,7 +141,7 @@ def with_assumed_nodes(inputs: Inputs, request: Request) -> Inputs:
     """Give the nodes the capacity and the labels that pods require, unless the user describes them."""
     topology, manifests, assumed = inputs.topology, inputs.applied[0], [*inputs.assumed]
     if not (request.nodes or SIZES.keys() & request.settings.keys()):
-        larger = with_capacity(topology, with_autoscaled_replicas(manifests))
+        larger = with_capacity(topology, manifests if request.as_in_0_3 else with_autoscaled_replicas(manifests))
         if larger != topology:
             assumed.append(
                 SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")

@@ -94,7 +94,8 @@ def _changed_subject(
 
 def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparation) -> Subject:
     properties, inputs = chosen_properties(request), with_dependencies(inputs, request)
-    inputs = attrs.evolve(inputs, applied=tuple(map(with_minimum_of_keda, inputs.applied)))
+    if not request.as_in_0_3:
+        inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
     if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
         instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
         raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")

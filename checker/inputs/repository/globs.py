@@ -42,6 +42,8 @@ def matches_as_text(path: str, pattern: str) -> bool:
 
     >>> matches_as_text("eu/blue.out.yaml", "*{common,blue}.out.yaml")
     True
+    >>> matches_as_text("a.yaml", "a.yaml,b.yaml")  # in gobwas/glob, a comma separates only between braces
+    False
     """
     return any(fnmatchcase(path, each) for each in alternatives(pattern))
 

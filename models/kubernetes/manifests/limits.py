@@ -51,8 +51,13 @@ def refuse_many_replicas(applied: Iterable[api.Manifests]) -> None:
         for source, field, number in _sizes(manifests):
             if number > MAX_REPLICAS:
                 place = next((each.place(field) for each in manifests.written if each.source == source), source)
-                message = f"is {number}, and at most {MAX_REPLICAS} can be checked; write fewer"
-                raise _error(place, field, f"{message}, or use clusterproof drill")
+                raise too_many_replicas(place, field, number)
+
+
+def too_many_replicas(place: api.Source, field: str, number: int) -> ManifestError:
+    """The error for a field that asks for more than MAX_REPLICAS pods."""
+    message = f"is {number}, and at most {MAX_REPLICAS} can be checked; write fewer, or use clusterproof drill"
+    return _error(place, field, message)
 
 
 def _sizes(m: api.Manifests) -> Iterator[tuple[api.Source, str, int]]:

@@ -8,12 +8,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from support.kubernetes.builder import apart, app, as_text, autoscaler, probe, requests, scaled_object
 from support.kubernetes.clusters import deployment, service
 
 from clusterproof.checker.inputs.clusters import subjects as clusters
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import cluster
 from clusterproof.models.kubernetes.setup.initial import equal_pods
+from clusterproof.testing import PropertyFailed, assert_fixed, replay, system_from
 
 LOST = ("--fault", "crash-node=1", "--fault", "crash-container=0", "--fault", "stop-control-plane=0")
 
@@ -45,6 +47,60 @@ def test_a_trace_from_before_replays(
     path.write_text(json.dumps(trace))
 
     assert command("replay", str(path)).code == 0
+
+
+CALLS_API = probe("readiness", "kubectl", "get", "pods")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("manifests", "correction"),
+    [
+        (as_text(app("web", CALLS_API)), "facts.dependencies.checks.with_api_needs"),
+        (as_text(app("web", requests(cpu=3)), autoscaler(2, 2)), "inputs.with_autoscaled_replicas"),
+        (as_text(app(), scaled_object(minReplicaCount=2)), "subjects.with_minimum_of_keda"),
+    ],
+    ids=["a probe that calls the API server", "no room for minReplicas", "below the minimum of KEDA"],
+)
+def test_a_trace_of_0_3_replays(
+    here: Path, command: Callable[..., Any], monkeypatch: pytest.MonkeyPatch, manifests: str, correction: str
+) -> None:
+    """A trace replays without what later releases read from the manifests, unless it is of such a release."""
+    (here / "web.yaml").write_text(manifests)
+    faults = ("--fault=crash-node=0", "--fault=stop-control-plane=0", "--workers=1")
+    with monkeypatch.context() as earlier:
+        earlier.setattr(f"clusterproof.checker.inputs.clusters.{correction}", lambda given, *_: given)
+        command("check", "-f", "web.yaml", *faults, "--property=service-available", "--try-fixes=off", "--out=traces")
+    path = min(Path("traces").glob("*.json"))
+    assert command("replay", str(path)).code == 2
+    trace = json.loads(path.read_text())
+    del trace["#meta"]["run"]["request"]["as_in_0_3"]
+    path.write_text(json.dumps(trace))
+
+    assert command("replay", str(path)).code == 0
+
+
+@pytest.mark.slow
+def test_a_pinned_test_of_0_3_fails_until_it_is_fixed() -> None:
+    """The test does not pass merely because a probe now fails before time can pass."""
+    steps = [
+        "fault.partition_node(kind-worker)",
+        "clock.advance() -> +50s",
+        "node-lifecycle.mark_unreachable(kind-worker)",
+        "node-lifecycle.mark_pod_not_ready(web-a)",
+        "endpointslice-controller.sync(web)",
+        "kube-proxy[kind-control-plane].program_rules(web)",
+        "link-repair.mend_link(kind-worker)",
+    ]
+    flawed, mended = (
+        system_from(manifests=each, faults={"partition-node": 1}, settings={"workers": 2})
+        for each in (app("web", CALLS_API), app("web", CALLS_API, replicas=2, pod=apart()))
+    )
+
+    with pytest.raises(PropertyFailed, match="pin its trace instead"):
+        assert_fixed(flawed, steps, property_name="service-available", object_name="Service/web")
+    assert_fixed(mended, steps, property_name="service-available", object_name="Service/web")
+    assert len(replay(flawed, steps)) == len(steps) + 1
 
 
 def test_a_request_says_how_old_it_is() -> None:

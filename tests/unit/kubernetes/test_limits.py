@@ -7,6 +7,7 @@ name of the object that exceeds the limit.
 from __future__ import annotations
 
 import pytest
+from support.kubernetes import builder
 from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import NodeSpec, Topology
@@ -14,6 +15,7 @@ from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import MAX_OBJECTS, MAX_PODS, pool_size
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.state.user_actions import UserActions
+from clusterproof.testing import UsageError, system_from
 
 DEPLOYMENT = """\
 apiVersion: apps/v1
@@ -93,3 +95,13 @@ def test_rules_of_the_proxies_are_counted() -> None:
 
     says = "spec.selector: with it kube-proxy has 120,000 rules (nodes x Services x pods), and 100,000 at most can be checked"
     assert says in refused(deployment("a", 200) + services, nodes=50)
+
+
+@pytest.mark.slow
+def test_a_large_minimum_of_keda_is_blamed() -> None:
+    """The error names the field of the ScaledObject, and does not keep another workload from being checked."""
+    manifests = [builder.workload(), builder.scaled_object(minReplicaCount=300), builder.workload("db")]
+
+    with pytest.raises(UsageError, match=r"manifests\[1\]:\d+: spec.minReplicaCount: is 300, and at most 250"):
+        system_from(manifests=manifests)
+    system_from(manifests=manifests, group=["Deployment/db"])

@@ -3,7 +3,7 @@
 Source: https://keda.sh/docs/latest/reference/scaledobject-spec/
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 import attrs
@@ -14,6 +14,8 @@ from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscal
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.limits import MAX_REPLICAS, too_many_replicas
 from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
@@ -75,15 +77,32 @@ def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
     }
 
 
-def with_minimum_of_keda(manifests: api.Manifests) -> api.Manifests:
-    """Add the pods that ScaledObjects guarantee. The model has a controller only for HorizontalPodAutoscalers."""
-    least = {name: each.min_replicas for name, each in scalers(manifests).items() if each.kind == "ScaledObject"}
+def with_minimum_of_keda(manifests: api.Manifests, group: Collection[str] = ()) -> api.Manifests:
+    """Add the pods that ScaledObjects guarantee. The model has a controller only for HorizontalPodAutoscalers.
+
+    group: the only objects that are checked, if not all. Raises ManifestError if one of them gets too many pods.
+    """
+    found = {name: each for name, each in scalers(manifests).items() if each.kind == "ScaledObject"}
 
     def sized(workload: Any) -> Any:
-        pods = least.get(full_name(workload))
-        return attrs.evolve(workload, replicas=pods) if pods and pods > workload.replicas else workload
+        scaler = found.get(full_name(workload))
+        if scaler is None or scaler.min_replicas <= workload.replicas:
+            return workload
+        if scaler.min_replicas > MAX_REPLICAS and (not group or full_name(workload) in group):
+            raise _too_large(scaler, workload.metadata.namespace, manifests)
+        return attrs.evolve(workload, replicas=scaler.min_replicas)
 
     return with_each_workload(manifests, sized)
+
+
+def _too_large(scaler: Scaler, namespace: str, manifests: api.Manifests) -> ManifestError:
+    key = (scaler.kind, namespace, scaler.name)
+    *_, written = (
+        each for each in manifests.written if (each.kind, each.metadata.namespace, each.metadata.name) == key
+    )
+    is_paused = is_number(written.metadata.annotations.get(_PAUSED_AT, ""))
+    field = f"metadata.annotations.{_PAUSED_AT}" if is_paused else f"spec.{scaler.field}"
+    return too_many_replicas(written.place(field), field, scaler.min_replicas)
 
 
 def _written_replicas(manifests: api.Manifests) -> dict[str, int]:

@@ -60,6 +60,8 @@ def find_dependencies(manifests: api.Manifests, request: Request, *, with_guesse
     by_name = namesakes(manifests, workloads, {each.service for each in named if each.purpose is Purpose.REQUESTS})
     named += (each for each in by_name if each.workload in written and each.service not in own[each.workload])
     calls = [*declared.edges(), *filter(declared.keeps, named)]
+    if request.as_in_0_3:
+        calls = [each for each in calls if each.service != API_SERVER]
     dns = dns_service(manifests)
     clients = {name: each for name, each in written.items() if dns not in own[name]}
     implicit = [*needs_of_dns(dns, calls, clients), *needs_of_webhooks(manifests)]
