@@ -61,13 +61,21 @@ def passed(
     if not any(one.counts_as for one in result.properties):
         reasons = "; ".join(map(str, result.not_checked)) or "the system has no properties"
         raise PropertyFailed(f"nothing was checked: {reasons}")
-    own = set(map(str, subject.own if subject else ()))
-    if idle := own.intersection(result.never_struck):
-        raise PropertyFailed(f"nothing was checked for the fault {min(idle)}: it never changed the cluster")
-    for name in sorted(own.intersection(result.never_fired)):
-        warnings.warn(f"{name} never changed the cluster", SpecWarning, stacklevel=3)
+    if subject is not None:
+        _report_idle_actions(result, subject)
     warn_of_mistakes(result)
     return result
+
+
+def _report_idle_actions(result: CheckResult, subject: Subject) -> None:
+    """Fail for a test's own fault that never happened. Warn of its other actions, and of faults that no run tried."""
+    __tracebackhide__ = True
+    own, is_random = set(map(str, subject.own)), result.coverage is not None
+    never = "never changed the cluster" + (" in these random runs; try larger bounds" if is_random else "")
+    if idle := own.intersection(result.never_struck):
+        raise PropertyFailed(f"nothing was checked for the fault {min(idle)}: it {never}")
+    for name in sorted(own.intersection(result.never_fired).union(result.never_struck if is_random else ())):
+        warnings.warn(f"{name} {never}", SpecWarning, stacklevel=4)
 
 
 def warn_of_mistakes(result: CheckResult) -> None:

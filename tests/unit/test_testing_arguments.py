@@ -109,6 +109,17 @@ def test_the_command_warns_of_a_named_property_without_object(tmp_path: Path, ca
 
 
 @pytest.mark.slow
+def test_a_short_search_warns_of_an_untried_fault() -> None:
+    """Its first runs have only the rollout."""
+    rollout, faults = {"rollout": "deployment/web"}, {"stop-control-plane": 0}
+    system = system_from(manifests=WEB, actions=[rollout], faults=faults, properties=["replicas-converge"])
+
+    with pytest.warns(testing.SpecWarning, match="crash_container never .* try larger bounds"):
+        explore(system, bounds=Bounds(states=20), seed=1)
+    explore(system, bounds=Bounds(states=1000), seed=1)
+
+
+@pytest.mark.slow
 def test_about_needs_no_annotation() -> None:
     """It always passes a workload."""
 

@@ -23,7 +23,7 @@ def test_quorum() -> None:
 
 
 def test_rollout() -> None:
-    """No random run with a rollout and the default faults stops a Service."""
+    """No random run with a rollout and the default faults keeps a workload from recovering."""
     rollout = {"rollout": "deployment/web"}
-    system = system_from(manifests=["k8s/"], actions=[rollout], properties=["service-available"], beside=__file__)
+    system = system_from(manifests=["k8s/"], actions=[rollout], properties=["replicas-converge"], beside=__file__)
     explore(system, bounds=Bounds(states=3000), seed=1)
