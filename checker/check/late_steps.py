@@ -48,8 +48,11 @@ def with_late_steps(result: CheckResult, compiled: Compiled, instances: Sequence
     proved = {one.key for one in result.properties if _is_to_test(one)}
     safety = [each for each in instances if each.prop.kind in ("always", "step") and each.prop is not NO_DEADLOCK]
     runs = _Runs(Compiled(compiled.system, ticks_at_first=compiled.ticks), [e for e in safety if e.key in proved])
-    with suppress(KeyboardInterrupt):  # the proofs stand
+    try:
         runs.search()
+    except KeyboardInterrupt:  # the proofs stand, as after an interrupted audit
+        warning = "Ctrl-C ended the test of late steps, so a proof may hold only if steps take no time"
+        result = attrs.evolve(result, warnings=(*result.warnings, warning))
     limits = {instance.key: [runs.limit(delays)] for instance, delays in runs.broken.items()}
     properties = (limited(one, limits.get(one.key, ())) if _is_to_test(one) else one for one in result.properties)
     return attrs.evolve(result, properties=tuple(properties))

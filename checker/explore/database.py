@@ -7,7 +7,7 @@ longer possible, or violate nothing.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from hypothesis.database import ExampleDatabase
@@ -98,3 +98,23 @@ class CounterexampleStore:
 
     def _key(self, property_name: str, object_name: str) -> bytes:
         return f"clusterproof\0{self.system}\0{property_name}\0{object_name}".encode()
+
+
+class DatabaseSection(ExampleDatabase):
+    """A part of a database, so that a search which passes deletes no entry of another with the same key."""
+
+    def __init__(self, whole: ExampleDatabase, prefix: bytes) -> None:
+        super().__init__()
+        self._whole, self._prefix = whole, prefix
+
+    def fetch(self, key: bytes) -> Iterable[bytes]:
+        """Its own entries, and those of no section, as from the command line and from earlier releases."""
+        return sorted({*self._whole.fetch(self._prefix + key), *self._whole.fetch(key)})
+
+    def save(self, key: bytes, value: bytes) -> None:
+        """Store an entry in this section."""
+        self._whole.save(self._prefix + key, value)
+
+    def delete(self, key: bytes, value: bytes) -> None:
+        """Delete an entry, if it is in this section."""
+        self._whole.delete(self._prefix + key, value)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 from typing import TypeVar
 
@@ -12,6 +12,7 @@ from hypothesis.database import ExampleDatabase
 from hypothesis.strategies import SearchStrategy
 
 from clusterproof.checker.explore.configs import outside_given
+from clusterproof.checker.explore.database import DatabaseSection
 
 Example = TypeVar("Example")
 Failure = TypeVar("Failure")
@@ -45,7 +46,7 @@ def minimal_failure(
 
     @settings(  # after `seed`, which turns the database off
         max_examples=examples,
-        database=database and _Section(database, name.encode()),
+        database=database and DatabaseSection(database, name.encode()),  # Hypothesis has one key for `passes`
         derandomize=False,
         deadline=None,
         phases=(Phase.reuse, Phase.generate, Phase.shrink),
@@ -65,20 +66,3 @@ def minimal_failure(
     with suppress(_Failed, _Stopped):
         outside_given(passes)
     return last[0] if last else None
-
-
-class _Section(ExampleDatabase):
-    """A part of a database. Hypothesis has one key for each function, and deletes the examples that pass."""
-
-    def __init__(self, whole: ExampleDatabase, prefix: bytes) -> None:
-        super().__init__()
-        self._whole, self._prefix = whole, prefix
-
-    def save(self, key: bytes, value: bytes) -> None:
-        self._whole.save(self._prefix + key, value)
-
-    def fetch(self, key: bytes) -> Iterable[bytes]:
-        return self._whole.fetch(self._prefix + key)
-
-    def delete(self, key: bytes, value: bytes) -> None:
-        self._whole.delete(self._prefix + key, value)

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import secrets
 import zlib
-from collections.abc import Iterable
 
 from hypothesis import currently_in_test_context, settings
 from hypothesis.database import ExampleDatabase
@@ -38,24 +37,3 @@ def default_seed(profile: str) -> int:
 def default_database() -> ExampleDatabase | None:
     """The database of Hypothesis' settings; None below `@given`, where no example may depend on an earlier one."""
     return None if currently_in_test_context() else settings().database
-
-
-class DatabaseOfTest(ExampleDatabase):
-    """One test's part of a database. Tests of a flawed and a mended system would otherwise have the same keys."""
-
-    def __init__(self, shared: ExampleDatabase, test: str) -> None:
-        super().__init__()
-        self._shared = shared
-        self._prefix = f"{test!a}\0".encode()
-
-    def fetch(self, key: bytes) -> Iterable[bytes]:
-        """The test's entries, and those of the command line and of earlier releases."""
-        return sorted({*self._shared.fetch(self._prefix + key), *self._shared.fetch(key)})
-
-    def save(self, key: bytes, value: bytes) -> None:
-        """Store an entry for the test."""
-        self._shared.save(self._prefix + key, value)
-
-    def delete(self, key: bytes, value: bytes) -> None:
-        """Delete an entry, if it is the test's own."""
-        self._shared.delete(self._prefix + key, value)

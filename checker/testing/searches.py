@@ -100,6 +100,7 @@ def explore(
     """
     __tracebackhide__ = True
     from clusterproof.checker.explore import explore_system  # Hypothesis is slow to load
+    from clusterproof.checker.explore.database import DatabaseSection
     from clusterproof.checker.testing import conventions
 
     _require_system(system)
@@ -110,7 +111,8 @@ def explore(
     database = conventions.default_database() if isinstance(database, EllipsisType) else database
     if database is not None:
         caller = traceback.extract_stack(limit=2)[0]
-        database = conventions.DatabaseOfTest(database, current_test().name or f"{caller.filename}::{caller.name}")
+        test = current_test().name or f"{caller.filename}::{caller.name}"
+        database = DatabaseSection(database, f"{test!a}\0".encode())
     if source := source_of(system):
         from clusterproof.checker.running import exploring, in_tests, one_search
 
@@ -130,7 +132,7 @@ def explore_overlaps(
     """Fail for an outage that needs two events, as `explore --overlaps` does. Passing proves nothing.
 
     Args:
-        system: a cluster from `system_from`, whose files are read again. Properties that it names are explored, too.
+        system: a cluster from `system_from`, whose files are read again. Its properties and events are explored, too.
         seconds: the time limit for the overlaps, and again for the properties; default: 45.
         seed: the seed of all random choices; default: that of --hypothesis-seed, else 0.
         out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
@@ -154,7 +156,7 @@ def explore_overlaps(
         report = in_tests.report_for_tests(run.planned_overlaps(source.request), directory, seconds, seed)
     if report.exit_code:
         raise PropertyFailed(f"\n{report.text}{row('seed', str(seed))}")
-    if source.request.properties:
+    if source.request.properties or source.asked.events:
         explore(system, bounds=Bounds(seconds=seconds), seed=seed, out=out)
 
 

@@ -89,6 +89,17 @@ def test_written_timing_is_believed(options: dict[str, Any]) -> None:
     assert (result.verdict, result.caveats) == (Verdict.PROVED, {})
 
 
+def test_an_interrupted_test_leaves_a_warning(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The proof must not look as if it had passed that test."""
+
+    def interrupt(*_: object) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr("clusterproof.checker.check.late_steps.drawn_wait", interrupt)
+
+    assert any("Ctrl-C" in each for each in check_system(hasty()).warnings)
+
+
 def test_a_loop_is_a_stopped_clock() -> None:
     """The lamp keeps a slow write from being late, although the loop has an exit."""
     (limit,) = check_system(hasty(blinks=True, within_seconds=20)).caveats

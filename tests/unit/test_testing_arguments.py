@@ -9,7 +9,7 @@ from typing import Any, get_args
 
 import attrs
 import pytest
-from support.kubernetes.builder import as_text, workload
+from support.kubernetes.builder import app, as_text, budget, workload
 from support.systems.small import nothing_is_lost, shop
 
 from clusterproof import Bounds, Claims, always, claim, testing
@@ -117,6 +117,15 @@ def test_a_short_search_warns_of_an_untried_fault() -> None:
     with pytest.warns(testing.SpecWarning, match="crash_container never .* try larger bounds"):
         explore(system, bounds=Bounds(states=20), seed=1)
     explore(system, bounds=Bounds(states=1000), seed=1)
+
+
+@pytest.mark.slow
+def test_overlaps_try_the_named_events_too() -> None:
+    """A blocked drain is no overlap."""
+    manifests = as_text(app(replicas=1), budget(minAvailable=1))
+
+    with pytest.raises(PropertyFailed, match="REFUTED drain-is-not-blocked"):
+        testing.explore_overlaps(system_from(manifests=manifests, events="upgrade"))
 
 
 @pytest.mark.slow
