@@ -12,13 +12,13 @@ from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader, with_leaders
 from clusterproof.checker.inputs.clusters.facts.ports import is_side_port
 from clusterproof.checker.inputs.clusters.facts.quotas import wanted_pods
-from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice, once_and_twice
+from clusterproof.checker.inputs.clusters.facts.second_pods import ALL, may_run_twice
 from clusterproof.checker.inputs.clusters.facts.storage import disk_users
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.programs import application_containers
 from clusterproof.checker.inputs.clusters.selecting import selects
-from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.object_names import objects_called
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.manifests import FIELD_OF, by_field
@@ -27,7 +27,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 
 def target_of(application: Application, name: str) -> Target:
@@ -92,11 +92,15 @@ class CheckedTargets:
 
 
 def targets_of_check(inputs: Inputs, request: Request) -> CheckedTargets:
-    """The targets with what the check file tells the drill about second pods."""
-    try:
-        once, twice = once_and_twice(request, inputs.applied[0])
-    except UsageError:  # the name may be that of an operator's workload, which only the drill reads
-        return CheckedTargets(inputs.applied, inputs.topology.nodes)
+    """The targets with what the check file tells the drill about second pods.
+
+    An unknown name is no error: it may be that of an operator's workload, which only the drill reads.
+    """
+    choice = request.drill or DrillChoice()
+    there = {full_name(each) for manifests in inputs.applied for each in workloads_of(manifests)}
+    once = [each for name in choice.once for each in objects_called(name, there)]
+    allowed = ([ALL] if name == ALL else objects_called(name, there) for name in choice.twice)
+    twice = [found[0] for found in allowed if len(found) == 1]
     return CheckedTargets(inputs.applied, inputs.topology.nodes, once, twice)
 
 
