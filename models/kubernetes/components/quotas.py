@@ -72,11 +72,14 @@ def current_usage(c: Cluster, q: QuotaId, without: Container[PodId] = ()) -> dic
     if any(resource not in COUNTED_KINDS.values() for resource in used):
         for p in scope.pods:
             pod = None if p in without else c.pods.get(p)
-            if pod is not None and decisions.quota_v1_pod(
-                pod.phase.value, deleting=pod.deleting, stuck=forgets_lost and _is_stuck(c, pod)
-            ):
+            if pod is None:
+                continue
+            is_stuck = forgets_lost and _is_stuck(c, pod)
+            if decisions.quota_v1_pod(pod.phase.value, deleting=pod.deleting, stuck=is_stuck):
                 for resource, amount in scope.usage_of(c.scope.template(p, pod.owner).spec):
                     used[resource] += amount
+            elif "count/pods" in used:  # it counts every stored pod. Source: PodUsageFunc
+                used["count/pods"] += 1
     for kind, resource in COUNTED_KINDS.items():
         if resource in used:
             used[resource] = sum(1 for _ in namespaces.in_namespace(c, kind, scope.namespace))
