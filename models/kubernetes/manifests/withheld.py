@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.manifests.routes import GATEWAY_ROUTES
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
 
 DIGITS = 4
-"""So few that countless texts have the same digest."""
+"""So few that countless texts have the same digest. It still confirms the guess of a weak password."""
 
 _ANNOTATIONS_READ = (
     "alb.ingress.kubernetes.io/actions.",
