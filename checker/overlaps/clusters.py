@@ -26,7 +26,7 @@ WORST = Placement(Source.WORST)
 def cluster_of(application: Application, whole: Player) -> DrilledCluster:
     """An application with what it needs. If capacity is short, other pods stay where they are. Raises LimitError."""
     small = _restricted(whole.cluster, with_needed(application, whole.cluster))
-    if not _has_room_for_two_events(whole.cluster):
+    if not has_room_for_two_events(whole.cluster):
         return _among_others(small, whole)
     fewer = fewer_nodes(small.manifests, small.topology)
     topology = fewer if has_ample_capacity(small.manifests, fewer.nodes) else small.topology
@@ -67,7 +67,7 @@ def _restricted(whole: DrilledCluster, applications: Sequence[Application]) -> D
     )
 
 
-def _has_room_for_two_events(whole: DrilledCluster) -> bool:
+def has_room_for_two_events(whole: DrilledCluster) -> bool:
     """Ample capacity is twice the demand after one loss. That allows a second one, unless it takes a larger node."""
     if not whole.has_ample_capacity:
         return False

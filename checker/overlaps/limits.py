@@ -5,27 +5,32 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.inputs.clusters.facts.commands import OVERLAPS
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_api_needs
 from clusterproof.checker.inputs.clusters.facts.finding import facts_in
-from clusterproof.checker.overlaps.clusters import with_needed
+from clusterproof.checker.overlaps.clusters import has_room_for_two_events, with_needed
 from clusterproof.checker.overlaps.sweep import is_replicated
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.needs import API_SERVER
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
+
+EVERY_SUBJECT = "*"
 
 
 def limits_by_subject(facts: Facts) -> Mapping[str, tuple[Limit, ...]]:
     """The limits about each replicated subject, its workloads, and the applications that it needs."""
-    about = grouped((*_limits(facts), *_elections(facts)))
+    about = grouped((*_limits(facts), *_elections(facts), *_preemptions(facts.cluster)))
     found = {}
     for application in facts.applications:
         needed = all_subjects(with_needed(application, facts.cluster)[1:])
         for subject in subjects_of(application):
-            names = (name for each in (subject, *needed) for name in (each.name, *each.workloads))
+            names = [name for each in (subject, *needed) for name in (each.name, *each.workloads)]
+            names.append(EVERY_SUBJECT)
             if is_replicated(subject) and not subject.is_address:
                 found[subject.name] = tuple(dict.fromkeys(each for name in names for each in about.get(name, ())))
     return found
@@ -33,7 +38,7 @@ def limits_by_subject(facts: Facts) -> Mapping[str, tuple[Limit, ...]]:
 
 def _limits(facts: Facts) -> Iterator[tuple[str, Limit]]:
     for fact, limit in OVERLAPS.limits(facts_in(facts.manifests, facts.dependencies)):
-        yield str(fact.about), limit
+        yield EVERY_SUBJECT if fact.is_cluster_wide else str(fact.about), limit
     cluster = facts.cluster
     known = {API_SERVER, *cluster.dead, *(each.name for each in all_subjects(cluster.applications))}
     for each in cluster.dependencies:
@@ -49,3 +54,18 @@ def _elections(facts: Facts) -> Iterator[tuple[str, Limit]]:
         for role, name in other_programs(template_of(workload).spec):
             if role == "leader-election":
                 yield about, Limit(LimitKind.UNMODELLED_PROGRAM, about, ASSUMED_TO[role].format(name=name))
+
+
+def _preemptions(cluster: DrilledCluster) -> Iterator[tuple[str, Limit]]:
+    """The pods of other applications stay where they are, so they never take the place of less important ones."""
+    if has_room_for_two_events(cluster):
+        return
+    specs = {full_name(w): template_of(w).spec for each in cluster.applications for w in each.workloads}
+    moving = (name for name in specs if Ref.named(name).kind not in ("DaemonSet", "Pod"))
+    priorities = {name: specs[name].priority for name in moving if specs[name].preemption_policy != "Never"}
+    for application in cluster.applications:
+        simulated = {full_name(w) for each in with_needed(application, cluster) for w in each.workloads}
+        rival = max((name for name in priorities if name not in simulated), key=priorities.__getitem__, default="")
+        for name in map(full_name, application.workloads):
+            if rival and priorities[rival] > specs[name].priority:
+                yield name, Limit(LimitKind.UNMODELLED_PROGRAM, rival, "preempt no pod, although capacity may be short")

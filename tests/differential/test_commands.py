@@ -30,9 +30,13 @@ from support.kubernetes.builder import (
     budget,
     default_class,
     disk,
+    env,
+    ingress,
+    job,
     mounts,
     node,
     ports,
+    postgres,
     probe,
     quota,
     read,
@@ -42,6 +46,7 @@ from support.kubernetes.builder import (
     service,
     spread,
     thing,
+    webhook,
     with_metadata,
     workload,
 )
@@ -79,6 +84,7 @@ def web(container: Object | None = None, pod: Object | None = None, **fields: An
     return workload("web", container, pod=apart() | (pod or {}), replicas=2, **fields)
 
 
+IN_PLACE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 SIDECAR = {"containers": [{"name": "web", "image": "web:1"}, {"name": "proxy", "image": "envoy:1", **READY}]}
 OTHER_SCALER = thing("Scaler", "web", "example.com/v1", spec={"scaleTargetRef": {"name": "web"}})
 
@@ -100,6 +106,14 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
     FactKind.PROGRAM: (CRASH, [web(pod={"schedulerName": "other"}), service()], Answer.LIMITED),
     FactKind.GATE: (CRASH, [web(pod={"hostUsers": False}), service()], Answer.LIMITED),
     FactKind.UNENFORCED_QUOTA: (CRASH, [web(), service(), quota({"pods": 1}, scopes=["BestEffort"])], Answer.NONE),
+    FactKind.UNASKED_ADMISSION: (
+        DRAIN,
+        [web(), service(), budget(), app("cart", replicas=0), webhook("cart", "pods/eviction")],
+        Answer.LIMITED,
+    ),
+    FactKind.OTHER_OWNER: (DRAIN, [web(), service(), budget(), postgres(1)], Answer.LIMITED),
+    FactKind.TINY_LIMIT: (CRASH, [web({"resources": {"limits": {"memory": "512m"}}}), service()], Answer.NONE),
+    FactKind.REGISTRY: (CRASH, [web({"image": "shop.example.com/web:1"}), service(), ingress()], Answer.LIMITED),
 }
 """For each kind, an event for which it matters, manifests, and the answer of `check`."""
 
@@ -157,7 +171,9 @@ def drilled(objects: Objects, event: str) -> Answer:
         return Answer.STUCK
     if found.cell()["outcome"] not in ("ok", "some"):
         return Answer.NONE
-    asks = any(each["severity"] == "question" for each in found.data["warnings"])
+    asks = any(
+        each["severity"] == "question" or each["rule"] == "unmodelled-program" for each in found.data["warnings"]
+    )
     return Answer.LIMITED if asks or found.rows["web"]["lacks"] else Answer.YES
 
 
@@ -224,15 +240,74 @@ def test_without_facts_the_yes_is_plain(event: str) -> None:
 
 def test_overlaps_can_say_yes() -> None:
     """Three pods that keep apart survive, so this file still understands that report."""
-    in_place = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+    assert overlapped([workload(replicas=3, pod=apart(), strategy=IN_PLACE), service(), budget()]) is Answer.YES
 
-    assert overlapped([workload(replicas=3, pod=apart(), strategy=in_place), service(), budget()]) is Answer.YES
+
+@pytest.mark.parametrize(("port", "expected"), [("8080", Answer.LIMITED), ("80", Answer.YES)])
+def test_overlaps_name_another_port(port: str, expected: Answer) -> None:
+    """A check refutes a Service that leads past the variable PORT."""
+    three = workload("web", env(PORT=port), replicas=3, pod=apart(), strategy=IN_PLACE)
+
+    assert overlapped([three, service(), budget()]) is expected
+
+
+@pytest.mark.parametrize(("priority", "expected"), [(1, Answer.LIMITED), (0, Answer.YES)])
+def test_overlaps_name_a_neighbour_that_may_preempt(priority: int, expected: Answer) -> None:
+    """It never moves in their simulation."""
+    three = workload("web", requests(cpu=2), replicas=3, pod=apart(), strategy=IN_PLACE)
+    neighbour = workload("cart", requests(cpu=2), pod={"priorityClassName": "own"})
+    own = thing("PriorityClass", "own", "scheduling.k8s.io/v1", value=priority)
+
+    assert overlapped([three, service(), budget(), neighbour, own]) is expected
+
+
+@pytest.mark.parametrize("command", ["check", "explore --event=upgrade", "explore --overlaps", "drill --event=upgrade"])
+def test_every_screen_names_what_is_not_simulated(command: str) -> None:
+    """These are the pods of an unknown operator, and the limits on attached volumes."""
+    drivers = [{"name": "ebs.csi.aws.com", "allocatable": {"count": 1}}]
+    limits = (thing("CSINode", f"n{n}", "storage.k8s.io/v1", spec={"drivers": drivers}) for n in (1, 2, 3))
+    database = web(kind="StatefulSet", volumeClaimTemplates=[disk()])
+    objects = [database, service(), default_class(), *limits, thing("Keycloak", "login", "k8s.keycloak.org/v2alpha1")]
+    if command.startswith("explore"):
+        command += " --examples=1 --seed=1 --database=none --try-fixes=off"
+
+    _, screen = run(command, objects, {})
+
+    assert ("Keycloak" in screen, "attached volumes" in screen) == (True, True), screen
+
+
+@pytest.mark.parametrize(("resource", "is_named"), [("pods/eviction", True), ("configmaps", False)])
+def test_a_policy_on_evictions_limits_a_drain(resource: str, is_named: bool) -> None:
+    """One on other requests does not."""
+    version, rules = "admissionregistration.k8s.io/v1", webhook(resources=resource)["webhooks"][0]["rules"]
+    spec = {"matchConstraints": {"resourceRules": rules}, "validations": [{"expression": "false"}]}
+    bound = {"policyName": "freeze", "validationActions": ["Deny"]}
+    policy = thing("ValidatingAdmissionPolicy", "freeze", version, spec=spec)
+    binding = thing("ValidatingAdmissionPolicyBinding", "freeze", version, spec=bound)
+
+    for command in ("check", "drill"):
+        _, screen = run(f"{command} --event=upgrade", [web(), service(), budget(), policy, binding], {})
+        assert ("freeze is assumed to admit evictions" in screen) == is_named, screen
+
+
+@pytest.mark.parametrize(("key", "expected"), [("count/pods", Answer.STUCK), ("pods", Answer.YES)])
+def test_a_finished_pod_fills_only_the_count_of_objects(key: str, expected: Answer) -> None:
+    """A check counts as `--drain` does, so a rollout finds no room beside the pod of a Job."""
+    on_one_node = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
+
+    assert recovered([workload(pod=on_one_node), job(pod=on_one_node), quota({key: 2})], ROLLOUT) is expected
+
+
+def test_a_check_keeps_a_ban_beside_an_unknown_name() -> None:
+    """The other name is that of an operator's workload."""
+    _, screen = run("check --try-fixes=off", [workload(), service(), postgres(2)], {"drill": {"once": ["db", "web"]}})
+
+    assert "may run only once" in screen, screen
 
 
 def test_refused_pods_survive_nothing() -> None:
     """The same pods never exist if they contradict their PriorityClass."""
-    in_place = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
-    refused = workload(replicas=3, pod=apart() | {"priorityClassName": "high", "priority": 1}, strategy=in_place)
+    refused = workload(replicas=3, pod=apart() | {"priorityClassName": "high", "priority": 1}, strategy=IN_PLACE)
     high = thing("PriorityClass", "high", "scheduling.k8s.io/v1", value=2)
 
     assert agreeing_answers([refused, service(), budget(), high], CRASH)["drill"] is Answer.NO

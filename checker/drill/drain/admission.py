@@ -8,31 +8,12 @@ from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.webhooks import (
-    BIND,
-    CREATE,
-    REPORT,
+    REQUEST_WORDS,
     AdmissionRequest,
     Attributes,
     may_call_hook,
     policy_may_apply,
 )
-
-CORDON = AdmissionRequest(operation="UPDATE", group="", resource="nodes")
-EVICT = AdmissionRequest(operation="CREATE", group="", resource="pods/eviction")
-DELETE = AdmissionRequest(operation="DELETE", group="", resource="pods")
-UPDATE = AdmissionRequest(operation="UPDATE", group="", resource="pods")
-CHARGE = AdmissionRequest(operation="UPDATE", group="policy", resource="poddisruptionbudgets/status")
-
-_WORDS = {
-    CORDON: "the cordon",
-    EVICT: "evictions",
-    CHARGE: "status updates of PodDisruptionBudgets",
-    DELETE: "the deletion of pods",
-    UPDATE: "the removal of finalizers",
-    CREATE: "new pods",
-    BIND: "the scheduling of pods",
-    REPORT: "status updates of pods",
-}
 
 
 def admission(cluster: Snapshot, request: AdmissionRequest, namespace: str, labels: Labels) -> Iterator[Factor]:
@@ -51,14 +32,16 @@ def admission(cluster: Snapshot, request: AdmissionRequest, namespace: str, labe
             if why_down and webhook.failure_policy == "Ignore":
                 continue
             if why_down and is_called:
-                yield Factor(Obstacle.WEBHOOK_DOWN, Ref.to(configuration), f"{_WORDS[request]}, because {why_down}")
+                yield Factor(
+                    Obstacle.WEBHOOK_DOWN, Ref.to(configuration), f"{REQUEST_WORDS[request]}, because {why_down}"
+                )
             else:
-                yield Factor(Condition.WEBHOOK, Ref.to(configuration), _WORDS[request])
+                yield Factor(Condition.WEBHOOK, Ref.to(configuration), REQUEST_WORDS[request])
     for (kind, name), policy in cluster.status.policies.items():
         unread_bindings = () if cluster.inventory.is_complete(f"{kind}Binding") else (policy,)
         bindings = cluster.status.bindings.get((kind, name), unread_bindings)
         if policy_may_apply(policy, bindings, sent):
-            yield Factor(Condition.POLICY, Ref(kind, name), _WORDS[request])
+            yield Factor(Condition.POLICY, Ref(kind, name), REQUEST_WORDS[request])
 
 
 def _why_down(cluster: Snapshot, webhook: Webhook) -> str:

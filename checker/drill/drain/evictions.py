@@ -10,7 +10,7 @@ from http import HTTPStatus
 import attrs
 
 from clusterproof.checker.drill.drain import new_pods
-from clusterproof.checker.drill.drain.admission import CHARGE, EVICT, admission
+from clusterproof.checker.drill.drain.admission import admission
 from clusterproof.checker.drill.drain.budgets import LiveBudget
 from clusterproof.checker.drill.drain.factors import Factor, Obstacle, conditions_among, obstacles_among
 from clusterproof.checker.drill.drain.placement import Placer
@@ -22,6 +22,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.eviction import Handling, evict
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
+from clusterproof.models.kubernetes.decisions.webhooks import CHARGE, EVICT
 from clusterproof.wording import series
 
 

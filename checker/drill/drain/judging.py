@@ -6,7 +6,7 @@ import attrs
 
 from clusterproof.checker.drill.drain import unknowns
 from clusterproof.checker.drill.drain.accounting import awaited_workloads, outages_of, record_of
-from clusterproof.checker.drill.drain.admission import CORDON, admission
+from clusterproof.checker.drill.drain.admission import admission
 from clusterproof.checker.drill.drain.evictions import Evictions
 from clusterproof.checker.drill.drain.factors import Condition, Factor, conditions_among, obstacles_among
 from clusterproof.checker.drill.drain.records import Drain, Hang, Outage, PodRecord, Treatment
@@ -17,6 +17,7 @@ from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.present import with_room_of
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
+from clusterproof.models.kubernetes.decisions.webhooks import CORDON
 
 
 def judge_drain(nodes: Sequence[str], snapshot: Callable[[], Snapshot], player: Player) -> Drain:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.drain.admission import DELETE, UPDATE, admission
+from clusterproof.checker.drill.drain.admission import admission
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.records import Treatment
 from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
@@ -10,7 +10,7 @@ from clusterproof.checker.drill.plan.real_workloads import is_overdue
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions import drain_filters, job_failures
-from clusterproof.models.kubernetes.decisions.webhooks import REPORT
+from clusterproof.models.kubernetes.decisions.webhooks import DELETE, REPORT, UPDATE
 from clusterproof.wording import counted, series
 
 OWN_FINALIZERS = ("foregroundDeletion", "orphan")

@@ -9,12 +9,13 @@ import attrs
 from clusterproof.checker.drill.plan.provenance import units_of_workloads
 from clusterproof.checker.inputs.clusters.facts.applications import Application, runs_permanently
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
+from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import Rendered
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-from clusterproof.models.kubernetes.api.operators import UnreadField, makes_pods
+from clusterproof.models.kubernetes.api.operators import UnreadField
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.kinds import READERS
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, full_name, workloads_of
@@ -88,17 +89,12 @@ class Coverage:
 
 def coverage_of(manifests: Manifests, applications: Sequence[Application], folders: Sequence[Deployed]) -> Coverage:
     """The coverage of a drill of some applications."""
-    stored = {each.key for each in manifests.written if each.is_stored}
     omitted, unknown = [*manifests.omitted], list[str]()
-    makers = {(by.kind, by.metadata.namespace, by.metadata.name) for by in manifests.made.values()}
-    for each in (
-        one for one in manifests.others if (one.kind, one.metadata.namespace, one.metadata.name) not in makers
-    ):
-        group, name = each.api_version.rpartition("/")[0], each.metadata.name
-        has_pods = makes_pods(group, each.kind, is_stored=(group, each.kind, each.metadata.namespace, name) in stored)
+    for each, has_pods in other_owners(manifests):
         if has_pods:
+            name = each.metadata.name
             omitted.append(Omission(kind=each.kind, name=name, reason=Reason.OPERATOR, source=each.source))
-        elif has_pods is None:
+        else:
             unknown.append(each.kind)
     dumped = {Ref.to(each) for each in manifests.written if each.is_stored}
     for field in dict.fromkeys(each.other_pods for each in manifests.made.values()):

@@ -9,6 +9,7 @@ from clusterproof.checker.inputs.clusters.facts.ports import (
     UndeclaredPort,
     idle_side_ports,
     is_side_port,
+    ports_beside_variable,
     undeclared_ports,
 )
 from clusterproof.checker.inputs.clusters.programs import probed_sidecars
@@ -16,7 +17,6 @@ from clusterproof.checker.inputs.clusters.selecting import selected, services_by
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import PART, Ref
-from clusterproof.models.kubernetes.decisions.ports import listening_port, listens_on
 from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
@@ -67,24 +67,9 @@ def other_port(facts: Facts) -> Iterator[Note]:
     "If nothing does, not even an injected sidecar, every request fails until you correct one of them.",
 )
 def port_variable(facts: Facts) -> Iterator[Note]:
-    """By convention, a container with this variable listens there, and on its declared ports."""
-    services = services_by_workload(facts.manifests)
-    for workload in workloads_of(facts.manifests):
-        containers = template_of(workload).spec.containers
-        settings = [
-            each for each in facts.manifests.config_maps if each.metadata.namespace == workload.metadata.namespace
-        ]
-        own = [listening_port(each, settings) for each in containers]
-        asked = [port.target_port or port.port for each in services[full_name(workload)] for port in each.ports]
-        asked += (
-            probe.port
-            for each in containers
-            for probe in (each.readiness_probe, each.liveness_probe, each.startup_probe)
-            if probe and probe.port
-        )
-        for port in dict.fromkeys(each for each in asked if isinstance(each, int)):
-            if not any(listens_on(each, port, number) for each, number in zip(containers, own, strict=True)):
-                yield note_on(workload, Ref(PART, str(port)), origin=Basis.ASSUMED, port=port, own=tuple(own))
+    """The simulation lets containers listen on such ports."""
+    for workload, port, own in ports_beside_variable(facts.manifests):
+        yield note_on(workload, Ref(PART, str(port)), origin=Basis.ASSUMED, port=port, own=own)
 
 
 @warning(

@@ -11,6 +11,7 @@ from clusterproof.checker.drill.plan.present import memory_use_of
 from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, unchecked, warning
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import DNS_SERVICES
+from clusterproof.checker.inputs.clusters.facts.resource_limits import DISK, unusable_limit
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.models.kubernetes import api
@@ -22,9 +23,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_req
 from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE, request_for
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
-DISK = "ephemeral-storage"
-MIN_LIMIT = 2**12
-"""One page of memory or block of a disk, in bytes. A lower limit comes from a missing unit, or from m for Mi."""
 LARGE_VOLUME = 2**30
 NEAR_LIMIT = 90
 """In percent of the limit."""
@@ -42,18 +40,10 @@ _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
     "Write an amount such as 512Mi.",
 )
 def tiny_limit(facts: Facts) -> Iterator[Note]:
-    """A limit of 0 means none for memory, but not for the disk.
-
-    Source: pkg/kubelet/eviction/eviction_manager.go (podEphemeralStorageLimitEviction)
-    """
+    """The simulation runs such pods all the same."""
     for workload in workloads_of(facts.manifests):
-        limits = [each.limits for each in template_of(workload).spec.containers]
-        disk = [each[DISK] for each in limits if DISK in each]
-        found = [("memory", each["memory"]) for each in limits if each.get("memory")]
-        for resource, limit in (*found, *([(DISK, sum(disk))] if disk else ())):
-            if limit < MIN_LIMIT:
-                yield note_on(workload, case=resource, limit=limit)
-                break
+        if found := unusable_limit(template_of(workload).spec):
+            yield note_on(workload, case=found[0], limit=found[1])
 
 
 @assumption(

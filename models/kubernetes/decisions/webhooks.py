@@ -31,6 +31,23 @@ class AdmissionRequest:
 CREATE = AdmissionRequest(operation="CREATE", group="", resource="pods")
 BIND = AdmissionRequest(operation="CREATE", group="", resource="pods/binding")
 REPORT = AdmissionRequest(operation="UPDATE", group="", resource="pods/status")
+CORDON = AdmissionRequest(operation="UPDATE", group="", resource="nodes")
+EVICT = AdmissionRequest(operation="CREATE", group="", resource="pods/eviction")
+DELETE = AdmissionRequest(operation="DELETE", group="", resource="pods")
+UPDATE = AdmissionRequest(operation="UPDATE", group="", resource="pods")
+CHARGE = AdmissionRequest(operation="UPDATE", group="policy", resource="poddisruptionbudgets/status")
+
+REQUEST_WORDS = {
+    CORDON: "the cordon",
+    EVICT: "evictions",
+    CHARGE: "status updates of PodDisruptionBudgets",
+    DELETE: "the deletion of pods",
+    UPDATE: "the removal of finalizers",
+    CREATE: "new pods",
+    BIND: "the scheduling of pods",
+    REPORT: "status updates of pods",
+}
+"""The requests that a drain causes, as reports call them."""
 
 
 class Attributes(NamedTuple):

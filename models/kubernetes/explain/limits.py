@@ -68,6 +68,8 @@ class ObjectLimit(NamedTuple):
     pods_stay_ready: bool = False
     """Whether only the requests to a workload fail."""
     concerns: Callable[[Property[Any]], bool] = _any_property
+    is_cluster_wide: bool = False
+    """Whether all pods depend on the object, which may then be of any kind."""
 
 
 def unmet_need(client: Ref, detail: str, *, pods_stay_ready: bool = False) -> ObjectLimit:
@@ -186,7 +188,9 @@ class ClusterLimits:
     def _of_objects(self) -> Iterator[_Reach]:
         for each in self.further():
             reach = partial(_Reach, each.limit, concerns=each.concerns)
-            if each.about.kind == ADDRESS:
+            if each.is_cluster_wide:
+                yield reach(self._all_pods)
+            elif each.about.kind == ADDRESS:
                 yield reach(address=each.about.name)
             elif each.about.kind == "Service":
                 yield reach(service=each.about.qualified_name)

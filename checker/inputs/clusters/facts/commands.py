@@ -50,6 +50,7 @@ OVERLAPS = Command(
         FactKind.HOOK,
         FactKind.NEED_OF_REQUESTS,
         FactKind.NEED_OF_PODS,
+        FactKind.OTHER_OWNER,
     }
 )
 
@@ -66,5 +67,8 @@ DRILL = Command(
         FactKind.NEED_OF_REQUESTS,
         FactKind.NEED_OF_PODS,
         FactKind.PROGRAM,
+        FactKind.OTHER_OWNER,
+        FactKind.TINY_LIMIT,
+        FactKind.REGISTRY,
     }
 )

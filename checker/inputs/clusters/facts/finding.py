@@ -1,18 +1,23 @@
 """Finds the facts of every kind in some manifests."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
+from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import needs_of_registries
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
 from clusterproof.checker.inputs.clusters.facts.gates import gates_in
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
-from clusterproof.checker.inputs.clusters.facts.ports import undeclared_ports
+from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
+from clusterproof.checker.inputs.clusters.facts.ports import ports_beside_variable, undeclared_ports
 from clusterproof.checker.inputs.clusters.facts.quorums import group_of, quorum_of, shared_quorum
 from clusterproof.checker.inputs.clusters.facts.record import Fact, FactKind, Stake
+from clusterproof.checker.inputs.clusters.facts.resource_limits import unusable_limit
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
+from clusterproof.checker.inputs.clusters.facts.unasked_admission import unasked_admission
 from clusterproof.checker.inputs.clusters.programs import probed_sidecars
 from clusterproof.checker.inputs.clusters.selecting import selected, selects
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
@@ -26,10 +31,16 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 from clusterproof.wording import counted
 
 
-def facts_in(manifests: api.Manifests, dependencies: Dependencies, applied: Sequence[api.Manifests] = ()) -> list[Fact]:
-    """All facts. Guessed dependencies are none, because they change the answer of no command.
+def facts_in(
+    manifests: api.Manifests,
+    dependencies: Dependencies,
+    applied: Sequence[api.Manifests] = (),
+    kinds: Collection[tuple[str, str]] = (),
+) -> list[Fact]:
+    """All facts. Guessed calls are none, because they change the answer of no command.
 
     applied: the whole manifests of each `kubectl apply`, if `manifests` merges some of their objects.
+    kinds: the operator kinds that the user has described, if the manifests were read without them.
     """
     return [
         *_quorums(manifests, dependencies),
@@ -37,8 +48,11 @@ def facts_in(manifests: api.Manifests, dependencies: Dependencies, applied: Sequ
         *_sizes(manifests),
         *_ports(manifests),
         *_needs(manifests, dependencies),
+        *_registries(manifests, dependencies),
         *_of_templates(manifests),
         *gates_in(applied or [manifests]),
+        *unasked_admission(applied or [manifests]),
+        *_other_owners(applied or [manifests], kinds),
     ]
 
 
@@ -100,6 +114,9 @@ def _ports(manifests: api.Manifests) -> Iterator[Fact]:
             for each in undeclared_ports([service], workload, behind):
                 assumed = f"be answered on port {each.port}, which {full_name(workload)} does not declare"
                 yield Fact(FactKind.UNDECLARED_PORT, Ref.to(service), assumed, service.source, Stake.SERVICES)
+    for workload, port, _ in ports_beside_variable(manifests):
+        assumed = f"listen on port {port}, although its variable PORT names another"
+        yield Fact(FactKind.UNDECLARED_PORT, Ref.to(workload), assumed, workload.source)
 
 
 def _needs(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:
@@ -114,12 +131,30 @@ def _needs(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fac
             yield Fact(kind, Ref.named(each.workload), assumed, each.source, stake, is_declared=True)
 
 
+def _registries(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:
+    for each in needs_of_registries(manifests, Hosts(manifests.services)):
+        if (each.workload, each.service) not in dependencies.declared:
+            assumed = f"start without {each.service}, which serves its image"
+            yield Fact(FactKind.REGISTRY, Ref.named(each.workload), assumed, each.source)
+
+
+def _other_owners(applied: Sequence[api.Manifests], kinds: Collection[tuple[str, str]]) -> Iterator[Fact]:
+    assumed = "stay healthy and block no drain, because its pods are not checked"
+    for manifests in applied:
+        for each, has_pods in other_owners(manifests, kinds):
+            if has_pods:
+                yield Fact(FactKind.OTHER_OWNER, Ref.to(each), assumed, each.source, is_cluster_wide=True)
+
+
 def _of_templates(manifests: api.Manifests) -> Iterator[Fact]:
     for each in workloads_of(manifests):
         about, spec = Ref.to(each), template_of(each).spec
         if sidecars := probed_sidecars(spec):
             assumed = f"answer once it is ready, although only {sidecars[0].name}, probably a sidecar, has a probe"
             yield Fact(FactKind.SIDECAR_PROBE, about, assumed, each.source, Stake.SERVICES)
+        if limit := unusable_limit(spec):
+            assumed = f"run, although its limit of {limit[0]} is {limit[1]} B"
+            yield Fact(FactKind.TINY_LIMIT, about, assumed, each.source, is_declared=True)
         if annotation := recreated_by(each):
             assumed = f"follow its strategy, although each release deletes it ({annotation})"
             yield Fact(FactKind.HOOK, about, assumed, each.source, Stake.SERVICES)

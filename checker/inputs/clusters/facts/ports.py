@@ -11,13 +11,13 @@ from enum import Enum, auto
 import attrs
 
 from clusterproof.checker.inputs.clusters.programs import program_of
-from clusterproof.checker.inputs.clusters.selecting import ready_pods, selects
+from clusterproof.checker.inputs.clusters.selecting import ready_pods, selects, services_by_workload
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import PodStatus
-from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
+from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE, listening_port, listens_on
 from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, with_pod_spec
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, with_pod_spec, workloads_of
 
 
 class PortGuess(Enum):
@@ -85,6 +85,28 @@ def _has_port_variable(spec: api.PodSpec) -> bool:
         PORT_VARIABLE in (*each.environment, *(ref.variable for ref in each.config_map_key_refs))
         for each in spec.containers
     )
+
+
+def ports_beside_variable(manifests: api.Manifests) -> Iterator[tuple[Workload, int, tuple[int | None, ...]]]:
+    """Each port that is asked although the variable PORT names another, with that of each container.
+
+    By convention, a container with this variable listens there, and on its declared ports.
+    """
+    services = services_by_workload(manifests)
+    for workload in workloads_of(manifests):
+        containers = template_of(workload).spec.containers
+        settings = [each for each in manifests.config_maps if each.metadata.namespace == workload.metadata.namespace]
+        own = [listening_port(each, settings) for each in containers]
+        asked = [port.target_port or port.port for each in services[full_name(workload)] for port in each.ports]
+        asked += (
+            probe.port
+            for each in containers
+            for probe in (each.readiness_probe, each.liveness_probe, each.startup_probe)
+            if probe and probe.port
+        )
+        for port in dict.fromkeys(each for each in asked if isinstance(each, int)):
+            if not any(listens_on(each, port, number) for each, number in zip(containers, own, strict=True)):
+                yield workload, port, tuple(own)
 
 
 def with_undeclared_ports(services: Sequence[api.Service], workload: Workload, others: Sequence[Workload]) -> Workload:

@@ -21,6 +21,7 @@ from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import DRAIN_PROPERTIES, OUTAGE_PROPERTIES
 from clusterproof.models.kubernetes.explain.limits import ObjectLimit
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.properties.catalogue import CATALOGUE
 
 _STAKES = {
@@ -35,18 +36,26 @@ def limits_of_check(whole: Inputs, request: Request, scope: Scope, objects: Coll
     manifests = merged_manifests(whole.applied)
     dependencies = find_dependencies(manifests, request, with_guesses=False)
     yield from unmet_needs(whole, dependencies, scope, objects)
-    for fact, limit in _ignored(facts_in(manifests, dependencies, whole.applied), request, scope):
-        if str(fact.about) in objects:
-            yield ObjectLimit(fact.about, limit, fact.stake is Stake.SERVICES, partial(_is_at_stake, fact.stake))
+    for fact, limit in _ignored(facts_in(manifests, dependencies, whole.applied, _own_kinds(request)), request, scope):
+        concerns = partial(_is_at_stake, fact.stake)
+        if fact.is_cluster_wide:
+            yield ObjectLimit(fact.about, limit, concerns=concerns, is_cluster_wide=True)
+        elif str(fact.about) in objects:
+            yield ObjectLimit(fact.about, limit, fact.stake is Stake.SERVICES, concerns)
 
 
 def with_ignored_facts(inputs: Inputs, request: Request, scope: Scope, properties: Sequence[Property[Any]]) -> Inputs:
     """Add the limits to the assumptions, for random walks, which have no proof that could name them."""
     manifests = merged_manifests(inputs.applied)
-    facts = facts_in(manifests, find_dependencies(manifests, request, with_guesses=False), inputs.applied)
+    dependencies = find_dependencies(manifests, request, with_guesses=False)
+    facts = facts_in(manifests, dependencies, inputs.applied, _own_kinds(request))
     relevant = (each for each in facts if any(_is_at_stake(each.stake, prop) for prop in properties))
     lines = (SpecificAssumption(limit) for _, limit in _ignored(relevant, request, scope))
     return attrs.evolve(inputs, assumed=(*lines, *inputs.assumed))
+
+
+def _own_kinds(request: Request) -> Collection[tuple[str, str]]:
+    return table_of(request.drill.kinds) if request.drill and request.drill.kinds else ()
 
 
 def _ignored(facts: Iterable[Fact], request: Request, scope: Scope) -> Iterator[tuple[Fact, Limit]]:

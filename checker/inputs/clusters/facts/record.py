@@ -29,6 +29,13 @@ class FactKind(Enum):
     """A check of new pods that is not modelled."""
     UNENFORCED_QUOTA = auto()
     """A quota with scopes, or on storage or objects, that the manifests may exceed."""
+    UNASKED_ADMISSION = auto()
+    """A webhook or a policy that the model does not ask about a request, such as an eviction."""
+    OTHER_OWNER = auto()
+    """An object for which a controller outside the model makes pods."""
+    TINY_LIMIT = auto()
+    REGISTRY = auto()
+    """A Service of the cluster serves its image."""
 
 
 class Stake(Flag):
@@ -45,15 +52,17 @@ class Stake(Flag):
 
 @frozen
 class Fact:
-    """One fact about a workload or a Service."""
+    """One fact about an object."""
 
     kind: FactKind
     about: Ref
     assumed: str
     """What a command assumes if it ignores the fact: the words after "is assumed to"."""
-    source: Source
+    source: Source | None
     stake: Stake = Stake.ALL
     is_declared: bool = False
     """Whether the user has stated it. Otherwise the fact or its effect is a guess."""
     spare_pods: int = -1
     """The number of pods that can stop before it matters; negative if it matters without any fault."""
+    is_cluster_wide: bool = False
+    """Whether it limits the answers about all objects. Otherwise it is about a workload or a Service."""

@@ -1,0 +1,25 @@
+"""The objects for which a controller outside the model makes pods."""
+
+from collections.abc import Collection, Iterator
+
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.models.kubernetes.api.other import OtherObject
+
+
+def other_owners(
+    manifests: Manifests, declared: Collection[tuple[str, str]] = ()
+) -> Iterator[tuple[OtherObject, bool]]:
+    """Each object whose pods the manifests may lack, and whether it is known to have some.
+
+    declared: the group and the kind of what the user has described with `--kinds`.
+    """
+    stored = {each.key for each in manifests.written if each.is_stored}
+    makers = {(by.kind, by.metadata.namespace, by.metadata.name) for by in manifests.made.values()}
+    for each in manifests.others:
+        group = each.api_version.rpartition("/")[0]
+        identity = each.kind, each.metadata.namespace, each.metadata.name
+        is_stored = (group, *identity) in stored
+        has_pods = (group, each.kind) in declared or makes_pods(group, each.kind, is_stored=is_stored)
+        if identity not in makers and has_pods is not False:
+            yield each, bool(has_pods)
