@@ -30,6 +30,7 @@ from clusterproof.checker.reports.starter_file import MAX_COMMENTED, check_file_
 from clusterproof.checker.stages import stage
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.manifests.load import load_objects
 from clusterproof.paths import relative_path
 from clusterproof.wording import counted, listed
 
@@ -166,12 +167,20 @@ def _read_back(file: Path, entries: Sequence[Entry], settings: Settings) -> Iter
     request = read_check_file(file)
     assert request is not None
     (declaration,) = request.declarations
-    units = grouped((each.listed_as, each) for each in read_declared(declaration, settings).units)
+    deployed = read_declared(declaration, settings)
+    units = grouped((each.listed_as, each) for each in deployed.units)
     to_do = {each.source.text: each.to_do for each in entries}
     for source in declaration.sources:
         yield f"  {source.kind}: {source.text}  {_workloads_text(units.get(source, ()))}"
         if to_do[source.text]:
             yield f"    TODO: {to_do[source.text]}"
+    if not deployed.resources:  # the lines above say why
+        return
+    try:
+        load_objects([file], folders={str(file): deployed.contents})
+    except ManifestError as error:
+        yield "TODO: `check` stops at this. Correct it, or list the files that are not deployed under `exclude`:"
+        yield f"  {error}"
 
 
 def _if_switched_on(entry: Entry, folder: Path, settings: Settings) -> str:
@@ -184,7 +193,8 @@ def _if_switched_on(entry: Entry, folder: Path, settings: Settings) -> str:
 
 
 def _workloads_text(units: Sequence[Rendered]) -> str:
-    names = [each.name for unit in units for each in workloads_in(unit)]
+    keys = ((each.kind, each.namespace or "default", each.name) for unit in units for each in workloads_in(unit))
+    names = [name for _, _, name in dict.fromkeys(keys)]
     parts = [f"{counted(len(names), 'workload')}: {listed(names, MAX_NAMES)}"] if names else []
     if omitted := [each for unit in units for each in unit.omitted]:
         parts.append(f"not read: {summary(omitted)}")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
 
@@ -128,6 +128,8 @@ class _Loader:
     notes: list[str] = Factory(list)
     warnings: list[str] = Factory(list)
     remarks: list[Remark] = Factory(list)
+    replaced: dict[ObjectKey, list[Source]] = Factory(dict)
+    """The places of the copies that a later one has replaced."""
     omitted: list[Omission] = Factory(list)
     listings: list[Listing] = Factory(list)
     doubtful: set[str] = Factory(set)
@@ -288,23 +290,23 @@ class _Loader:
             return False
         if isinstance(read, Namespace) and isinstance(earlier, Namespace):  # several applications bring it
             return len(read.metadata.labels) > len(earlier.metadata.labels)
-        where = f" in namespace {read.metadata.namespace}" if read.metadata.namespace else ""
-        twice = f"{written.kind}/{read.metadata.name}{where} is given twice, first at {first.source}"
         if not self.keep_going:
-            folder = Path(first.source.file).parent
-            apart = f"these look like two environments, so check one folder at a time: -f {folder}"
-            hint = "remove one" if folder == Path(read.source.file).parent else apart
-            top.required_fields("metadata", "").fail("name", f"{twice}; {hint}")
+            hint = _hint_for_copies(Path(first.source.file), Path(read.source.file))
+            top.required_fields("metadata", "").fail("name", f"{_repetition(written, [first.source])}; {hint}")
         if isinstance(read, ConfigMap | Secret):  # it is unknown which keys are there, so all are assumed
             kind, version = written.kind, written.api_version
             unknown = OtherObject(kind=kind, api_version=version, metadata=read.metadata, source=read.source)
             self.read[written.key] = unknown, written
             return False
-        text = f"{twice}; only the later one is used."
-        remark = Remark(flaw=Flaw.REPEATED_OBJECT, part="", source=read.source, text=text, about=written.key[1:])
-        self.remarks.append(remark)
-        self.warnings.append(one_line(str(remark)))
+        self.replaced.setdefault(written.key, []).append(first.source)
         return True
+
+    def _repeated_objects(self) -> Iterator[Remark]:
+        """One remark for each, at the copy that is used."""
+        for key, earlier in self.replaced.items():
+            _, used = self.read[key]
+            text = f"{_repetition(used, earlier)}; only the {'later' if len(earlier) == 1 else 'last'} one is used."
+            yield Remark(flaw=Flaw.REPEATED_OBJECT, part="", source=used.source, text=text, about=key[1:])
 
     def _refuse_taken_node_port(self, top: Fields, service: Service) -> None:
         """Source: pkg/registry/core/service/portallocator: a node port belongs to one Service."""
@@ -324,7 +326,7 @@ class _Loader:
         services = [each for each in objects if isinstance(each, Service)]
         kept = [(each.kind, each.metadata.name) for each in written]
         left_out = () if self.keep_going else self.stored.warnings(kept)  # a drill plays these pods, or names the owner
-        dead_ends = [*missing_backends(written, services)]
+        remarks = [*self._repeated_objects(), *missing_backends(written, services)]
         status = StatusReader(self.namespace or "default")
         for resource in self.reported.values():
             status.add(resource.node, resource.file)
@@ -332,8 +334,8 @@ class _Loader:
         read = Manifests(
             **by_field(objects),
             not_modelled=tuple(self.notes),
-            warnings=(*inventory.warnings, *self.warnings, *left_out, *(one_line(str(each)) for each in dead_ends)),
-            remarks=(*self.remarks, *dead_ends),
+            warnings=(*inventory.warnings, *self.warnings, *left_out, *(one_line(str(each)) for each in remarks)),
+            remarks=(*self.remarks, *remarks),
             omitted=(*inventory.omitted, *self.omitted, *self.stored.omissions(kept)),
             written=tuple(written),
             made=self.made,
@@ -342,3 +344,18 @@ class _Loader:
             secret_values=frozenset(self.secrets.values),
         )
         return with_filled_keys(with_pod_classes(read))
+
+
+def _repetition(written: WrittenObject, earlier: Sequence[Source]) -> str:
+    where = f" in namespace {written.metadata.namespace}" if written.metadata.namespace else ""
+    often = "twice" if len(earlier) == 1 else f"{len(earlier) + 1} times"
+    return f"{written.kind}/{written.metadata.name}{where} is given {often}, first at {earlier[0]}"
+
+
+def _hint_for_copies(first: Path, second: Path) -> str:
+    """What to do about the files of two copies. Both files may be in use, each in another installation."""
+    if first == second:
+        return "remove one"
+    if first.parent == second.parent:
+        return "rename one, or leave out the file that is not deployed (`exclude` in clusterproof.yaml)"
+    return f"these look like two environments, so check one folder at a time: -f {first.parent}"

@@ -251,7 +251,8 @@ def test_duplicates_are_refused(tmp_path):
 
     assert refused(tmp_path) == (
         f"{tmp_path}/b.yaml:4: metadata.name: ConfigMap/a in namespace default is given twice, "
-        f"first at {tmp_path}/a.yaml:1; remove one"
+        f"first at {tmp_path}/a.yaml:1; rename one, or leave out the file that is not deployed "
+        "(`exclude` in clusterproof.yaml)"
     )
 
 

@@ -264,7 +264,7 @@ def test_what_the_sources_deploy_is_not_called_left_out(capsys):
     applications = argo("web", "apps/web") + argo("web", "apps/copy").replace('"apps"', '"other"')
     written({"root/a.yaml": applications, "apps/web/a.yaml": workload("web"), "apps/copy/a.yaml": workload("web", 2)})
 
-    assert "root/  2 workloads" in capsys.readouterr().out
+    assert "is given twice, first at apps/web/a.yaml" in capsys.readouterr().out
     assert "Left out" not in OWN.read_text()
 
 
@@ -281,3 +281,39 @@ def test_values_that_do_not_render_are_dropped(drill, capsys, others):
     assert source.get("values", []) == others
     assert "TODO: write your values; with jinja.yaml, it does not render" in capsys.readouterr().out
     assert drill()[0] == 0
+
+
+@pytest.mark.slow
+def test_copies_of_a_workload_count_once(drill, capsys):
+    """`init` foretells that `check` stops, and the drill calls only the last copy used."""
+    written({f"k8s/{name}.yaml": workload("web", replicas) for replicas, name in enumerate("abc", 1)})
+    _, source, to_do, error, *_ = capsys.readouterr().out.splitlines()
+
+    assert source == "  path: k8s/  1 workload: web"
+    assert to_do.startswith("TODO: `check` stops")
+    assert main(["check"]) == 2
+    assert error.strip() in capsys.readouterr().err
+    screen = " ".join(drill("--event", "rollout")[1].split())
+    assert screen.count("is used") == 1
+    assert "k8s/c.yaml:1: Deployment/web in namespace default is given 3 times, first at k8s/a.yaml:1" in screen
+
+
+def test_one_alternative_is_chosen_among_examples(capsys):
+    """If examples are all there is, they are read like any other folder."""
+    files = {f"examples/{name}.yaml": f"{workload('web', n)}---\n{workload('db')}" for n, name in enumerate("ab", 2)}
+
+    assert written(files)["sources"] == [{"path": "examples/a.yaml"}]
+    assert "TODO" not in capsys.readouterr().out
+
+
+def test_a_folder_that_the_manual_applies_stays_in():
+    """The file quotes that command, so it must not contradict it."""
+    assert {"path": "tools/load/"} in written(SIDE | {"README.md": "kubectl apply -f tools/load"})["sources"]
+
+
+def test_files_that_are_no_manifests_are_no_sources():
+    """Their suffix gets no pattern, not even in a comment."""
+    found = written({"web.yaml": workload("web"), "renovate.json": "{}"})
+
+    assert found["sources"] == [{"path": "*.yaml"}]
+    assert "json" not in OWN.read_text()

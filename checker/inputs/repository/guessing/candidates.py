@@ -252,8 +252,10 @@ class Candidates:
                 folders[file] = [file]
             elif self.has_pods(file):
                 self.skipped[self._unit(FILES, file)] = Skipped.FIXTURE if self.is_fixture(file) else Skipped.UNUSED
+        whole = [*self.found, *(Candidate(self._unit(FILES, path), path, inside) for path, inside in folders.items())]
+        skips_fixtures = any(self.may_have(each, WORKLOAD) for each in whole if not self.is_fixture(each.path))
         for path, inside in folders.items():
-            apart = [] if self.is_fixture(path) else self._alternatives(inside)
+            apart = [] if skips_fixtures and self.is_fixture(path) else self._alternatives(inside)
             units = {path: [each for each in inside if each not in apart]} | {each: [each] for each in apart}
             self.found += (Candidate(self._unit(FILES, at), at, own) for at, own in units.items() if own)
 

@@ -194,9 +194,8 @@ class _Proposer:
 
     def _skipped(self) -> Iterator[Entry]:
         skipped = [each for each in self.deployed.skipped.items() if each[0].kind in (FILES, KUSTOMIZATION, CHART)]
-        literal = [each for each in self.search.values.recipes if each.is_command and "$" not in each.text]
         for unit, why in sorted(skipped, key=lambda each: each[1] is Skipped.FIXTURE):
-            recipe = self._recipe_of([unit.path], literal) if why is Skipped.UNUSED else None
+            recipe = self._command_for(unit) if why is Skipped.UNUSED else None
             for each in self._entries_of(unit, whole_folders=False) if why is not Skipped.ENVIRONMENT else ():
                 if recipe is not None:  # people apply it by hand, beside Flux or Argo CD
                     yield evolve(each, recipe=recipe, to_do="remove it unless this line is still in use")
@@ -229,13 +228,14 @@ class _Proposer:
         if main is None or root not in self.deployed.doubtful or main.unit.path is None or root.unit.path is None:
             return ""
         is_near = len({self._relative(each).partition("/")[0] for each in (main.unit.path, root.unit.path)}) == 1
-        if is_near:
+        if is_near or self._command_for(root.unit):
             return ""
-        return "most workloads are in another top-level folder, and no script names this"
+        return "a guess; most workloads are in another top-level folder"
 
-    def _recipe_of(self, paths: Sequence[Path | None], recipes: Sequence[Recipe]) -> Recipe | None:
-        top = self.search.workspace.folder
-        return next((each for each in recipes if any(each.names(path, top) for path in paths if path)), None)
+    def _command_for(self, unit: Unit) -> Recipe | None:
+        """A command without variables that deploys a unit, also in a manual."""
+        literal = (e for e in self.search.values.recipes if e.is_command and "$" not in e.text)
+        return next((e for e in literal if unit.path and e.names(unit.path, self.search.workspace.folder)), None)
 
     def _with_problem(self, entry: Entry, root: Rendered) -> Entry:
         """Add the reason why a unit gave no objects. That of a chart is void once it has other values."""
@@ -271,9 +271,10 @@ class _Proposer:
             widest = Path(os.path.commonpath(below or [folder]))
             self._listed.add(widest)
             return [f"{self._relative(widest)}/"]
+        manifests = [*filter(self._may_be_manifest, files)]
         if len(files) > 1 and {each for each in self.search.values.files if each.parent == folder} <= {*files}:
-            return [self._relative(folder / f"*{suffix}") for suffix in dict.fromkeys(each.suffix for each in files)]
-        return [self._relative(each) for each in files if self._may_be_manifest(each)]
+            return [self._relative(folder / f"*{suffix}") for suffix in dict.fromkeys(e.suffix for e in manifests)]
+        return [*map(self._relative, manifests)]
 
     def _may_be_manifest(self, file: Path) -> bool:
         return "apiVersion" in self.search.workspace.text_or_nothing(file)
