@@ -13,8 +13,8 @@ from clusterproof.checker.drill.fixes.causes import blaming_settings, with_true_
 from clusterproof.checker.drill.fixes.confirmation import (
     MAX_PODS_FOR_SCREEN,
     confirmed,
+    unconfirmed,
     with_memory_requests,
-    with_shared_quotas,
 )
 from clusterproof.checker.drill.fixes.cures import cures_of
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
@@ -156,7 +156,7 @@ class DrillPlan:
             self.cluster, tried_fixes(player, unfixed.by_name, drill, wanted), found.evictions, drill
         )
         is_alone = is_brief and self.cluster.pods > MAX_PODS_FOR_SCREEN
-        kept = with_shared_quotas(self.cluster, tried) if is_alone else confirmed(self.cluster, tried, drill)
+        kept = unconfirmed(self.cluster, tried) if is_alone else confirmed(self.cluster, tried, drill)
         fixed = attrs.evolve(self._with_fixes(unfixed, kept), are_fixes_tried_alone=is_alone)
         cures = cures_of(harms, fixed.proposals, JointTrials(player, unfixed.by_name, drill.seed), runner)
         return answered(attrs.evolve(fixed, cures=cures))

@@ -69,10 +69,24 @@ def confirmed(cluster: DrilledCluster, results: Sequence[ApplicationFixes], dril
 
     A fix that may have made something worse becomes a question. After Ctrl-C, all fixes become questions.
     """
-    return with_shared_quotas(cluster, _confirmed(cluster, list(results), drill))
+    return _with_shared_quotas(cluster, _confirmed(cluster, list(results), drill))
 
 
-def with_shared_quotas(cluster: DrilledCluster, results: Sequence[ApplicationFixes]) -> list[ApplicationFixes]:
+def unconfirmed(cluster: DrilledCluster, results: Sequence[ApplicationFixes]) -> list[ApplicationFixes]:
+    """Keep all fixes, and mark those that may lack room: a trial has larger nodes, or neighbours that never move."""
+    is_short = not _with_all_fixes(cluster, results).has_ample_capacity
+
+    def marked(fix: ProposedFix) -> ProposedFix:
+        return attrs.evolve(fix, may_lack_room=_needs_room(fix) and is_short)
+
+    return _with_shared_quotas(cluster, [attrs.evolve(one, fixes=tuple(map(marked, one.fixes))) for one in results])
+
+
+def _needs_room(fix: ProposedFix) -> bool:
+    return RULES_BY_NAME[fix.rule].reach is not Reach.NONE
+
+
+def _with_shared_quotas(cluster: DrilledCluster, results: Sequence[ApplicationFixes]) -> list[ApplicationFixes]:
     """Let each fix that raises a quota ask for the amount that all fixes need together."""
     if not cluster.rest.resource_quotas:
         return list(results)
@@ -119,7 +133,7 @@ def _confirmed(cluster: DrilledCluster, results: list[ApplicationFixes], drill: 
             doubt = _doubt(next(iter(worse.values()))[0])
             results = [_as_questions(one, suspects.get(n, ()), doubt) for n, one in enumerate(results)]
             continue
-        seen = [_with_observed_outcomes(one, rows) for one in results]
+        seen = [_without_room(one, rows) or _with_observed_outcomes(one, rows) for one in results]
         if all(len(new.fixes) == len(old.fixes) for new, old in zip(seen, results, strict=True)):
             return seen
         results = [new if new.fixes else attrs.evolve(new, fixed_rows=new.rows) for new in seen]
@@ -186,6 +200,15 @@ def _as_questions(result: ApplicationFixes, fixes: Sequence[ProposedFix], doubt:
     asked = (attrs.evolve(each, doubt=doubt) for each in fixes)
     left = tuple(each for each in result.fixes if each not in fixes)
     return attrs.evolve(result, fixes=left, questions=(*asked, *result.questions), fixed_rows=result.rows)
+
+
+def _without_room(result: ApplicationFixes, rows: Rows) -> ApplicationFixes | None:
+    """Take back the fixes that add or move pods, if some now wait for a node before any event; otherwise None."""
+    fixes = [*filter(_needs_room, result.fixes)]
+    lacking = [row.name for row in result.rows if rows[row.name].own.lacks and not (row.own.lacks or row.own.broken)]
+    if not (fixes and lacking):
+        return None
+    return _as_questions(result, fixes, Reason(Why.NO_ROOM_TOGETHER, (Ref.named(lacking[0]),)))
 
 
 def _with_observed_outcomes(result: ApplicationFixes, rows: Rows) -> ApplicationFixes:

@@ -38,6 +38,8 @@ class ProposedFix(Fix):
     """Whether it was tried on top of other fixes."""
     doubt: Reason | None = None
     """Why the drill of the whole cluster has made a question of it."""
+    may_lack_room: bool = False
+    """Whether it adds or moves pods while capacity is short, and no drill of the whole cluster has confirmed it."""
 
     @classmethod
     def of(cls, fix: Fix, rule: str, workload: str, cause: str, effects: tuple[Effect, ...]) -> ProposedFix:

@@ -92,6 +92,7 @@ class Why(Enum):
     NO_ANSWER_TOGETHER = (
         "does it help in the whole cluster, too? With all changes together, {0} has no answer ({data[0]})."
     )
+    NO_ROOM_TOGETHER = "do you have the capacity for it? With all changes together, some pods of {0} do not run."
     WORSE_TOGETHER = "do you have the capacity for it? With all changes together, {0} gets worse ({data[0]})."
 
     # What ended an outage when it was tried

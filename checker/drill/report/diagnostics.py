@@ -182,7 +182,9 @@ class Describer:
         single = self._result.single_pods.get(cause.workload)
         if cure:
             yield from (detail for fix in cure.fixes for detail in self._conditions(fix))
-            if self._result.are_fixes_tried_alone and not all(fix.question for fix in cure.fixes):
+            if any(fix.may_lack_room for fix in cure.fixes):
+                yield "fix only if", "-v confirms it: capacity is short, so it may leave these or other pods Pending"
+            elif self._result.are_fixes_tried_alone and not all(fix.question for fix in cure.fixes):
                 yield "not tried", "whether the fix harms other applications; -v tries that"
             yield from self._names("still fails with", self._still_needed(finding), is_full=False)
         elif cause.code == "unhealthy-pods":

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import pytest
-from support.kubernetes.builder import app, node
+from support.kubernetes.builder import ZONE, app, as_text, node, prefers, requests
 from support.kubernetes.clusters import manifests, stateful_set, topology
 from support.kubernetes.drills import drill_cells
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill import run
+from clusterproof.checker.drill.fixes import trials
 from clusterproof.checker.drill.simulate.loops import Loop
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes.check_scope import Scope
@@ -86,3 +87,22 @@ def test_only_the_screen_of_a_large_cluster_leaves_fixes_unconfirmed(
     said = " ".join(capsys.readouterr().out.split())
     assert "with fix" in said
     assert (bool(drills), "not tried whether the fix harms" not in said) == (is_confirmed, is_confirmed)
+
+
+@pytest.mark.parametrize(("cpu", "fits"), [("500m", False), ("64", True)])
+def test_an_unconfirmed_spread_has_a_condition_if_capacity_is_short(cpu, fits, tmp_path, monkeypatch, capsys):
+    """Its trial has large nodes, so only the drill of the whole cluster sees that one zone has no room."""
+    monkeypatch.setattr(trials, "SMALL_CLUSTER", 0)
+    monkeypatch.chdir(tmp_path)
+    sizes = {"a": "64", "b": "64", "c": cpu}
+    nodes = (node(name, {ZONE: name}, {"cpu": each, "memory": "8Gi", "pods": "110"}) for name, each in sizes.items())
+    (tmp_path / "nodes.yaml").write_text(as_text(*nodes))
+    (tmp_path / "web.yaml").write_text(app(container=requests(cpu="1"), replicas=3, pod=prefers()))
+
+    def screen(limit):
+        monkeypatch.setattr(run, "MAX_PODS_FOR_SCREEN", limit)
+        main(["drill", "-f", "web.yaml", "--nodes=nodes.yaml", "--event=zone-lost", "--cores=1", "--placements=0"])
+        return " ".join(capsys.readouterr().out.split())
+
+    assert ("DoNotSchedule" in screen(100)) == fits
+    assert ("fix only if -v confirms it" not in screen(0)) == fits
