@@ -41,13 +41,14 @@ SPREAD = (
     "labelSelector: {matchLabels: {app: web}}}]"
 )
 BESIDE_DB = ANTI_AFFINITY.replace("podAntiAffinity", "podAffinity").replace("app: web", "app: db")
+LARGE = "initContainers: [{name: first, image: web, resources: {requests: {cpu: 3}}}]"
 RULES = (
     "",
     SPREAD,
     ANTI_AFFINITY,
     BESIDE_DB,
     BESIDE_DB.replace("kubernetes.io/hostname", ZONE),
-    "overhead: {cpu: 3}",
+    LARGE,
     USED,
 )
 
@@ -122,6 +123,25 @@ def test_ordinary_clusters_need_no_rows(documents, count, monkeypatch):
     monkeypatch.setattr(deployed, "deployed_states", lambda *_, **__: pytest.fail("rows were searched"))
 
     assert len(deploy(documents, in_zones(4, 2)).initial_states) == count
+
+
+PORT = "ports: [{containerPort: 80, hostPort: 80}]"
+RIVALS = {
+    "a host port": [deployment(3, container=PORT), pod().replace("image: web", f"image: web, {PORT}")],
+    "a DaemonSet": [deployment(2, spec=LARGE), daemon_set(pod=LARGE)],
+    "pods of an autoscaler": [deployment(container=CPU, spec=LARGE), autoscaler(2, 3), stateful_set(2, pod=LARGE)],
+    "a late neighbour": [deployment(2, container=PORT, spec=BESIDE_DB), stateful_set(2, spec="minReadySeconds: 5")],
+    "a disk for one pod": [claim(modes="ReadWriteOncePod"), deployment(2, spec=USED)],
+}
+
+
+@pytest.mark.parametrize("documents", RIVALS.values(), ids=RIVALS)
+def test_equal_pods_with_rivals_have_the_same_placements(documents):
+    """Whichever pod stays Pending, merging equal pods and workers loses no state."""
+    found, expected = (all_starts(deploy(documents, in_zones(3, 2), each)) for each in (SIMULATED, None))
+
+    assert found == expected
+    assert any(each.node is None for c in found for each in c.pods.values())
 
 
 @pytest.mark.parametrize("limit", [30, 60, 120])
