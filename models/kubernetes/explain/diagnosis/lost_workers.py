@@ -32,9 +32,9 @@ def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
     for n, machine in c.machines.items():
         pods = [p for p, pod in c.pods.items() if pod.node == n and pod.deleting and keeps_its_name(c, pod)]
         if pods and not machine.up and not node_objects.is_given_up(c, n):
-            stay = "stays" if len(pods) == 1 else "stay"
+            stay, are = ("stays", "is") if len(pods) == 1 else ("stay", "are")
             yield Diagnosis(
-                happened=(f"{series(pods)} {stay} Terminating while {n} is down, and is not replaced",),
+                happened=(f"{series(pods)} {stay} Terminating while {n} is down, and {are} not replaced",),
                 change=(delete_node_advice(n),),
                 about=tuple(pods),
             )
