@@ -109,7 +109,8 @@ class Searches:
     def result(self) -> EngineRun:
         """The last search, with the answers of all."""
         *earlier, last = self.runs
-        if last.postponed and stopped_by(last.cut) in LIMITS:  # it left nothing open, or another search would follow
+        is_enough = last.postponed or (last is self.first and not self.still_open())  # or another search would follow
+        if is_enough and stopped_by(last.cut) in LIMITS:
             last = attrs.evolve(last, cut=ALL_DECIDED)
         return attrs.evolve(
             last,
