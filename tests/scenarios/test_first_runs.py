@@ -8,11 +8,13 @@ import runpy
 from pathlib import Path
 
 import pytest
-from support.kubernetes.builder import app
+from support.kubernetes.builder import apart, app
 
 from clusterproof import always, claim, eventually_always
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import subjects
+from clusterproof.checker.search.engines import choice
+from clusterproof.checker.search.replay import replay
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.testing import PropertyFailed, check, system_from
 
@@ -56,6 +58,27 @@ def test_a_failing_run_is_an_ordinary_counterexample(run, command):
     (pinned,) = (each for name, each in runpy.run_path(str(file)).items() if name.startswith("test_"))
     with pytest.raises(PropertyFailed, match="exactly the wanted pods"):
         pinned()
+
+
+def test_a_refutation_names_no_bound_that_the_user_has_not_set(run, monkeypatch):
+    """The first search stops where another engine would take over, and that is no reason to search again."""
+    monkeypatch.setattr(subjects, "MAX_PLACEMENT_STATES", 3_000)
+    monkeypatch.setattr(choice, "SMALL_LEVEL", 5)
+
+    code, said = run("check", app(replicas=4, pod=apart()))
+
+    assert code == 1
+    assert "until every property was decided" in said
+    assert "this bound" not in said
+
+
+def test_a_replay_that_reuses_its_calls_reaches_the_same_states(run, monkeypatch):
+    """A trace with steps of the clock, which was made without that cache, replays with it."""
+    run("check", DB)
+    (trace,) = map(str, Path("out").glob("replicas-converge*.json"))
+    monkeypatch.setattr(replay, "MANY_INSTANCES", 0)
+
+    assert main(["replay", trace]) == 0
 
 
 def test_the_rest_is_still_proved(run):

@@ -9,6 +9,7 @@ from typing import Any
 
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.runtime.clock import seconds_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
@@ -21,6 +22,9 @@ TICKS = "ticks"
 """The key in `Trace.run` that says whether the timers of an untimed system keep their lengths."""
 
 _KEY = re.compile(r"\[[^\]]*\]")
+
+MANY_INSTANCES = 5_000
+"""A step of the clock asks all instances. With more than these, a replay reuses its own calls, and never a search's."""
 
 
 class ReplayError(Exception):
@@ -54,7 +58,8 @@ def replay_steps(
     expected: the rows of the original execution, to compare with.
     """
     before = compiled.evaluate_with, compiled.enabled_with
-    compiled.evaluate_with, compiled.enabled_with = compiled.evaluate, compiled.enabled
+    evaluate = Memo(compiled).evaluate if len(compiled.instances) > MANY_INSTANCES else compiled.evaluate
+    compiled.evaluate_with, compiled.enabled_with = evaluate, compiled.enabled
     try:
         rows = [initial_row]
         for number, (step_name, wanted) in enumerate(zip_longest(steps, expected[1:]), start=1):
