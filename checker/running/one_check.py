@@ -17,12 +17,16 @@ from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason, quoting
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.unexplored import unexplored
+from clusterproof.checker.search.engines.searches import CONTRADICTION
 from clusterproof.checker.search.shared.checkpoints import Checkpoints
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 from clusterproof.wording import counted
+
+CONTRADICTED = "a simulated run contradicts another proof of this check; add --reductions off"
 
 
 @frozen(kw_only=True)
@@ -106,18 +110,25 @@ def decided(subject: Subject) -> CheckResult:
 
 
 def with_first_runs(result: CheckResult, subject: Subject) -> CheckResult:
-    """Add what only the first runs have refuted, and name these runs where nothing is decided."""
+    """Add what only the first runs have refuted, and name these runs where nothing is decided.
+
+    If they contradict a proof, the search has missed some states: that is an ERROR, and no other proof stands.
+    """
     runs = subject.first_runs
     if runs is None or runs.coverage is None or not runs.coverage.walks:
         return result
     found = {one.key: one for one in runs.properties if one.verdict is Verdict.REFUTED}
     for one in (one for one in result.properties if one.verdict is Verdict.REFUTED):
         found.pop(one.key, None)
+    wrong = found.keys() & {one.key for one in joined(result).properties if one.verdict is Verdict.PROVED}
+    found |= {key: attrs.evolve(found[key], verdict=Verdict.ERROR, reason=CONTRADICTION) for key in wrong}
     tried = f"{counted(runs.coverage.walks, 'simulated run')} at the real size did not break it"
 
     def completed(one: PropertyResult) -> PropertyResult:
         if one.key in found:
             return found.pop(one.key)
+        if wrong and one.rests_on_every_state:
+            return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=CONTRADICTED)
         if one.verdict is not Verdict.UNDETERMINED or one.kind == "reachable" or result.coverage is not None:
             return one
         if isinstance(one.reason, StopReason):  # reports ask it for its kind

@@ -7,12 +7,14 @@ import re
 import runpy
 from pathlib import Path
 
+import attrs
 import pytest
 from support.kubernetes.builder import apart, app
 
 from clusterproof import always, claim, eventually_always
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import subjects
+from clusterproof.checker.running import one_check
 from clusterproof.checker.search.engines import choice
 from clusterproof.checker.search.replay import replay
 from clusterproof.models.kubernetes.state import Cluster
@@ -79,6 +81,21 @@ def test_a_replay_that_reuses_its_calls_reaches_the_same_states(run, monkeypatch
     monkeypatch.setattr(replay, "MANY_INSTANCES", 0)
 
     assert main(["replay", trace]) == 0
+
+
+def test_a_run_that_contradicts_a_proof_is_an_error(run, monkeypatch):
+    """If the search misses the states that a run has reached, none of its proofs stands."""
+    check_system = one_check.check_system
+
+    def without_faults(system, *given, **options):
+        return check_system(attrs.evolve(system, budgets=dict.fromkeys(system.budgets, 0)), *given, **options)
+
+    monkeypatch.setattr(one_check, "check_system", without_faults)
+
+    _, said = run("check", f"{DB}\n---\n{WEB}", "--slicing=off", "--bound=seconds=600")
+
+    assert verdicts() == {"StatefulSet/db": "ERROR", "Deployment/web": "UNDETERMINED"}
+    assert "two searches contradict each other" in said
 
 
 def test_the_rest_is_still_proved(run):
