@@ -27,7 +27,9 @@ from support.kubernetes.builder import (
     app,
     as_text,
     autoscaler,
+    bare_pod,
     budget,
+    cron_job,
     default_class,
     disk,
     env,
@@ -296,6 +298,16 @@ def test_a_finished_pod_fills_only_the_count_of_objects(key: str, expected: Answ
     on_one_node = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
 
     assert recovered([workload(pod=on_one_node), job(pod=on_one_node), quota({key: 2})], ROLLOUT) is expected
+
+
+def test_a_drain_invents_no_pod_of_a_job() -> None:
+    """A finished pod breaks the budget only while it exists."""
+    objects = [web(), service(), budget(), cron_job(job("report", app="web"), "0 3 * * *")]
+    owner = {"apiVersion": "batch/v1", "kind": "Job", "name": "report-1", "uid": "2", "controller": True}
+    finished = bare_pod("report-1-a", app="web", nodeName="n3") | {"status": {"phase": "Succeeded"}}
+
+    assert drained(objects) is Answer.NONE
+    assert drained([*objects, with_metadata(finished, ownerReferences=[owner])]) is Answer.STUCK
 
 
 def test_a_check_keeps_a_ban_beside_an_unknown_name() -> None:

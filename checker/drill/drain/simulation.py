@@ -40,6 +40,9 @@ def simulate_drain(player: Player, nodes: Sequence[str]) -> SimulatedDrain:
     cluster = player.cluster
     if not (cluster.applications and cluster.present.has_placement):
         return SimulatedDrain(seconds=0)
+    if cluster.finished_jobs:  # these are assumed, while the records count the finished pods that really exist
+        applications = (attrs.evolve(e, manifests=attrs.evolve(e.manifests, jobs=())) for e in cluster.applications)
+        player = Player(attrs.evolve(cluster, applications=tuple(applications)))
     for spare_names in SPARE_NAMES:
         try:
             return _simulated(player.deployed(Placement(Source.REAL), spare_names=spare_names), [*map(NodeId, nodes)])
