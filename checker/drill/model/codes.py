@@ -107,7 +107,7 @@ _CODES = (
         cases={"rollout": "{name} has a RollingUpdate and a ReadWriteOnce volume"},
         explanation="A disk attaches to one node at a time. In a RollingUpdate, a new pod on another node waits for "
         "the disk, while the old pod waits for the new one.",
-        remedy="Use the strategy Recreate, or keep the pods on one node.",
+        remedy="Keep the pods on one node. If only one pod mounts the volume, use the strategy Recreate instead.",
         fixes=("no-surge",),
     ),
     Code(

@@ -8,9 +8,10 @@ from clusterproof.checker.drill.model.story import Premise, Why
 from clusterproof.checker.drill.rules.rule import Facts, question
 from clusterproof.checker.inputs.clusters.assumed_storage import assumed_disks
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
+from clusterproof.checker.inputs.clusters.facts.storage import CLAIM, disk_users
 from clusterproof.checker.inputs.clusters.invented import LABEL
 from clusterproof.checker.inputs.clusters.selecting import services_without_workload
+from clusterproof.models.kubernetes.api import Deployment
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
@@ -27,12 +28,19 @@ def _feared_cells(facts: Facts, premise: Premise | None) -> Iterator[tuple[Workl
     return ((each, feared[full_name(each)]) for each in workloads_of(facts.manifests) if full_name(each) in feared)
 
 
+def _case_of_a_hang(facts: Facts, workload: Workload) -> str:
+    """If another pod keeps the disk on its node, the strategy Recreate would turn the hang into an outage."""
+    sharing = disk_users(workloads_of(facts.manifests), facts.manifests)
+    is_alone = all(len(users) == 1 for users in sharing if workload in users)
+    return "stuck" if is_alone and isinstance(workload, Deployment) and workload.replicas == 1 else "shared"
+
+
 def _feared(facts: Facts, kind: str) -> Iterator[Note]:
     """A note for each workload that uses an invented fact of a kind, and has a marked cell."""
     for workload, cells in _feared_cells(facts, None):
         for fact in [each for each in facts.cluster.invented.of(workload) if each.kind == kind][:1]:
             about = fact if kind == CLAIM else Ref(PART, fact.name)
-            case = "stuck" if "rollout" in cells and cells["rollout"].stuck else ""
+            case = _case_of_a_hang(facts, workload) if "rollout" in cells and cells["rollout"].stuck else ""
             yield note_on(workload, about, case=case, origin=Basis.ASSUMED, events=tuple(cells))
 
 
@@ -42,6 +50,8 @@ def _feared(facts: Facts, kind: str) -> Iterator[Note]:
         "": "Does the StorageClass {1} make zonal disks? Then {0} can go down or get stuck ({events}).",
         "stuck": "Does the StorageClass {1} make network disks? Then a rollout of {0} can hang on Multi-Attach, "
         "unless {0:it uses|they use} the strategy Recreate.",
+        "shared": "Does the StorageClass {1} make network disks? Then {0} can hang on Multi-Attach, "
+        "because pods on different nodes share a claim.",
     },
     "Write {setting} in clusterproof.yaml, or local, regional, network or shared.",
 )
@@ -54,7 +64,7 @@ def disk_kind(facts: Facts) -> Iterator[Note]:
             yield note_on(
                 workload,
                 Ref("StorageClass", name),
-                case="stuck" if hangs else "",
+                case=_case_of_a_hang(facts, workload) if hangs else "",
                 origin=Basis.ASSUMED,
                 events=tuple(cells),
                 setting=f"`drill: {{storage_classes: {{{name}: zonal}}}}`",
@@ -79,10 +89,13 @@ def node_size(facts: Facts) -> Iterator[Note]:
         "({events}).",
         "stuck": "Can only one node at a time mount the claim {1}? Then a rollout of {0} can hang, because the new pod "
         "waits for the old one's volume.",
+        "shared": "Can only one node at a time mount the claim {1}? Then a rollout of {0} can hang, because pods on "
+        "different nodes share it.",
     },
     {
         "": "Add the claim to the manifests.",
         "stuck": "If so, use the strategy Recreate. Add the claim to the manifests.",
+        "shared": "Add the claim to the manifests.",
     },
 )
 def access_mode(facts: Facts) -> Iterator[Note]:

@@ -36,6 +36,16 @@ def test_a_hang_on_an_assumed_disk_is_a_question() -> None:
     assert "storage_classes: {default: zonal}" in question["fix"]
 
 
+@pytest.mark.parametrize(("rule", "claims"), [("disk-kind", [disk()]), ("access-mode", [])])
+@pytest.mark.parametrize("names", [["web"], ["web", "api"]])
+def test_recreate_is_advised_only_for_the_one_user_of_a_disk(rule: str, claims: list[Any], names: list[str]) -> None:
+    """Beside another user, the old pod would stop, and the new one might never start."""
+    questions = drill("rollout", *(app(each, pod=mounts("data")) for each in names), *claims).warned(rule)
+
+    assert questions
+    assert ("Recreate" in str(questions)) == (len(names) == 1)
+
+
 @pytest.mark.parametrize(("kind", "code"), [("zonal", 1), ("network", 1), ("local", 0), ("shared", 0), ("ssd", 2)])
 def test_the_check_file_answers_the_question(kind: str, code: int) -> None:
     """The hang is then a finding or gone, and a wrong kind is refused."""

@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.system import Diagnosis
 
 NOT_AS_ROOT = "give the container {} another runAsUser, or runAsNonRoot: false if it needs root"
-OWN_VOLUMES = "give each pod its own volume, or keep pods that must share one on one node with a required podAffinity"
+OWN_VOLUMES = "keep pods that share files on one node with a required podAffinity; else give each pod its own volume"
 
 _SYMPTOMS: Mapping[Effect, str] = {
     "startup": "fails its startup probe",
