@@ -36,8 +36,8 @@ class StopReason(str):
         reason.by = by
         return reason
 
-    def with_seconds(self, _seconds: float) -> StopReason:
-        """The same reason, with this bound on seconds if it names one."""
+    def with_time_limit(self, _limit: StopReason) -> StopReason:
+        """The same reason, with this limit if it names a bound on seconds."""
         return self
 
 
@@ -46,9 +46,21 @@ class BoundReached(StopReason):
 
     __slots__ = ()
 
-    def with_seconds(self, seconds: float) -> StopReason:
-        """This bound on seconds instead of another one."""
-        return seconds_bound(seconds) if self.by is StoppedBy.SECONDS else self
+    def with_time_limit(self, limit: StopReason) -> StopReason:
+        """This limit instead of a bound on seconds."""
+        return limit if self.by is StoppedBy.SECONDS else self
+
+
+class _Share(BoundReached):
+    __slots__ = ()
+
+    def with_time_limit(self, limit: StopReason) -> StopReason:
+        return share_of(super().with_time_limit(limit))
+
+
+def share_of(limit: StopReason) -> StopReason:
+    """A search has used up its part of a time limit, so the check may end well before that limit."""
+    return limit if isinstance(limit, _Share) else _Share(f"its share of {limit}", limit.by)
 
 
 class _Quoting(StopReason):
@@ -57,20 +69,21 @@ class _Quoting(StopReason):
     quoted: str
     after: str
 
-    def with_seconds(self, seconds: float) -> StopReason:
-        return quoting(self.before, with_bound(self.quoted, seconds), self.after, by=self.by)
+    def with_time_limit(self, limit: StopReason) -> StopReason:
+        by = limit.by if self.by is StoppedBy.SECONDS else self.by
+        return quoting(self.before, with_bound(self.quoted, limit), self.after, by=by)
 
 
 def quoting(before: str, quoted: str, after: str = "", *, by: StoppedBy = StoppedBy.OTHER) -> StopReason:
-    """A reason with words around another one, which it keeps for `with_seconds`."""
+    """A reason with words around another one, which it keeps for `with_time_limit`."""
     made = _Quoting(f"{before}{quoted}{after}", by)
     made.before, made.quoted, made.after = before, quoted, after
     return made
 
 
-def with_bound(reason: str, seconds: float) -> str:
+def with_bound(reason: str, limit: StopReason) -> str:
     """A reason with this time limit instead of another one."""
-    return reason.with_seconds(seconds) if isinstance(reason, StopReason) else reason
+    return reason.with_time_limit(limit) if isinstance(reason, StopReason) else reason
 
 
 INTERRUPTED = StopReason("interrupted", StoppedBy.USER)

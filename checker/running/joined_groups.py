@@ -14,7 +14,14 @@ from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration
 from clusterproof.checker.results.statistics import joined_statistics
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, quoting, stopped_by, with_bound
+from clusterproof.checker.results.stop_reason import (
+    StoppedBy,
+    StopReason,
+    quoting,
+    seconds_bound,
+    stopped_by,
+    with_bound,
+)
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import without_proofs
@@ -99,7 +106,7 @@ def joined_groups(found: Sequence[GroupResult], subject: Subject) -> tuple[Check
     incomplete = next((one.incomplete for one in found if one.incomplete), "")
     subject = attrs.evolve(
         subject,
-        incomplete=with_bound(incomplete, subject.max_seconds) if subject.max_seconds else incomplete,
+        incomplete=with_bound(incomplete, seconds_bound(subject.max_seconds)) if subject.max_seconds else incomplete,
         facts=tuple((heading, start if heading == "start" else text) for heading, text in subject.facts),
     )
     return in_requested_order(result, subject), subject

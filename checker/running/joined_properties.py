@@ -8,7 +8,7 @@ import attrs
 
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.stop_reason import with_bound
+from clusterproof.checker.results.stop_reason import StopReason, seconds_bound, with_bound
 from clusterproof.checker.results.verdict import combined
 from clusterproof.groups import grouped
 
@@ -37,16 +37,20 @@ def _join(parts: Sequence[PropertyResult]) -> PropertyResult:
 
 def with_whole_bound(result: CheckResult, seconds: float | None) -> CheckResult:
     """Let the reasons name the user's time limit, instead of the rest that earlier phases left."""
-    if seconds is None:
-        return result
+    return result if seconds is None else with_time_limit(result, seconds_bound(seconds))
+
+
+def with_time_limit(result: CheckResult, limit: StopReason) -> CheckResult:
+    """Let the reasons name this limit instead of a bound on seconds."""
 
     def whole(reason: str) -> str:
-        return joined_reasons(with_bound(part, seconds) for part in parts_of(reason))
+        return joined_reasons(with_bound(part, limit) for part in parts_of(reason))
 
     return attrs.evolve(
         result,
         properties=tuple(attrs.evolve(one, reason=whole(one.reason)) for one in result.properties),
+        cells=tuple(attrs.evolve(one, reason=whole(one.reason)) for one in result.cells),
         explorations=tuple(
-            attrs.evolve(one, cut=one.cut and one.cut.with_seconds(seconds)) for one in result.explorations
+            attrs.evolve(one, cut=one.cut and one.cut.with_time_limit(limit)) for one in result.explorations
         ),
     )

@@ -28,7 +28,7 @@ from clusterproof.checker.running.joined_groups import (
     joined_groups,
     stopped,
 )
-from clusterproof.checker.running.joined_properties import joined
+from clusterproof.checker.running.joined_properties import joined, with_time_limit
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
@@ -80,6 +80,7 @@ def check_groups(
         found[number] = stopped(left_out, groups.reason(number))
     results = [found[number] for number in sorted(found)]
     result, subject = joined_groups(results, subject)
+    result = with_time_limit(result, limit.share_over())
     if subject.is_crowded:
         result = _in_crowded_cluster(result, subject, check, limit, progress)
     result = _with_groups_together(

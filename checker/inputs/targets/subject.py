@@ -13,11 +13,10 @@ from clusterproof.checker.inputs.targets.manifest_changes import Recorded, recor
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.stop_reason import (
     INTERRUPTED,
-    StoppedBy,
     StopReason,
     more_seconds_over,
-    quoting,
     seconds_bound,
+    share_of,
     states_bound,
 )
 from clusterproof.checker.results.verdict import Verdict
@@ -241,7 +240,7 @@ class Preparation:
         elif self.bounds.states is not None and states > self.bounds.states:
             self.cut = states_bound(self.bounds.states)
         elif self.bounds.seconds is not None and now - self._looking_since > self.bounds.seconds * SHARE_OF_SECONDS:
-            self.cut = quoting("its share of ", seconds_bound(self.bounds.seconds), by=StoppedBy.SECONDS)
+            self.cut = share_of(seconds_bound(self.bounds.seconds))
         elif self._after_refutation is not None and now > self._after_refutation[0]:
             self.cut = more_seconds_over(self._after_refutation[1])
         return self.cut is None

@@ -13,6 +13,7 @@ from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.targets.division import with_only_groups_of
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
+from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_relative_paths
 from clusterproof.checker.results.cell import EventCell
@@ -33,7 +34,7 @@ from clusterproof.checker.running.events.plan import (
     shared_control_planes,
 )
 from clusterproof.checker.running.joined_groups import GroupResult, combined_results, in_requested_order, stopped
-from clusterproof.checker.running.joined_properties import joined
+from clusterproof.checker.running.joined_properties import joined, with_time_limit
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.separate_groups import OWN_TIMERS, check_groups
 from clusterproof.checker.running.unexplored import unexplored
@@ -89,7 +90,7 @@ def check_events(
         for each in plan.of_operators
     )
     result = attrs.evolve(result, properties=properties, cells=cells, seconds=work_clock.now() - limit.started)
-    return in_requested_order(result, subject)
+    return in_requested_order(with_time_limit(result, limit.share_over()), subject)
 
 
 def _with_one_trace_for_each_event(one: PropertyResult) -> PropertyResult:
@@ -198,6 +199,11 @@ def _left_out(plan: EventPlan, search: _Search, reason: StopReason) -> _Searched
     return _with_cells(search, subject, stopped(GroupResult.of(subject, unexplored(subject)), reason))
 
 
+def _with_event(trace: Trace, question: Question) -> Trace:
+    """Blame the event, unless a placement is broken without any."""
+    return attrs.evolve(trace, events=(question.event,)) if any(map(is_event, trace.steps)) else trace
+
+
 def _with_cells(search: _Search, subject: Subject, found: GroupResult) -> _Searched:
     """The result of a search together with that of the simulator, whose traces are real in any case."""
     simulated = {one.key for one in search.refuted}
@@ -208,7 +214,7 @@ def _with_cells(search: _Search, subject: Subject, found: GroupResult) -> _Searc
         limits = [Limit(LimitKind.UNMODELLED_INPUT, name, detail) for name in shared_control_planes(subject)]
     for one in found.result.properties:
         if one.key not in simulated:
-            traces = (attrs.evolve(each, events=(search.question.event,)) for each in one.traces)
+            traces = (_with_event(each, search.question) for each in one.traces)
             properties.append(limited(attrs.evolve(one, traces=tuple(traces)), limits))
     return _Searched(
         result=attrs.evolve(found.result, properties=tuple(properties)),

@@ -9,7 +9,7 @@ from typing import Any
 from attrs import asdict, field
 
 from clusterproof.checker import work_clock
-from clusterproof.checker.results.stop_reason import StopReason, more_seconds_over, seconds_bound
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, more_seconds_over, seconds_bound, share_of
 from clusterproof.data_classes import define
 
 
@@ -58,6 +58,13 @@ class TimeLeft:
         ):
             return seconds_bound(self.seconds or 0.0)
         return more_seconds_over(self.more_seconds)
+
+    def share_over(self) -> StopReason:
+        """The reason if one of several searches has used up its part of the time."""
+        limit = self.over()
+        if limit.by is StoppedBy.REFUTATION:
+            limit = StopReason(f"the {self.more_seconds:g} seconds after the first refutation", limit.by)
+        return share_of(limit)
 
 
 def _shifted(fields: dict[str, Any], seconds: float) -> dict[str, Any]:
