@@ -18,8 +18,11 @@ NOT_ASKED = "-"
 
 
 def event_table(outcome: ReportData, limit: int | None = None) -> Iterator[str]:
-    """A row for each workload, and a column for each event. limit: beyond it, rows without a failure are counted."""
-    cells = outcome.result.cells
+    """A row for each workload, and a column for each event.
+
+    limit: beyond it, rows without a failure are counted. With any limit, those without a verdict are left out.
+    """
+    cells = [each for each in outcome.result.cells if each.verdict is not None or limit is None]
     if not cells:
         return
     rows = grouped((each.workload, each) for each in cells)
@@ -28,7 +31,8 @@ def event_table(outcome: ReportData, limit: int | None = None) -> Iterator[str]:
     fine = [name for name, row in rows.items() if all(each.verdict is Verdict.PROVED for each in row)]
     hidden = fine if limit is not None and len(rows) > limit and len(fine) > 1 else []
     table = [["", *events]]
-    for name in sorted(rows.keys() - set(hidden), key=lambda name: (name in fine, name)):
+    refuted = {each.workload for each in cells if each.verdict is Verdict.REFUTED}
+    for name in sorted(rows.keys() - set(hidden), key=lambda name: (name not in refuted, name in fine, name)):
         words = {each.event: each.verdict.value for each in rows[name] if each.verdict is not None}
         table.append([printable(name), *(words.get(event, NOT_ASKED) for event in events)])
     if hidden:

@@ -19,7 +19,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import counted, dashed, limited, listed
+from clusterproof.wording import counted, dashed, limited, listed, with_object
 
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api import Manifests
@@ -180,7 +180,8 @@ def _long_sections(found: Sequence[Finding], terminal: Terminal, applied: Sequen
             continue
         lines = [*finding.lines(terminal, applied, with_steps=number == 0)]
         if number and len(lines) + 1 > space:
-            names = listed(dict.fromkeys(one.property_name for one in found[number:]), MAX_OBJECTS)
+            rest = (with_object(one.property_name, listed(one.objects, 1)) for one in found[number:])
+            names = listed(dict.fromkeys(rest), MAX_OBJECTS)
             yield terminal.row("REFUTED", f"{len(found) - number} more, with -v: {printable(names)}", COLUMN)
             return
         space -= len(lines) + 1

@@ -29,7 +29,8 @@ from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATI
 from clusterproof.checker.results.trace import ERROR_KIND
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
-from clusterproof.wording import counted, listed, with_object
+from clusterproof.limits import Limit
+from clusterproof.wording import counted, limited, listed, with_object
 
 MAX_GROUPS = 3
 MAX_NAMES = 5
@@ -88,10 +89,8 @@ def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
     A property has several verdicts if it is about several objects. It is listed once, and not if one is REFUTED.
     """
     already_shown = {one.name for one in outcome.result.properties if one.verdict is Verdict.REFUTED}
-    if outcome.result.cells and not outcome.cut.endswith(
-        FIRST_REFUTATION
-    ):  # each UNDETERMINED in the table needs its reason
-        already_shown.clear()
+    if outcome.result.cells and not outcome.cut.endswith(FIRST_REFUTATION):
+        already_shown.clear()  # each UNDETERMINED in the table needs its reason
     groups: list[tuple[str, list[str]]] = []
     for reason, found in _by_reason(outcome, Verdict.UNDETERMINED).items():
         names = [*dict.fromkeys(one.name for one in found if one.name not in already_shown)]
@@ -133,9 +132,7 @@ def _others(outcome: ReportData) -> Iterator[str]:
         by_limits = grouped((tuple(each for each in caveats if name in caveats[each]), name) for name in proved)
         plain = by_limits.pop((), [])
         for limits, names in by_limits.items():
-            more = f"; and {len(limits) - MAX_ASSUMED} more, with -v" if len(limits) > MAX_ASSUMED else ""
-            text = listed(names, MAX_NAMES) + but(limits[:MAX_ASSUMED]) + more
-            yield from headline(outcome.terminal, Verdict.PROVED, text, [])
+            yield from headline(outcome.terminal, Verdict.PROVED, listed(names, MAX_NAMES) + _but(limits), [])
         if plain and len(proved) == len(verdicts):
             yield from headline(
                 outcome.terminal, Verdict.PROVED, f"{properties(len(plain))}: {_names(plain, outcome)}", []
@@ -144,6 +141,18 @@ def _others(outcome: ReportData) -> Iterator[str]:
             yield from headline(outcome.terminal, Verdict.PROVED, plain[0], [])
         elif plain:
             yield f"{properties(len(plain), 'other')} hold{'s' * (len(plain) == 1)}."
+
+
+def _but(limits: Sequence[Limit]) -> str:
+    """The first limits of a proof. The same assumption about several objects is told once."""
+    merged = []
+    for first, *others in grouped(((each.kind, each.detail), each) for each in limits).values():
+        about = first.about
+        if others:
+            about += f" (like {listed((each.about for each in others), MAX_ASSUMED)})"
+        merged.append(Limit(first.kind, about, first.detail))
+    more = f"; and {len(merged) - MAX_ASSUMED} more, with -v" if len(merged) > MAX_ASSUMED else ""
+    return but(merged[:MAX_ASSUMED]) + more
 
 
 def _names(proved: Sequence[str], outcome: ReportData) -> str:
@@ -193,12 +202,8 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     specific = [line for line in assumed if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
     yield "assumed", specific
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
-    yield (
-        "limit",
-        [f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in result.caveats.items() if shown.isdisjoint(names)][
-            :MAX_ASSUMED
-        ],
-    )
+    limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names)}
+    yield "limit", _first_lines([f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in limits.items()])
     warnings = [
         *outcome.without_object,
         *result.warnings,
@@ -206,7 +211,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         *outcome.never_happened,
         *(subject.warnings if outcome.strict and outcome.exit_code == 3 else ()),
     ]
-    yield "warning", warnings[:MAX_ASSUMED]
+    yield "warning", _first_lines(warnings)
     more = len(assumed) - len(specific)
     hidden = [counted(more, "assumption")] if more else []
     hidden += [f"{counted(len(subject.warnings), 'field')} that the model ignores"] if subject.warnings else []
@@ -217,6 +222,10 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "verified", [result.verified]
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
     yield "", [evidence.message]
+
+
+def _first_lines(lines: Sequence[str]) -> list[str]:
+    return limited(lines, MAX_ASSUMED + 1, "more, with -v")
 
 
 def extent(outcome: ReportData) -> str:

@@ -19,6 +19,7 @@ from support.kubernetes.builder import (
     bare_pod,
     budget,
     cron_job,
+    default_class,
     disk,
     job,
     mounts,
@@ -32,6 +33,9 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.results.stop_reason import seconds_bound
+from clusterproof.checker.running.joined_groups import GroupResult, stopped
+from clusterproof.checker.running.one_check import OneCheck, unexplored
 from clusterproof.testing import PropertyFailed, check, explore, system_from
 
 pytestmark = pytest.mark.slow
@@ -129,6 +133,57 @@ def test_described_nodes_keep_their_size(run):
     found = run("check --event rollout --nodes nodes.yaml", workload("web", requests(cpu="3")), workload("small"))
 
     assert cells(found) == {("web", "rollout"): "REFUTED", ("small", "rollout"): "PROVED"}
+
+
+def test_a_finding_says_that_its_disk_is_assumed(run):
+    """The assumption stands in the cause unless the class is known, and the advised setting replaces it."""
+    objects = workload(pod=mounts("data")), disk()
+    assumed, known = (run("check --event rollout", *objects, *more) for more in ([], [default_class()]))
+    (setting,) = re.findall(r"--set storage_classes=[\w=]+", assumed["screen"])
+
+    assert (assumed["code"], "assuming a network disk" in assumed["screen"]) == (1, True)
+    assert (known["code"], "assuming a network disk" in known["screen"]) == (1, False)
+    assert run(f"check --event rollout {setting}", *objects)["code"] == 0
+
+
+def test_a_broken_placement_blames_no_event(run, monkeypatch):
+    """Pods that never start on different nodes come before a rollout that hangs, which is still named."""
+    monkeypatch.setattr("clusterproof.checker.running.events.proving.played_alone", lambda *_: ())
+    sharing = workload("web", replicas=2, pod=mounts("data"))
+    found = run(
+        "check --event rollout --event upgrade", workload("db", pod=mounts("own")), sharing, disk(), disk("own")
+    )
+
+    assert found["screen"].startswith("REFUTED replicas-converge Deployment/web expected")
+    assert "Deployment/db" in found["screen"].partition("rollout upgrade")[0]
+
+
+@pytest.mark.parametrize(
+    ("objects", "limit"),
+    [([edge(0)], "the bound of 600 seconds"), ([edge(1)], "the 60 seconds after the first refutation")],
+)
+def test_a_search_names_its_share_of_the_time(run, monkeypatch, objects, limit):
+    """A check that ends long before its limit does not claim to have reached it."""
+
+    def late(_check, subject, _progress):
+        return stopped(GroupResult.of(subject, unexplored(subject)), seconds_bound(7)).result
+
+    monkeypatch.setattr(OneCheck, "result", late)
+    found = run("check --event rollout --event upgrade", *objects)
+
+    assert f"the search stopped at its share of {limit}" in found["screen"]
+    assert found["cells"][-1]["reason"] == f"its share of {limit}"
+
+
+def test_the_screen_repeats_nothing_and_drops_nothing(run):
+    """One assumption is told once for all its workloads, and a Job is excused instead of getting an empty row."""
+    leaders = [workload(name, {"args": ["--leader-elect"]}) for name in "ab"]
+    screen = run("check --event control-plane-away", *leaders, job("once"))["screen"]
+
+    assert "Deployment/a (like Deployment/b) is assumed" in screen
+    assert screen.count("although a leader exits") == 1
+    assert "Job/once: a Job need not run again" in screen
+    assert "Job/once -" not in screen
 
 
 def test_groups_give_the_verdicts_of_the_whole_cluster(run):

@@ -123,6 +123,7 @@ def _with_storage(inputs: Inputs) -> Inputs:
         manifests = attrs.evolve(manifests, persistent_volume_claims=claims)
         lines.append(f"{listed(map(str, missing))}: in no manifest, so any number of nodes can mount it")
     if any(assumed_disks(each, manifests, topology) for each in workloads_of(manifests)):
-        lines.append("volumes: a claim of an unknown class gets a network disk, which can move to another node")
+        instead = "for disks that stay on their node, write --set storage_classes=default=local, or with your class"
+        lines.append(f"volumes: a claim of an unknown class gets a network disk; {instead}")
     assumed = (*map(SpecificAssumption, lines), *inputs.assumed)
     return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)

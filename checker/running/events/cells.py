@@ -10,13 +10,11 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict, combined
-from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, EventPlan, Question, WorkloadGroup
+from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, NOT_ASKED, EventPlan, Question, WorkloadGroup
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 
-NOT_ASKED = ("Pod", "Job", "CronJob")
-"""The default question does not ask that these run again, so they get no proof."""
 Owners = Mapping[str, Collection[str]]
 """The workloads behind each workload, pod and Service, by names such as `Pod/web-a`."""
 

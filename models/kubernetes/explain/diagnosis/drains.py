@@ -18,7 +18,7 @@ from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
-from clusterproof.wording import series
+from clusterproof.wording import listed, series
 
 
 def drains_blocked(c: Cluster, targets: Targets = no_targets, missing: Diagnosis | None = None) -> Iterator[Diagnosis]:
@@ -77,7 +77,7 @@ def _blocked(
     if not can_count:
         owners = dict.fromkeys(each.controller for each in covered_pods(c, b) if each.controller)
         unscaled = (each for each in owners if JobId(each) in c.scope.jobs or each.startswith("DaemonSet/"))
-        counts = f"it cannot count its pods, because it also selects those of {series(unscaled)}"
+        counts = f"it cannot count its pods, because it also selects those of {listed(unscaled)}"
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({counts})"
     if can_count and budget.desired_healthy < budget.expected_pods:
         if missing and missing.change and all(c.pods[p].ready for p in pods):

@@ -49,10 +49,18 @@ def pods_never_started(c: Cluster, targets: Targets = no_targets) -> Iterator[Di
             holders = {c.claims[claim].attached for claim in c.scope.claims_of(p, pod.owner)}
             lost = [n for n in holders if n is not None and not c.machines[n].up]
             happened = f"cannot start on {pod.node}: {why}"
+            if _is_held_by_an_assumed_disk(c, p, pod):
+                happened += " (assuming a network disk)"
             if lost:
                 yield about_pod(c, p, happened, delete_node_advice(lost[0]))
             else:
                 yield about_pod(c, p, happened, _for_a_volume_in_use(c, targets, p, pod))
+
+
+def _is_held_by_an_assumed_disk(c: Cluster, p: PodId, pod: Pod) -> bool:
+    claims = (c.claims[claim] for claim in c.scope.claims_of(p, pod.owner))
+    elsewhere = [each.volume for each in claims if each.volume and each.attached not in (None, pod.node)]
+    return bool(elsewhere) and all(c.scope.volumes[v].is_assumed for v in elsewhere)
 
 
 def _failing_start(c: Cluster, p: PodId, spec: PodSpec) -> Iterator[Diagnosis]:
