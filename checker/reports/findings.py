@@ -180,7 +180,7 @@ def _long_sections(found: Sequence[Finding], terminal: Terminal, applied: Sequen
             continue
         lines = [*finding.lines(terminal, applied, with_steps=number == 0)]
         if number and len(lines) + 1 > space:
-            rest = (with_object(one.property_name, listed(one.objects, 1)) for one in found[number:])
+            rest = (with_object(one.property_name, listed(one.objects, 2)) for one in found[number:])
             names = listed(dict.fromkeys(rest), MAX_OBJECTS)
             yield terminal.row("REFUTED", f"{len(found) - number} more, with -v: {printable(names)}", COLUMN)
             return

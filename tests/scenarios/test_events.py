@@ -376,3 +376,11 @@ def test_all_commands_and_their_next_steps_work_after_init(run, capsys):
     printed = pytest_output()
     assert "after-worker-lost[Deployment/web] FAILED" in printed
     assert "after-rollout[Deployment/web] PASSED" in printed
+
+
+def test_a_finding_without_room_names_its_objects(run, monkeypatch):
+    """The line for further findings says what they are about."""
+    monkeypatch.setattr("clusterproof.checker.reports.findings.MAX_LINES", 0)
+    found = run("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
+
+    assert re.search(r"1 more, with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found["screen"])
