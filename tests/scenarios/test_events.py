@@ -384,3 +384,15 @@ def test_a_finding_without_room_names_its_objects(run, monkeypatch):
     found = run("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
 
     assert re.search(r"1 more, with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found["screen"])
+
+
+def test_an_interrupted_simulation_is_named(run, monkeypatch):
+    """The proofs of a plain check stand after Ctrl-C, with a warning."""
+
+    def interrupted(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr("clusterproof.checker.running.events.unasked.played_alone", interrupted)
+    found = run("check", edge(1))
+
+    assert (found["code"], "Ctrl-C ended the simulation of events" in found["screen"]) == (0, True)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 
 import attrs
 
@@ -38,12 +37,17 @@ def with_unasked_events(result: CheckResult, subject: Subject, request: Request)
     """
     refuted = {one.key for one in result.properties if one.verdict is Verdict.REFUTED}
     found, limits = [], dict[str, list[Limit]]()
-    with suppress(UsageError, ManifestError, KeyboardInterrupt):  # with events, the cluster may be too large
+    try:
         for event, one, workloads in _unrecovered(subject, request):
             if one.verdict is Verdict.REFUTED and one.key not in refuted:
                 found.append(one)
                 for name in workloads:
                     limits.setdefault(name, []).append(Limit(LimitKind.UNSEARCHED_EVENT, name, event))
+    except (UsageError, ManifestError):
+        pass  # with events, the cluster may be too large; the advised `--event all` says so
+    except KeyboardInterrupt:
+        warning = "Ctrl-C ended the simulation of events, so there may be more that never recovers"
+        result = attrs.evolve(result, warnings=(*result.warnings, warning))
     properties = (
         limited(one, limits[one.object_name]) if one.name == CONVERGE and one.object_name in limits else one
         for one in result.properties
