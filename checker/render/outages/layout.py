@@ -231,7 +231,7 @@ class _Canvas:
             cells = [_Cell("FALSE", RED, WHITE) if each.is_down else _Cell("true") for each in outage.moments]
             if any(each.is_in_loop and not each.is_down for each in outage.moments):
                 cells[-1] = _Cell("FALSE again and again", RED, WHITE)
-            self._bar("claim", cells)
+            self._bar("expected", cells)  # in a cluster, "claim" would mean a volume
             return
         counts = []
         for moment in outage.moments:
