@@ -35,7 +35,8 @@ from support.kubernetes.builder import (
 from clusterproof.checker.cli import main
 from clusterproof.checker.results.stop_reason import seconds_bound
 from clusterproof.checker.running.joined_groups import GroupResult, stopped
-from clusterproof.checker.running.one_check import OneCheck, unexplored
+from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.testing import PropertyFailed, check, explore, system_from
 
 pytestmark = pytest.mark.slow

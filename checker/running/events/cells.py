@@ -10,7 +10,7 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict, combined
-from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, NOT_ASKED, EventPlan, Question, WorkloadGroup
+from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, UNASKED_KINDS, EventPlan, Question, WorkloadGroup
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
@@ -77,7 +77,7 @@ def joined_cells(plan: EventPlan, parts: Iterable[EventCell]) -> Iterator[EventC
             continue
         own = by_cell.get((workload, event), [])
         verdict = combined(each.verdict for each in own)
-        if verdict is Verdict.PROVED and Ref.named(workload).kind in NOT_ASKED and not plan.request.properties:
+        if verdict is Verdict.PROVED and Ref.named(workload).kind in UNASKED_KINDS and not plan.request.properties:
             verdict = None
         decisive = [each for each in own if each.verdict is verdict and verdict is not None]
         reason = joined_reasons(each.reason for each in decisive)

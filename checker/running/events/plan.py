@@ -44,7 +44,7 @@ from clusterproof.wording import dashed, listed
 
 ROLLOUT, DRAIN, LOSS, REBOOT, OUTAGE = "rollout", "drain", "crash-node", "reboot-node", "stop-control-plane"
 """The faults and commands among `Event.starts` that need more than a budget."""
-NOT_ASKED = ("Pod", "Job", "CronJob")
+UNASKED_KINDS = ("Pod", "Job", "CronJob")
 """The default question does not ask that these run again, so they get no proof."""
 MADE_BY_OPERATOR = "an operator makes some pods, which only clusterproof drill simulates"
 
@@ -188,7 +188,7 @@ def _excused(subject: Subject) -> Iterator[str]:
     bare = [f"Pod/{p}" for p in scope.bare_pods]
     workers = [n for n in scope.nodes if n not in scope.control_planes and scope.excuses_lost_workers]
     found = {name: excuse for n in workers for name, excuse in excuses(scope, n).items()}
-    asked = (name for name in found if Ref.named(name).kind not in NOT_ASKED)
+    asked = (name for name in found if Ref.named(name).kind not in UNASKED_KINDS)
     for excuse, names in grouped((found[name], name) for name in asked).items():
         yield f"{', '.join(names)} may wait until a lost worker returns ({excuse.value})"
     if scope.excuses_lost_workers and (subject.request.faults[LOSS].budget != 1 or scope.user.drains):
@@ -197,7 +197,7 @@ def _excused(subject: Subject) -> Iterator[str]:
         yield f"{listed(shared)}: a worker that also runs the control plane is never lost"
     if made := _of_operators(subject):
         yield f"{listed(made)}: {MADE_BY_OPERATOR}"
-    if jobs := [*map(str, map(Ref.to, (*subject.applied[0].jobs, *subject.applied[0].cron_jobs)))]:
+    if jobs := [*map(full_name, (*subject.applied[0].jobs, *subject.applied[0].cron_jobs))]:
         yield f"{listed(jobs)}: a Job need not run again"
     if bare:
         yield f"{listed(bare)}: nothing replaces a pod without a controller"
