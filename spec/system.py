@@ -213,6 +213,8 @@ class System(Generic[S]):
     """An @always property. The search stops at states that violate it, so verdicts hold only within it."""
     last_in_proofs: LastInProofs = field(default=Factory(LastInProofs), kw_only=True)
     """Urgent actions that partial-order reduction may run last. No check tests this promise."""
+    delayed: tuple[Action[...], ...] = field(default=(), kw_only=True)
+    """Urgent actions for which the clock of a search does not wait. They keep their fairness."""
     narration: Narration = field(default=Factory(Narration), kw_only=True)
     name: str = field(default="", kw_only=True)
     """The name in reports."""

@@ -54,6 +54,7 @@ from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomP
 from clusterproof.models.kubernetes.setup.constants.documents import deployed_order, document_count
 from clusterproof.models.kubernetes.setup.constants.domains import domains_of
 from clusterproof.models.kubernetes.setup.constants.traffic import with_traffic
+from clusterproof.models.kubernetes.setup.initial.admitted import without_unused_admission
 from clusterproof.models.kubernetes.setup.initial.applying import (
     about_to_apply,
     any_state_after_apply,
@@ -132,6 +133,8 @@ def constants_of(
     """Everything that stays constant in a check or a simulation: see `build_scope`."""
     custom = custom or CustomParts()
     built = build_scope(applied, topology, scope.user_actions, custom, scope.scheduler, for_check=for_check)
+    if not scope.keeps_unused_admission:
+        built = without_unused_admission(built)
     return attrs.evolve(with_traffic(built, scope.traffic), **scope.constants())
 
 

@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.components import user_commands
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
 from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
+from clusterproof.properties.admission import quotas_are_kept, webhooks_answer
 from clusterproof.properties.catalogue import NEED_DELAYS
 from clusterproof.wording import dashed
 
@@ -75,10 +76,12 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
     if _may_replace_twice(request):
         allowed["user_actions"] = attrs.evolve(allowed["user_actions"], pods_per_replica=REPLACED_TWICE)
     needs_delays = not NEED_DELAYS.isdisjoint(map(dashed, request.properties))
+    reads_admission = not {webhooks_answer.name, quotas_are_kept.name}.isdisjoint(map(dashed, request.properties))
     return Scope(
         faults=faults,
         default_faults=not request.is_on(RECOVERY),
         asks_for_recovery=request.is_on(RECOVERY),
+        keeps_unused_admission=reads_admission or request.settings.get("nodes_for") != "group",
         timing=request.choice("timing", "timed", "untimed"),
         start=request.choice("start", *STARTS),
         scheduler=_scheduler(request, inputs.topology),

@@ -310,3 +310,46 @@ def test_no_placement_fills_more_nodes_than_computed(pod, others, sizes):
             here = [pod, *(each for each, where in zip(others, placement, strict=True) if where == node)]
             full += any(sum(each[name] for each in here) > size[name] for name in pod)
         assert full <= max_full_nodes(pod, total, sizes)
+
+
+def workloads_together(*objects, one_way: bool = False) -> list[str]:
+    """Return the names of the Deployments of each group, followed by the Services of its guards."""
+    found = independent_groups([builder.read(*objects)], default_topology(), UserActions(), one_way=one_way)
+    own = ((sorted(e.rpartition("/")[2] for e in g.objects if e.startswith("Deployment/")), g.guards) for g in found)
+    return [" ".join([*names, *(f"<{each.service}" for each in guards)]) for names, guards in own]
+
+
+def test_a_quota_joins_only_its_namespace():
+    """Workloads of other namespaces stay apart, and their manifests lack the quota."""
+    objects = builder.app("web"), builder.app("db"), builder.app("far", namespace="other"), builder.quota({"pods": 9})
+
+    assert workloads_together(*objects) == ["db web", "far"]
+    assert not restricted(builder.read(*objects), ["Deployment/other/far"]).resource_quotas
+    assert restricted(builder.read(*objects), ["Deployment/web", "Deployment/db"]).resource_quotas
+
+
+@pytest.mark.parametrize(
+    ("resources", "label", "joined", "one_way"),
+    [
+        ("pods", "nobody", ["gate", "web", "db"], ["gate", "web", "db"]),
+        ("pods", "db", ["db gate", "web"], ["gate", "web", "db <gate"]),
+        ("replicasets", "db", ["db gate", "web"], ["gate", "web", "db <gate"]),
+        ("pod-template-hash", "", ["db gate web"], ["gate", "web <gate", "db <gate"]),
+    ],
+)
+def test_a_webhook_joins_only_what_it_guards(resources, label, joined, one_way):
+    """Its selectors see what controllers create, with the labels that these add."""
+    hook = builder.webhook("gate", resources, objectSelector={"matchLabels": {"app": label}})
+    if not label:
+        hook = builder.webhook("gate", objectSelector={"matchExpressions": [{"key": resources, "operator": "Exists"}]})
+    objects = *map(builder.app, ("gate", "web", "db")), hook
+
+    assert workloads_together(*objects) == joined
+    assert workloads_together(*objects, one_way=True) == one_way
+
+
+def test_a_webhook_without_pods_stays_with_its_clients():
+    """It has no group of its own in which it could be proved."""
+    objects = builder.app("web"), builder.app("db"), builder.service("gate"), builder.webhook("gate")
+
+    assert workloads_together(*objects, one_way=True) == ["db web"]
