@@ -314,6 +314,9 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
     )
     add_cores_option(how)
     how.add_argument(
+        "--workload", metavar="NAME", action="append", default=[], help="with events, check only what this row needs"
+    )
+    how.add_argument(
         "--part", metavar="N/COUNT", help="check only this part, such as 2/4; other machines check the others"
     )
     add_ray_option(how)

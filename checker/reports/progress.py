@@ -38,6 +38,8 @@ class ProgressLine:
     started: float = field(factory=_now)
     shows_findings: bool = True
     """Whether a terminal shows refuted properties while the search continues."""
+    cells: tuple[int, int] | None = field(init=False, default=None)
+    """With events, the number of cells that are done, and that of all."""
     _shown: float = field(init=False, factory=_now)
     _visible: bool = field(init=False, default=False)
     _refuted: dict[tuple[str, str], PropertyResult] = field(init=False, factory=dict)
@@ -83,6 +85,8 @@ class ProgressLine:
             self._unreported = {}
         if self._lines_above:
             self._show(self._text_after_refutation())
+        elif self.cells:
+            self._show(f"searching: {self._cells_done()}{self._elapsed()}")
         else:
             states = f": {progress.states:,} states found, {progress.frontier:,} of them still to explore"
             self._show(f"searching{states if progress.states else ''}, {self._elapsed()}")
@@ -137,7 +141,10 @@ class ProgressLine:
             print(f"clusterproof: {shown(text)}", file=self.stream, flush=True)
 
     def _text_after_refutation(self) -> str:
-        return f"{self._activity}, {self._elapsed()} (Ctrl-C ends the search)"
+        return f"{self._activity}, {self._cells_done()}{self._elapsed()} (Ctrl-C ends the search)"
+
+    def _cells_done(self) -> str:
+        return f"{self.cells[0]} of {self.cells[1]} cells done, " if self.cells else ""
 
     def close(self) -> None:
         """Remove everything."""

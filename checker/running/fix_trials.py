@@ -146,7 +146,8 @@ class Trials:
         result = check_subject(changed, self.progress, check)[0]
         refuted = {key for key, one in _by_key(self.first).items() if one.verdict is Verdict.REFUTED}
         is_cure = any(one.verdict is Verdict.PROVED and key in refuted for key, one in _by_key(result).items())
-        if changed.groups or not is_cure:  # groups have had their audit, and without a cure no proof is reported
+        is_audited = bool(changed.groups or changed.request.events)
+        if is_audited or not is_cure:  # without a cure no proof is reported
             return result
         left = bounds.seconds and max(bounds.seconds - (work_clock.now() - now), 0.0)
         return with_audit(result, changed.system, attrs.evolve(bounds, seconds=left))

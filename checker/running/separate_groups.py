@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection, Sequence
-from functools import partial
 
 import attrs
 
@@ -18,7 +17,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin, with_relative_paths
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import StoppedBy
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.confirming import NOT_CONFIRMED, with_confirmation
 from clusterproof.checker.running.joined_groups import (
@@ -30,11 +29,12 @@ from clusterproof.checker.running.joined_groups import (
 )
 from clusterproof.checker.running.joined_properties import joined, with_time_limit
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
+from clusterproof.checker.running.scheduler import Scheduler
 from clusterproof.checker.running.unexplored import unexplored
-from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
-from clusterproof.checker.search.shared.parallel import ParallelSearches
+from clusterproof.checker.search.shared.machines import Machines, ShowProgress
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
 MAX_PLACEMENTS, MAX_STATES_IN_GROUPS = 64, 20_000
@@ -57,28 +57,11 @@ def check_groups(
     """
     check = attrs.evolve(check, audit=bool(subject.elsewhere))
     bounds = subject.system.bounds
-    limit = TimeLeft(bounds.seconds, subject.request.more_seconds)
+    limit = TimeLeft(bounds.seconds, check.more_seconds(subject.request))
     on_refuted = None if subject.is_crowded else progress.on_refuted  # it may not be confirmed
-    groups = ParallelSearches[GroupResult](
-        search=partial(_checked, subject.groups, check),
-        count=len(subject.groups),
-        bounds=bounds,
-        limit=limit,
-        stop_at_first=check.stop_at_first,
-        workers=check.workers,
-        apart=check.checkpoints is None,  # a repeated group would find its own checkpoint
-        progress=progress.search,
-        on_found=lambda found: report_refuted(found.result.properties, on_refuted),
-    )
-    if machines is not None:  # they have other current directories, from which traces must not name files
-        portable = [attrs.evolve(group, request=with_relative_paths(group.request)) for group in subject.groups]
-        groups.run_on(machines, partial(_checked, portable, check))
-    found = groups.run()
-    for number in set(range(len(subject.groups))) - found.keys():
-        none = Share(number=number, bounds=attrs.evolve(bounds, seconds=0.0), workers=1)
-        left_out = _checked(subject.groups, OneCheck(), none, lambda _: None)
-        found[number] = stopped(left_out, groups.reason(number))
-    results = [found[number] for number in sorted(found)]
+    scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
+    searches = [*map(GroupSearch, subject.groups)]
+    results = scheduler.run(searches, lambda _, found: report_refuted(found.result.properties, on_refuted))
     result, subject = joined_groups(results, subject)
     result = with_time_limit(result, limit.share_over())
     if subject.is_crowded:
@@ -92,22 +75,34 @@ def check_groups(
     return with_origin(result, subject.request, subject), subject
 
 
-def _checked(groups: Sequence[Group], check: OneCheck, share: Share, progress: ShowProgress) -> GroupResult:
-    """Prepare a group and check it."""
-    group, preparation = groups[share.number], Preparation(bounds=share.bounds, play_first=play_first)
-    with deferred_interrupts() as preparation.interrupted:
-        prepared = group.prepare(preparation)
-    subject = attrs.evolve(with_time_left(prepared, share.bounds, preparation), request=group.request, named=())
-    kept = check.checkpoints and check.checkpoints.of_part(share.number + 1)
-    check = attrs.evolve(check, checkpoints=kept, workers=share.workers)
-    if not subject.system.properties:
-        return GroupResult.of(subject, unexplored(subject))
-    result = check.result(subject, progress)
-    if group.prepare_deployment is not None and not subject.unstarted:
-        deployment = with_time_left(group.prepare_deployment(preparation), share.bounds, preparation)
-        before = OneCheck(orders=check.orders, audit=False).result(attrs.evolve(deployment, named=()), progress)
-        result = attrs.evolve(result, properties=(*result.properties, *before.properties))
-    return GroupResult.of(subject, result)
+@frozen
+class GroupSearch:
+    """The search of one group."""
+
+    group: Group
+
+    def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> GroupResult:
+        """Prepare the group and check it."""
+        group, preparation = self.group, Preparation(bounds=bounds, play_first=play_first)
+        with deferred_interrupts() as preparation.interrupted:
+            prepared = group.prepare(preparation)
+        subject = attrs.evolve(with_time_left(prepared, bounds, preparation), request=group.request, named=())
+        if not subject.system.properties:
+            return GroupResult.of(subject, unexplored(subject))
+        result = check.result(subject, progress)
+        if group.prepare_deployment is not None and not subject.unstarted:
+            deployment = with_time_left(group.prepare_deployment(preparation), bounds, preparation)
+            before = OneCheck(orders=check.orders, audit=False).result(attrs.evolve(deployment, named=()), progress)
+            result = attrs.evolve(result, properties=(*result.properties, *before.properties))
+        return GroupResult.of(subject, result)
+
+    def skipped(self, reason: StopReason) -> GroupResult:
+        """UNDETERMINED for each property and object, which only the system of the group can list."""
+        return stopped(self.run(OneCheck(), Bounds(seconds=0.0), lambda _: None), reason)
+
+    def portable(self) -> GroupSearch:
+        """See `Search`."""
+        return GroupSearch(attrs.evolve(self.group, request=with_relative_paths(self.group.request)))
 
 
 # ---------------------------------------------------------------- the whole cluster

@@ -338,7 +338,8 @@ def test_the_default_warns_and_keeps_its_exit_code(run, command):
         ("--event rolout", "rollout"),
         ("--event zone-lost", "only a drill has zone-lost"),
         ("--event all --set workers=1..3", "events take no range"),
-        ("--event all --part 1/2", "one --event NAME"),
+        ("--event all --workload wep", "Deployment/web"),
+        ("--workload web", "add --event all"),
     ],
 )
 def test_wrong_options_are_refused(run, options, message):

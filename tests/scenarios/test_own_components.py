@@ -131,8 +131,26 @@ def test_mistakes_pass_nothing():
         check(cluster(app(), "service-available", fault(lose_zone)))
     with pytest.raises(UsageError, match="did you mean power-off"):
         cluster(app(), "service-available", cloud, faults={"power-of": 1})
-    with pytest.raises(UsageError, match="events are played without them"):
-        cluster(app(), "service-available", cloud, events="all")
+
+
+@pytest.mark.parametrize("stops", [True, False])
+def test_events_take_components(stops):
+    """A controller that stops workers during a drain leaves no place for the evicted pod."""
+    saver = Component("saver", fair=weak)
+
+    @saver.action
+    def save(c: Cluster, n: NodeId) -> None:
+        require(c.nodes[n].unschedulable)
+        if stops:
+            stop_node(c, choose(each for each in c.scope.nodes if c.machines[each].up))
+        else:
+            delete_pod(c, choose(p for p in pods_of(c, "Deployment/web") if c.pods[p].node == n and c.pods[p].ready))
+
+    system = system_from(manifests=[workload()], events="upgrade", components=[saver])
+    if stops:
+        assert_refuted(system)
+    else:
+        assert [each.verdict.value for each in check(system).cells] == ["PROVED"]
 
 
 def test_containers_outlive_their_pod():

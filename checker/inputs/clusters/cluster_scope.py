@@ -10,7 +10,14 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import RECOVERY, STORAGE_CLASSES, UPGRADES, Request, is_number
+from clusterproof.checker.inputs.targets.request import (
+    NODES_FOR,
+    RECOVERY,
+    STORAGE_CLASSES,
+    UPGRADES,
+    Request,
+    is_number,
+)
 from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
@@ -41,6 +48,7 @@ SETTINGS = (
     *TIMES,
     "dependencies",
     RECOVERY,
+    NODES_FOR,
     UPGRADES,
     STORAGE_CLASSES,
     *node_pools.SETTINGS,

@@ -19,12 +19,6 @@ from clusterproof.wording import dashed
 
 def own_budgets(components: Iterable[object], request: Request) -> tuple[dict[Action[Any], Budget], Request]:
     """The budgets, and the request without them. A fault happens once by default. Raises UsageError."""
-    if request.events:
-        raise UsageError(
-            "components: events are played without them; instead of events, write what may happen, as in "
-            'faults={"reboot-node": 1} or actions=[{"rollout": "deployment/NAME"}, {"drain": "NODE"}], '
-            'with properties=["replicas-converge"]'
-        )
     actions = [action for each in components for action in _checked(each).actions]
     faults = {dashed(each.name): FaultChoice() for each in actions if each.fault}
     for name in (each for each in request.faults if each not in FAULTS):

@@ -34,3 +34,9 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
     applied = zip(inputs.applied, with_parameters(read, request), strict=True)
     kept = (attrs.evolve(new, omitted=old.omitted, secret_values=old.secret_values) for old, new in applied)
     return attrs.evolve(inputs, applied=tuple(kept))
+
+
+def patched_objects(changes: Sequence[SuggestedChange]) -> set[str]:
+    """The full names of the objects that some changes are about, and of those that they patch or add."""
+    keys = (key_of(patch) for change in changes for fix in change.fixes for patch in fix.documents)
+    return {*(each.object_name for each in changes), *(str(Ref(kind, name, space)) for *_, kind, space, name in keys)}

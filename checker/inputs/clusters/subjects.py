@@ -4,28 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Self
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.assumed_for_events import with_harmless_cluster
 from clusterproof.checker.inputs.clusters.cluster_facts import cluster_facts, scope_line, start_text
-from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, refuse_unknown_settings
-from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
-from clusterproof.checker.inputs.clusters.facts.proofs import limits_of_check, with_ignored_facts
-from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
-from clusterproof.checker.inputs.clusters.facts.targets import targets_of_check
+from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
     file_warnings,
     not_modelled,
     read_inputs,
-    with_assumed_nodes,
-    with_enough_workers,
 )
-from clusterproof.checker.inputs.clusters.own_components import with_own_actions
+from clusterproof.checker.inputs.clusters.whole import WholeCluster
+from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import RECOVERY, Request
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, StoppedBy, quoting, stopped_by
 from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
@@ -36,7 +30,6 @@ from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
-from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
 from clusterproof.models.kubernetes.setup.initial.groups import Group as ObjectGroup
@@ -72,7 +65,7 @@ def cluster_subject(title: str, request: Request, preparation: Preparation) -> S
     """The system of a cluster. Raises UsageError for unknown names, and ManifestError for wrong files."""
     refuse_unknown_settings(request)
     chosen_properties(request)  # a wrong name is reported before a long reading
-    inputs = preparation.inputs or read_inputs(request)
+    inputs = preparation.inputs or read_inputs(with_manifests(request))
     subject = _subject(title, request, inputs, preparation)
     changed = partial(_changed_subject, title, request, inputs, preparation.own)
     return attrs.evolve(subject, inputs=inputs, own=preparation.own, prepare_changed=changed)
@@ -89,36 +82,28 @@ def _changed_subject(
     from clusterproof.checker.inputs.clusters.patching import patched_inputs  # noqa: PLC0415  (only for findings)
 
     preparation.own = own
-    return _subject(title, request, patched_inputs(inputs, request, changes), preparation)
+    return _subject(title, request, patched_inputs(inputs, with_manifests(request), changes), preparation)
 
 
 def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparation) -> Subject:
-    properties, inputs = chosen_properties(request), with_dependencies(inputs, request)
-    if not request.as_in_0_3:
-        inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
-    if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
-        instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
-        raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")
-    if preparation.enough_workers and not request.is_on(RECOVERY):
-        inputs, request = with_enough_workers(inputs, request)
-    if request.is_on(RECOVERY):
-        inputs = with_harmless_cluster(inputs, request)
-    elif not request.older:
-        inputs = with_assumed_nodes(inputs, request)
-    scope = with_own_actions(cluster_scope(request, inputs), preparation.own)
-    if preparation.for_walks:
-        inputs = with_ignored_facts(inputs, request, scope, properties)
-    cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=properties)
-    _refuse_unknown_workloads(properties, inputs)
-    if request.group:
-        inside = [each for each in properties if workload_of(each) in ("", *request.group)]
-        cluster = attrs.evolve(cluster.restricted(request.group), properties=inside)
+    whole = WholeCluster.of(inputs, request, preparation)
+    return subject_in(whole, title, attrs.evolve(request, settings=whole.request.settings), preparation)
+
+
+def subject_in(whole: WholeCluster, title: str, request: Request, preparation: Preparation) -> Subject:
+    """The system for a request about a cluster that is already prepared, or about one of its groups."""
+    cluster = CheckedCluster.of(whole, title, request, for_walks=preparation.for_walks)
     if request.group or not preparation.separate_groups:
         return cluster.subject(preparation)
     groups = cluster.groups(for_proofs=not preparation.for_walks)
     subject = (
         cluster.divided(groups, for_walks=preparation.for_walks) if len(groups) > 1 else cluster.subject(preparation)
     )
+    return with_together_lines(subject, groups)
+
+
+def with_together_lines(subject: Subject, groups: Sequence[ObjectGroup]) -> Subject:
+    """The subject with the reasons why the workloads of these groups stay together."""
     together = tuple(_together_lines(groups))
     return attrs.evolve(subject, together=together, facts=(*subject.facts, *(("together", each) for each in together)))
 
@@ -144,8 +129,7 @@ def chosen_properties(request: Request) -> list[Property[Any]]:
     return [*(part for name in names for part in CATALOGUE[name]), *request.own_properties]
 
 
-def _refuse_unknown_workloads(properties: Sequence[Property[Any]], inputs: Inputs) -> None:
-    known = names_in(inputs.applied)
+def _refuse_unknown_workloads(properties: Sequence[Property[Any]], known: Collection[str]) -> None:
     for prop in properties:
         if lacks_about(prop):
             raise UsageError(f'{prop.name} takes a WorkloadState; write @about("KIND/NAME") above @{prop.kind}')
@@ -167,16 +151,26 @@ def _properties_of(group: ObjectGroup, properties: Sequence[Property[Any]]) -> l
 
 
 @frozen(kw_only=True)
-class _Cluster:
-    """A cluster and the properties to check on it."""
+class CheckedCluster:
+    """A cluster or one of its groups, and the properties to check on it."""
 
     title: str
     request: Request
     inputs: Inputs
-    whole: Inputs = attrs.Factory(lambda self: self.inputs, takes_self=True)
-    """The inputs of all groups, which `restricted` keeps."""
+    whole: WholeCluster
     scope: Scope
     properties: Sequence[Property[Any]]
+
+    @classmethod
+    def of(cls, whole: WholeCluster, title: str, request: Request, *, for_walks: bool = False) -> Self:
+        """What a request asks about a cluster. Raises UsageError for unknown names."""
+        properties, inputs, scope = chosen_properties(request), whole.inputs_for(request), whole.scope_for(request)
+        _refuse_unknown_workloads(properties, whole.names)
+        if for_walks:
+            inputs = attrs.evolve(inputs, assumed=(*whole.facts.assumptions(scope, properties), *inputs.assumed))
+        if request.group:
+            properties = [each for each in properties if workload_of(each) in ("", *request.group)]
+        return cls(title=title, request=request, inputs=inputs, whole=whole, scope=scope, properties=properties)
 
     def groups(self, *, for_proofs: bool) -> Sequence[ObjectGroup]:
         """The independent groups. Random walks leave a property that sees several groups to the whole cluster."""
@@ -191,7 +185,7 @@ class _Cluster:
         elif wide and (for_proofs or len(wide) == len(self.properties)):
             reason = f"the property {wide[0]} can see all of them"
         else:
-            return independent_groups(
+            groups = independent_groups(
                 self.inputs.applied,
                 self.inputs.topology,
                 scope.user_actions,
@@ -200,7 +194,13 @@ class _Cluster:
                 nodes_away=scope.nodes_away(),
                 for_proofs=for_proofs,
             )
+            return [each for each in groups if not each.only_services or self._asks_about_services()]
         return [ObjectGroup(objects=names_in(self.inputs.applied), joined_by=reason)]
+
+    def _asks_about_services(self) -> bool:
+        """No Service influences recovery. What SURVIVE says about one is a law of kube-proxy, whatever it selects."""
+        asked = (each for each in self.properties if each.name != SURVIVE)
+        return not self.scope.asks_for_recovery or any(map(is_about_services, asked))
 
     def subject(self, preparation: Preparation) -> Subject:
         """The system with the initial states that are found within the bounds of the preparation."""
@@ -263,8 +263,8 @@ class _Cluster:
             name=self.title,
             components=[*dict.fromkeys(action.component for action in self.scope.own)],
             budgets=self.scope.own,
-            targets=targets_of_check(self.whole, self.request),
-            limits=partial(limits_of_check, self.whole, self.request, self.scope, names_in(self.inputs.applied)),
+            targets=self.whole.targets,
+            limits=partial(self.whole.facts.limits, self.scope, names_in(self.inputs.applied)),
         )
         assumptions = (*system.assumptions, *self.inputs.assumed)
         if self.scope.asks_for_recovery:  # the first screen has only the first ones
@@ -292,7 +292,7 @@ class _Cluster:
             if (for_walks or group.only_services) and not _properties_of(group, self.properties):
                 continue  # a check still needs the shares and the number of placements of each workload
             asked = attrs.evolve(self.request, group=tuple(sorted(group.objects)))
-            prepare = partial(_group_subject, self.title, asked, self.inputs)
+            prepare = partial(_group_subject, self.title, asked, self.whole)
             alone = partial(prepare, without_services(group)) if has_shares else None
             made = Group(request=asked, prepare=partial(prepare, group), prepare_independence=alone)
             if has_shares and group.is_crowded and self.scope.start != "apply":
@@ -309,19 +309,20 @@ class _Cluster:
             is_crowded=groups[0].is_crowded,
         )
 
-    def restricted(self, objects: Collection[str]) -> _Cluster:
-        """The cluster with some of its objects. Raises UsageError for an unknown one."""
-        known = names_in(self.inputs.applied)
-        for name in objects:
-            if name not in known:
-                raise unknown("object", name, sorted(known))
-        applied = tuple(restricted(manifests, objects) for manifests in self.inputs.applied)
-        actions = restricted_actions(self.scope.user_actions, applied)
-        return attrs.evolve(
-            self,
-            inputs=attrs.evolve(self.inputs, applied=applied),
-            scope=attrs.evolve(self.scope, user_actions=actions),
+    def described(self) -> Subject:
+        """A subject that only describes the cluster. Its system has no objects, because they may be too many."""
+        applied = tuple(restricted(each, ()) for each in self.inputs.applied)
+        scope = attrs.evolve(
+            self.scope, start="apply", user_actions=restricted_actions(self.scope.user_actions, applied)
         )
+        system, _ = cluster_system(
+            applied,
+            self.inputs.topology,
+            attrs.evolve(scope, traffic=None),
+            properties=self.properties,
+            name=self.title,
+        )
+        return self._subject_of(system, "")
 
     def _subject_of(self, system: System[Any], start: str, groups: int = 1) -> Subject:
         """Wrap a system of this cluster with its description for the report."""
@@ -343,7 +344,7 @@ class _Cluster:
 def _group_subject(
     title: str,
     request: Request,
-    inputs: Inputs,
+    whole: WholeCluster,
     group: ObjectGroup,
     preparation: Preparation,
     *,
@@ -356,12 +357,15 @@ def _group_subject(
     properties = _properties_of(group, chosen_properties(request))
     independence = never_waits_for_resources if group.is_crowded else keeps_to_its_share
     shares = [independence(group.shares)] if group.shares else []
-    scope = cluster_scope(request, inputs)
+    own = attrs.evolve(request, group=tuple(sorted(group.objects)))
+    cluster = CheckedCluster.of(whole, title, own, for_walks=preparation.for_walks)
+    scope = cluster.scope
     if is_deployment:
         properties = []
         scope = attrs.evolve(scope, start="apply", faults={}, default_faults=False, actions={})
-    cluster = _Cluster(title=title, request=request, inputs=inputs, scope=scope, properties=[*properties, *shares])
-    subject = cluster.restricted(group.objects).subject(preparation)
+    subject = attrs.evolve(cluster, request=request, scope=scope, properties=[*properties, *shares]).subject(
+        preparation
+    )
     return attrs.evolve(subject, independence_property=shares[0].name if shares else "")
 
 

@@ -45,19 +45,25 @@ def divided(subject: Subject, part: Part) -> Subject:
     groups: Sequence[Group | None] = subject.groups or [None]
     pieces = max(min(part.count // len(groups), len(in_scope)), 1) if by_property else 1
     searches = [(group, [*in_scope, *others][piece::pieces]) for group in groups for piece in range(pieces)]
-    shares = _assign([0 if group is None else group.size for group, _ in searches], part.count)
-    own = [searches[number] for number in shares[part.number - 1]] if part.number <= len(shares) else []
-    part = attrs.evolve(
-        part,
-        description=_describe(part, len(own), len(searches)),
-        elsewhere=frozenset(in_scope) if len(own) < len(searches) else frozenset(),
-        is_idle=not own,
-    )
+    numbers, part = share_of_part(part, [0 if group is None else group.size for group, _ in searches], in_scope)
+    own = [searches[number] for number in numbers]
     if own and pieces > 1:
         subject = with_only_properties(subject, own[0][1])  # there are at least as many parts as searches
     kept = {group.request.group for group, _ in own if group is not None}
     facts = (("part", part.description), *subject.facts)
     return attrs.evolve(_with_only_groups(subject, kept), part=part, facts=facts)
+
+
+def share_of_part(part: Part, sizes: Sequence[int], properties: Iterable[str]) -> tuple[list[int], Part]:
+    """The numbers of those searches of these sizes that a part runs, and the part with its description."""
+    shares = _assign(sizes, part.count)
+    own = shares[part.number - 1] if part.number <= len(shares) else []
+    return own, attrs.evolve(
+        part,
+        description=_describe(part, len(own), len(sizes)),
+        elsewhere=frozenset(properties) if len(own) < len(sizes) else frozenset(),
+        is_idle=not own,
+    )
 
 
 def with_only_groups_of(subject: Subject, workload: str) -> Subject:

@@ -37,6 +37,8 @@ DRAIN = "--drain"
 """The option that drains a node, which is also the place of the action in messages."""
 RECOVERY, UPGRADES, STORAGE_CLASSES = "recovery", "upgrades", "storage_classes"
 """The settings with which an event becomes an ordinary request, and so the request of a trace."""
+NODES_FOR = "nodes_for"
+"""The setting that says whether the assumed nodes fit `all` workloads, as in traces of 0.4, or only the `group`."""
 ALL_EVENTS = "all"
 
 

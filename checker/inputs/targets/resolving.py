@@ -198,13 +198,12 @@ def resolve(request: Request, preparation: Preparation | None = None, *, title: 
         return loaded_subject(title or request.target, request)
     from clusterproof.checker.inputs.clusters.subjects import cluster_subject  # loads the model
 
-    if name in builtins.CLUSTERS or not request.manifests:
-        name = name or builtins.DEFAULT
-        request = attrs.evolve(request, target=name)
-        subject = cluster_subject(title or name, builtins.built_in_request(name, request), preparation)
-        own = (attrs.evolve(each, request=attrs.evolve(request, group=each.request.group)) for each in subject.groups)
-        if subject.is_sampled:
-            request = attrs.evolve(request, settings={**request.settings, "start": "sampled"})
-        return attrs.evolve(subject, request=request, groups=tuple(own))
-    shown = typed or ", ".join(Path(path).name or path for path in request.manifests)
-    return cluster_subject(title or shown, request, preparation)
+    return cluster_subject(*named_cluster(request, title, typed), preparation)
+
+
+def named_cluster(request: Request, title: str = "", typed: str = "") -> tuple[str, Request]:
+    """The name of a cluster in reports, and its expanded request, whose target is a built-in cluster or empty."""
+    if request.target or not request.manifests:
+        name = dashed(request.target) or builtins.DEFAULT
+        return title or name, attrs.evolve(request, target=name)
+    return title or typed or ", ".join(Path(path).name or path for path in request.manifests), request

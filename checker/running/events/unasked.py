@@ -14,7 +14,8 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult, lim
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.alone import played_alone, simulation_of
 from clusterproof.checker.running.events.cells import owners_in, workloads_behind
-from clusterproof.checker.running.events.plan import EventPlan, events_subject
+from clusterproof.checker.running.events.plan import EventPlan
+from clusterproof.checker.running.events.planning import events_subject
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
@@ -57,19 +58,21 @@ def with_unasked_events(result: CheckResult, subject: Subject, request: Request)
 
 def _unrecovered(subject: Subject, request: Request) -> Iterator[tuple[str, PropertyResult, list[str]]]:
     """Each event that fails, with its verdict and its workloads."""
-    whole = Preparation(separate_groups=True, inputs=subject.inputs)
-    plan = EventPlan.of(events_subject(subject.title, attrs.evolve(request, events=UNTRIED, reductions=True), whole))
+    whole = Preparation(inputs=subject.inputs)
+    plan = EventPlan.of(
+        events_subject(subject.title, attrs.evolve(request, events=UNTRIED, reductions=True, sliced=None), whole)
+    )
     simulations: list[Simulation] = []
 
     def may_go_on() -> bool:
         return sum(each.steps for each in simulations) < MAX_STEPS
 
-    for group in plan.groups:
+    for group in plan.searched:
         if not may_go_on():
             return
         preparation = Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)
         simulations.append(simulation_of(plan, group, preparation))
         for question, one in played_alone(plan, group, simulations[-1], may_go_on):
             if question is not None:
-                workloads = workloads_behind(one, owners_in(simulations[-1].subject))
+                workloads = workloads_behind(one, owners_in(group.constants))
                 yield question.event, one, sorted(workloads or group.workloads)

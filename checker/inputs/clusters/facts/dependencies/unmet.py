@@ -35,17 +35,16 @@ MAX_STEPS = 20_000
 """A needed Service whose deployment takes more steps is not known to answer."""
 
 
-def unmet_needs(
-    whole: Inputs, dependencies: Dependencies, scope: Scope, objects: Collection[str]
-) -> Iterator[ObjectLimit]:
-    """The unmet needs of some objects of a cluster, and of its addresses, after each `kubectl apply`."""
-    if dependencies.edges or scope.traffic:
-        for count in range(1, len(whole.applied) + 1):
-            yield from _Release(whole.applied[:count], whole.topology, scope, dependencies).unmet(objects)
+def releases_of(whole: Inputs, dependencies: Dependencies, scope: Scope) -> list[Release]:
+    """The cluster after each `kubectl apply`; none if it has no needs. The scope's faults and users do not matter."""
+    if not (dependencies.edges or scope.traffic):
+        return []
+    counts = range(1, len(whole.applied) + 1)
+    return [Release(whole.applied[:count], whole.topology, scope, dependencies) for count in counts]
 
 
 @define(slots=False, eq=False)
-class _Release:
+class Release:
     """The cluster after some manifests were applied."""
 
     applied: Sequence[api.Manifests]

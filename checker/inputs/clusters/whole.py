@@ -1,0 +1,116 @@
+"""What is found out once about a whole cluster, and shared by all its searches."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from functools import cached_property
+from typing import Any, Self
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.assumed_for_events import with_harmless_cluster
+from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
+from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
+from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
+from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
+from clusterproof.checker.inputs.clusters.inputs import (
+    Inputs,
+    with_assumed_nodes,
+    with_enough_workers,
+)
+from clusterproof.checker.inputs.clusters.own_components import with_own_actions
+from clusterproof.checker.inputs.targets.builtins import with_manifests
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.request import NODES_FOR, RECOVERY, Request
+from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.components import Action, Budget
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
+from clusterproof.models.kubernetes.setup.initial.groups import (
+    names_in,
+    restricted,
+    restricted_actions,
+)
+
+
+@frozen(kw_only=True, eq=False)
+class WholeCluster:
+    """The inputs of a check with all that is assumed about them. It can be sent to another process."""
+
+    request: Request
+    """With the files of a built-in cluster, and with the number of workers if that is assumed."""
+    described: Inputs
+    """The inputs with the needs of their pods, before anything is assumed about the nodes."""
+    own: Mapping[Action[Any], Budget]
+    """The budget of each action that a test has added to the cluster."""
+    _parts: dict[tuple[tuple[str, ...], bool], Inputs] = attrs.field(init=False, factory=dict)
+
+    @classmethod
+    def of(cls, inputs: Inputs, request: Request, preparation: Preparation) -> Self:
+        """The cluster of some inputs as they were read. Raises UsageError."""
+        request = with_manifests(request)
+        inputs = with_dependencies(inputs, request)
+        if not request.as_in_0_3:
+            inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
+        if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
+            instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
+            raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")
+        if preparation.enough_workers and not request.is_on(RECOVERY):
+            inputs, request = with_enough_workers(inputs, request)
+        return cls(request=request, described=inputs, own=preparation.own)
+
+    @cached_property
+    def inputs(self) -> Inputs:
+        """All objects, on the nodes that are assumed for them."""
+        if self.request.is_on(RECOVERY):
+            return with_harmless_cluster(self.described, self.request)
+        return self.described if self.request.older else with_assumed_nodes(self.described, self.request)
+
+    @cached_property
+    def names(self) -> frozenset[str]:
+        """The objects that are divided among groups."""
+        return names_in(self.described.applied)
+
+    @cached_property
+    def facts(self) -> CheckedFacts:
+        """What limits its proofs."""
+        return CheckedFacts(self.inputs, self.request, cluster_scope(self.request, self.inputs))
+
+    @cached_property
+    def targets(self) -> CheckedTargets:
+        """What the fixes of its counterexamples need to know."""
+        return targets_of_check(self.inputs, self.request)
+
+    def inputs_for(self, request: Request) -> Inputs:
+        """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
+        if not request.group:
+            return self.inputs
+        key = request.group, _has_own_nodes(request)
+        if key not in self._parts:
+            if missing := set(request.group) - self.names:
+                raise unknown("object", min(missing), sorted(self.names))
+            if _has_own_nodes(request):
+                self._parts[key] = with_harmless_cluster(_restricted(self.described, request.group), self.request)
+            else:
+                self._parts[key] = _restricted(self.inputs, request.group)
+        return self._parts[key]
+
+    def scope_for(self, request: Request) -> Scope:
+        """The faults and the actions of a request, as far as they are about its group. Raises UsageError."""
+        inputs = self.inputs_for(request)
+        known = inputs if _has_own_nodes(request) else self.inputs
+        scope = with_own_actions(cluster_scope(with_manifests(request), known), self.own)
+        if not request.group:
+            return scope
+        return attrs.evolve(scope, user_actions=restricted_actions(scope.user_actions, inputs.applied))
+
+
+def _has_own_nodes(request: Request) -> bool:
+    return request.choice(NODES_FOR, "all", "group") == "group" and request.is_on(RECOVERY)
+
+
+def _restricted(inputs: Inputs, objects: Collection[str]) -> Inputs:
+    kept = frozenset(objects)
+    return attrs.evolve(inputs, applied=tuple(restricted(each, kept) for each in inputs.applied))

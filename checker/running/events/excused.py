@@ -1,0 +1,52 @@
+"""Names the workloads that need not recover from some event."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterproof.checker.inputs.targets.request import (
+    Request,
+)
+from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, EventPlan
+from clusterproof.checker.running.events.questions import JOB_KINDS, LOSS, UNASKED_KINDS, with_questions
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.properties.excuses import excuses
+from clusterproof.properties.workloads import CONVERGE
+from clusterproof.wording import dashed, listed
+
+
+def shared_control_planes(scope: ClusterScope) -> list[str]:
+    """The control-plane nodes that also take ordinary pods. No fault of a worker strikes them."""
+    return [f"Node/{n}" for n, node in scope.nodes.items() if n in scope.control_planes and not node.taints]
+
+
+def excused_lines(plan: EventPlan) -> Iterator[str]:
+    """The workloads of a plan that need not recover, with the reasons."""
+    if not plan.groups:
+        return
+    request = with_questions(plan.request, [*{each: None for group in plan.groups for each in group.questions}])
+    if CONVERGE not in map(dashed, request.properties):
+        return
+    if LOSS in request.faults and plan.groups[0].constants.excuses_lost_workers:
+        yield from _after_a_loss([each.constants for each in plan.groups], request)
+    if plan.of_operators:
+        yield f"{listed(plan.of_operators)}: {MADE_BY_OPERATOR}"
+    workloads = sorted({name for each in plan.groups for name in each.workloads})
+    if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
+        yield f"{listed(jobs)}: a Job need not run again"
+    if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
+        yield f"{listed(bare)}: nothing replaces a pod without a controller"
+
+
+def _after_a_loss(scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
+    workers = ((scope, n) for scope in scopes for n in scope.nodes if n not in scope.control_planes)
+    found = {name: excuse for scope, n in workers for name, excuse in excuses(scope, n).items()}
+    asked = (name for name in sorted(found) if Ref.named(name).kind not in UNASKED_KINDS)
+    for excuse, names in grouped((found[name], name) for name in asked).items():
+        yield f"{', '.join(names)} may wait until a lost worker returns ({excuse.value})"
+    if request.faults[LOSS].budget != 1 or scopes[0].user.drains:
+        yield "all workloads may wait while a second node is away or being drained"
+    if shared := shared_control_planes(scopes[0]):
+        yield f"{listed(shared)}: a worker that also runs the control plane is never lost"

@@ -1,0 +1,168 @@
+"""Reads a cluster once, divides it into groups, and chooses the questions for each."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
+from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
+from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects
+from clusterproof.checker.inputs.clusters.subjects import CheckedCluster, chosen_properties, with_together_lines
+from clusterproof.checker.inputs.clusters.whole import WholeCluster
+from clusterproof.checker.inputs.targets import builtins
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import (
+    NODES_FOR,
+    Request,
+)
+from clusterproof.checker.inputs.targets.resolving import named_cluster
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.running.events.excused import excused_lines
+from clusterproof.checker.running.events.plan import EventPlan, EventSubject, WorkloadGroup
+from clusterproof.checker.running.events.questions import JOB_KINDS, Question, events_of, questions_of, with_questions
+from clusterproof.deadlines import stop_if_overdue
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.cluster import constants_of
+from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
+from clusterproof.models.kubernetes.moments import groups_may_lack_moments
+from clusterproof.models.kubernetes.setup.initial.groups import Group
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.system import Bounds
+
+
+def events_subject(title: str, request: Request, preparation: Preparation) -> EventSubject:
+    """The subject of a request with events. Raises UsageError or ManifestError."""
+    _refuse_wrong_names(request)
+    title, request = named_cluster(request, title)
+    without = with_questions(request, ())
+    inputs = preparation.inputs or read_inputs(builtins.with_manifests(without))
+    questions = [*questions_of(request, inputs.applied[0])]
+    if not questions:
+        why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
+        raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
+    whole = WholeCluster.of(inputs, without, preparation)
+    cluster = CheckedCluster.of(whole, title, with_questions(request, questions))
+    may_divide = request.reductions and request.sliced is not False and not request.group
+    groups = cluster.groups(for_proofs=True) if may_divide else ()
+    plan = _plan(cluster, request, questions, groups)
+    subject = attrs.evolve(
+        with_together_lines(_description(cluster, request, plan), groups),
+        inputs=inputs,
+        own=whole.own,
+        shares_timers=len(groups) > 1 and any(groups_may_lack_moments(cluster.scope, g.constants) for g in plan.groups),
+        prepare_changed=partial(_changed_subject, request, inputs, plan),
+    )
+    return with_plan(subject, plan)
+
+
+def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
+    """The subject that checks a plan, and names its excused workloads."""
+    excused = tuple(excused_lines(plan))
+    facts = [*(each for each in subject.facts if each[0] != "excused"), *(("excused", each) for each in excused)]
+    fields = attrs.asdict(subject, recurse=False)
+    return EventSubject(**fields | {"plan": plan, "excused": excused, "facts": tuple(facts)})
+
+
+def _refuse_wrong_names(request: Request) -> None:
+    """A wrong name is reported before a long reading."""
+    events_of(request)
+    if request.ranges:
+        raise UsageError.at(request.place_of_setting(request.ranges[0]), "events take no range; write one value")
+    refuse_unknown_settings(request)
+    chosen_properties(with_questions(request, ()))
+
+
+def _description(cluster: CheckedCluster, request: Request, plan: EventPlan) -> Subject:
+    """What reports say about the cluster. Only a named property needs its objects, which show if it is about any."""
+    if request.properties:
+        subject = cluster.subject(Preparation(bounds=Bounds(states=0)))
+    else:
+        subject = attrs.evolve(cluster.described(), named=())
+    largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
+    events = ", ".join(each.name for each in events_of(request))
+    scope = scope_line(largest or cluster.inputs.topology, cluster.whole.facts.scope, events=events)
+    facts = (*(each for each in subject.facts if each[0] not in ("", "faults", "actions", "start")), ("scope", scope))
+    return attrs.evolve(subject, request=request, incomplete="", unstarted=False, scope=scope, facts=facts)
+
+
+def _plan(
+    cluster: CheckedCluster, request: Request, questions: Sequence[Question], groups: Sequence[Group]
+) -> EventPlan:
+    """Groups that share the resources of nodes stay together, because each search must prove their shares."""
+    divided = [request.group]
+    if len(groups) > 1 and not any(each.is_crowded or each.shares for each in groups):
+        by_size = sorted(groups, key=lambda each: len(each.objects) + each.pods)
+        divided = [tuple(sorted(each.objects)) for each in by_size]
+        if _assumes_all_nodes(cluster.whole.request):
+            request = attrs.evolve(request, settings={NODES_FOR: "group", **request.settings})
+    planned = (_group(cluster.whole, attrs.evolve(request, group=objects), questions) for objects in divided)
+    return EventPlan(
+        title=cluster.title,
+        request=request,
+        whole=cluster.whole,
+        groups=tuple(each for each in planned if each.questions),
+        of_operators=_of_operators(cluster.inputs.applied[0], request),
+    )
+
+
+def _assumes_all_nodes(request: Request) -> bool:
+    """Whether each group may get nodes of its own. An action of the user may name a node, or another group's object."""
+    is_sized = not request.settings.keys().isdisjoint(("workers", *SIZES))
+    return not (request.nodes or request.cluster or request.actions or is_sized)
+
+
+def _group(whole: WholeCluster, request: Request, questions: Sequence[Question]) -> WorkloadGroup:
+    """The group that a request names, with those of the questions that are about it."""
+    stop_if_overdue()
+    workloads = tuple(name for name in sorted(request.group or whole.names) if Ref.named(name).kind in WORKLOAD_KINDS)
+    own = tuple(each for each in questions if not each.workload or each.workload in workloads)
+    asked = with_questions(request, own)
+    inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
+    constants = constants_of(inputs.applied, inputs.topology, scope)
+    group = WorkloadGroup(
+        workloads=workloads, objects=request.group, questions=own, inputs=inputs, scope=scope, constants=constants
+    )
+    is_plain = not (request.properties or request.faults or request.actions)
+    return attrs.evolve(group, is_idle=is_plain and _has_only_harmless_jobs(group, whole))
+
+
+def _has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
+    """A Job need not run again. But a budget or a finalizer may keep its pod, and it may be refused or have needs."""
+    if any(Ref.named(name).kind not in JOB_KINDS for name in group.workloads):
+        return False
+    model = group.constants
+    if model.budgets or model.quotas or model.webhooks or model.has_needs:
+        return False
+    return all(each.is_cluster_wide for each in whole.facts.limits(group.scope, group.workloads))
+
+
+def _changed_subject(
+    request: Request, inputs: Inputs, plan: EventPlan, changes: Sequence[SuggestedChange], preparation: Preparation
+) -> Subject:
+    """The subject for the trial of a fix. It has only the groups that the fix changes."""
+    patched = patched_inputs(inputs, builtins.with_manifests(request), changes)
+    subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))
+    changed, before = patched_objects(changes), {each.objects for each in plan.groups}
+    if not changed <= subject.plan.whole.names:  # such as a StorageClass, which every group gets
+        return subject
+
+    def is_changed(group: WorkloadGroup, _: Question) -> bool:
+        return not group.objects or group.objects not in before or not changed.isdisjoint(group.objects)
+
+    return with_plan(subject, subject.plan.only(is_changed))
+
+
+def _of_operators(manifests: api.Manifests, request: Request) -> tuple[str, ...]:
+    """The custom objects for which a known operator makes pods."""
+    custom = [each for each in manifests.others if each.is_custom]
+    if not custom:
+        return ()
+    kinds = table_of(request.drill.kinds if request.drill else ())
+    return tuple(str(Ref.to(each)) for each in custom if (each.api_version.partition("/")[0], each.kind) in kinds)

@@ -1,0 +1,103 @@
+"""The ways in which each event can happen, and the ordinary request that a trace keeps for them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, EVENTS, Event
+from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.request import (
+    ALL_EVENTS,
+    RECOVERY,
+    STORAGE_CLASSES,
+    UPGRADES,
+    ActionChoice,
+    FaultChoice,
+    Request,
+)
+from clusterproof.checker.inputs.targets.resolving import is_cluster
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, waits_for_deletion
+from clusterproof.properties.control_plane_loss import SURVIVE
+from clusterproof.properties.nodes import drain_is_not_blocked
+from clusterproof.properties.workloads import CONVERGE
+from clusterproof.wording import dashed
+
+ROLLOUT, DRAIN, LOSS, REBOOT, OUTAGE = "rollout", "drain", "crash-node", "reboot-node", "stop-control-plane"
+"""The faults and commands among `Event.starts` that need more than a budget."""
+JOB_KINDS = ("Job", "CronJob")
+UNASKED_KINDS = ("Pod", *JOB_KINDS)
+"""The default question does not ask that these run again, so they get no proof."""
+
+
+@frozen
+class Question:
+    """One way in which an event happens."""
+
+    event: str
+    start: str
+    """The fault or the command."""
+    workload: str = ""
+    """The workload of a rollout."""
+
+    @property
+    def column(self) -> tuple[str, str]:
+        """A value that is equal for the questions which decide the same cells."""
+        return self.event, self.workload
+
+
+def events_of(request: Request) -> list[Event]:
+    """The events that a request names, in the order of the columns. Raises UsageError."""
+    place = request.place("events") or "--event"
+    if not is_cluster(request):
+        raise UsageError.at(place, f"only a cluster has events, and {request.target} is none; name its faults instead")
+    names = [*map(dashed, request.events)]
+    for name in names:
+        if name not in CHECKED_EVENTS and any(each.name == name for each in EVENTS):
+            raise UsageError.at(place, f"only a drill has {name}; write one of {', '.join(CHECKED_EVENTS)}, or all")
+        if name not in (ALL_EVENTS, *CHECKED_EVENTS):
+            raise unknown("event", name, (ALL_EVENTS, *CHECKED_EVENTS), place)
+    return [each for each in CHECKED_EVENTS.values() if each.name in names or ALL_EVENTS in names]
+
+
+def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Question]:
+    """The questions for the events of a request, in the order of the columns."""
+    running = (each for each in manifests.deployments if not each.paused)  # kubectl refuses to restart a paused one
+    sets: list[Workload] = [*manifests.stateful_sets, *manifests.daemon_sets]
+    rolled = [*map(full_name, running), *(full_name(each) for each in sets if not waits_for_deletion(each))]
+    for event in events_of(request):
+        for start in event.starts:
+            yield from (Question(event.name, start, each) for each in (rolled if start == ROLLOUT else [""]))
+
+
+def with_questions(request: Request, questions: Sequence[Question], times: int = 1) -> Request:
+    """The ordinary request in which these events may happen, beside what the user has named.
+
+    times: how often each fault and drain may happen.
+    """
+    faults, actions, settings = {**request.faults}, [*request.actions], {**request.settings, RECOVERY: "on"}
+    for question in questions:
+        if question.start == ROLLOUT:
+            actions.append(ActionChoice(action=ROLLOUT, object_name=question.workload))
+        elif question.start == DRAIN:
+            settings[UPGRADES] = str(upgrades_of(request) + times)
+        else:
+            named = faults.get(question.start, FaultChoice(budget=0))
+            if named.budget != "unbounded":
+                faults[question.start] = attrs.evolve(named, budget=named.budget + times)
+    if request.drill is not None and request.drill.storage_classes:  # traces keep the settings, but not the drill
+        declared = ",".join(f"{name}={kind}" for name, kind in request.drill.storage_classes.items())
+        settings.setdefault(STORAGE_CLASSES, declared)
+    recovery = [CONVERGE]
+    if UPGRADES in settings or any(each.action == DRAIN for each in actions):
+        recovery.append(drain_is_not_blocked.name)
+    if OUTAGE in faults and faults[OUTAGE].budget:
+        recovery.append(SURVIVE)
+    properties = request.properties or tuple(recovery)
+    return attrs.evolve(
+        request, events=(), faults=faults, actions=tuple(actions), settings=settings, properties=properties
+    )

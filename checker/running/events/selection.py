@@ -1,0 +1,42 @@
+"""Checks only some cells of a plan: for `--workload`, `--part`, `--from` and the selected tests."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+
+import attrs
+
+from clusterproof.checker.inputs.targets.division import share_of_part
+from clusterproof.checker.inputs.targets.object_names import the_object
+from clusterproof.checker.inputs.targets.subject import Part, Subject
+from clusterproof.checker.running.events.cells import cells_of
+from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.events.planning import with_plan
+from clusterproof.checker.running.events.questions import Question
+
+
+def with_only(subject: Subject, keep: Callable[[WorkloadGroup, Question], bool]) -> Subject:
+    """The subject with only some questions. Those of one column must stay together, because a cell needs them all."""
+    return with_plan(subject, EventPlan.of(subject).only(keep))
+
+
+def with_only_cells(subject: Subject, cells: Collection[tuple[str, str]]) -> Subject:
+    """The subject with the questions that decide these cells, each a workload and an event."""
+    return with_only(subject, lambda group, each: any((row, each.event) in cells for row in group.rows(each)))
+
+
+def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
+    """The subject with the questions that the rows of `--workload` need. Raises UsageError."""
+    cells = cells_of(EventPlan.of(subject))
+    rows = {the_object("workload", name, {row for row, _ in cells}, "--workload") for name in names}
+    return with_only_cells(subject, {cell for cell in cells if cell[0] in rows})
+
+
+def with_only_part(subject: Subject, part: Part) -> Subject:
+    """The subject of one part. Each column of a group belongs to one of them."""
+    plan = EventPlan.of(subject)
+    sizes = {(group, each.column): len(group.objects) for group in plan.searched for each in group.questions}
+    numbers, part = share_of_part(part, [*sizes.values()], (each.name for each in subject.system.properties))
+    own = {column for number, column in enumerate(sizes) if number in numbers}
+    subject = with_only(subject, lambda group, each: (group, each.column) in own)
+    return attrs.evolve(subject, part=part, facts=(("part", part.description), *subject.facts))
