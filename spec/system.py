@@ -16,6 +16,7 @@ from clusterproof.initial_states import listed_states
 from clusterproof.limits import Limit
 from clusterproof.processes.states import processes_in, with_processes
 from clusterproof.system_mistakes import listed_domains, refuse_mistakes
+from clusterproof.termination import DeclareTermination
 
 S = TypeVar("S")
 
@@ -215,6 +216,8 @@ class System(Generic[S]):
     """Urgent actions that partial-order reduction may run last. No check tests this promise."""
     delayed: tuple[Action[...], ...] = field(default=(), kw_only=True)
     """Urgent actions for which the clock of a search does not wait. They keep their fairness."""
+    termination: DeclareTermination | None = field(default=None, kw_only=True)
+    """Says which steps may go first in a proof that every run ends well. Only random runs test this promise."""
     narration: Narration = field(default=Factory(Narration), kw_only=True)
     name: str = field(default="", kw_only=True)
     """The name in reports."""

@@ -44,7 +44,7 @@ from clusterproof.checker.results.stop_reason import (
     stopped_by,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.engines.choice import AUTO, engine_named
+from clusterproof.checker.search.engines.choice import AUTO, ENGINES, engine_named
 from clusterproof.checker.search.engines.verification import Verification, verify_engine
 from clusterproof.checker.search.shared.answers import EngineAnswer, EngineRun
 from clusterproof.checker.search.shared.checkpoints import CheckpointDirectory, Checkpoints
@@ -355,6 +355,8 @@ class Run:
     def verify(self, states: int) -> Verification:
         """Compare the engine with the reference engine on the first states, without partial-order reduction."""
         name = self.last.engine if self.last and self.engine == AUTO else self.engine
+        if name not in (AUTO, *ENGINES):  # it has no search without partial-order reduction
+            name = "learned"
         inside = Obligations.of(self.whole, self.chosen).open
         options = attrs.evolve(self.options, until=math.inf, postpones=False)
         return verify_engine(self.whole, inside, options, states=states, engine=engine_named(name), called=name)

@@ -91,8 +91,9 @@ class PropertyResult(Displayed):
 
     @property
     def needs_audit(self) -> bool:
-        """Whether it is PROVED by a search that left something out."""
-        return self.verdict is Verdict.PROVED and is_reduced(self.rests_on)
+        """Whether it is PROVED by a search that left something out, and that has no stricter audit of its own."""
+        is_audited = Reduction.PERSISTENT_SETS in self.rests_on and Reduction.COMPOSITION not in self.rests_on
+        return self.verdict is Verdict.PROVED and is_reduced(self.rests_on) and not is_audited
 
 
 def limited(result: PropertyResult, limits: Iterable[Limit]) -> PropertyResult:

@@ -50,6 +50,7 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_
 from clusterproof.models.kubernetes.explain.limits import ClusterLimits, ObjectLimit
 from clusterproof.models.kubernetes.explain.narration import narration_for
 from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION
+from clusterproof.models.kubernetes.recovery.declarations import recovery
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts, build_scope
 from clusterproof.models.kubernetes.setup.constants.documents import deployed_order, document_count
 from clusterproof.models.kubernetes.setup.constants.domains import domains_of
@@ -194,6 +195,8 @@ def cluster_system(
     small = {} if found is None else {"also_small": found.has_small_pools, "few_nodes": found.has_few_nodes}
     common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, **small)
     exchanged = _exchanged(constants, initial, **small) if scope.start == "deployed" and found else {}
+    if scope.asks_for_recovery and scope.start == "deployed" and found and found.complete and not found.endless:
+        common["termination"] = recovery
     return System(initial, budgets=budgets, properties=properties, exchanged=exchanged, **common), found
 
 

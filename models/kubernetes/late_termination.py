@@ -27,6 +27,7 @@ from clusterproof.models.kubernetes.components import (
     scheduler,
     taint_eviction,
 )
+from clusterproof.models.kubernetes.couplings import couplings
 from clusterproof.models.kubernetes.decisions.taint_eviction import get_no_execute_taints
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, Machine, StaticPod
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -157,20 +158,14 @@ def _obstacles(
 def _obstacles_in(scope: ClusterScope) -> Iterator[str]:
     """Yield the features of a cluster that make the listed actions depend on terminating pods."""
     manifests = [each for versions in scope.deployments.values() for each in versions]
-    pools = [frozenset(pods) for pods in scope.pods_of_deployment.values()]
     found = {
         "a pod belongs to no Deployment": scope.bare_pods or not all(r.deployment for r in scope.replica_sets.values()),
         "a Deployment waits until its old pods are gone": any(each.strategy != "RollingUpdate" for each in manifests),
         "the place of a pod depends on other pods": scope.neighbours or scope.claims,
-        "a pod names its node": any(each.template.spec.node_name for each in scope.replica_sets.values()),
         "a node has a NoExecute taint": any(get_no_execute_taints(node.taints) for node in scope.nodes.values()),
-        "a quota or a webhook may refuse requests": scope.quotas or scope.webhooks,
-        "a pod may keep a drain from beginning": scope.user.missing_flags,
-        "a budget selects pods of several Deployments": any(
-            sum(not pool.isdisjoint(pods) for pool in pools) > 1 for pods in scope.pods_of_budget.values()
-        ),
     }
-    return (why for why, applies in found.items() if applies)
+    yield from (why for why, applies in found.items() if applies)
+    yield from couplings(scope)
 
 
 def _is_healthy(c: Cluster) -> bool:

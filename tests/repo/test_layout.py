@@ -60,7 +60,8 @@ LAYERS = {
         manifests state
         components
         setup
-        check_scope kubectl late_termination
+        couplings
+        check_scope kubectl late_termination recovery
         moments explain
         cluster
         custom
@@ -132,7 +133,7 @@ LAYERS = {
         native_walks
     """,
     "checker/search/engines": """
-        reference searches
+        reference searches termination
         learned
         single_orders
         partial_order choice

@@ -96,6 +96,7 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         startup_given="startup" in request.settings,
         startup_seconds=startup_seconds(request.settings.get("startup", DEFAULT), request.place_of_setting("startup")),
         traffic=traffic_of(request, inputs.applied, default_on=needs_delays),
+        fewer_placements=request.settings.get(NODES_FOR) == "group",
         as_in_first_release=request.older,
         reductions=request.reductions,
         **allowed,

@@ -8,6 +8,7 @@ from typing import Any
 
 from attrs import evolve, field
 
+from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, Raised, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import SearchCounts
@@ -104,6 +105,8 @@ class EngineRun(SearchCounts):
     """Each class of interchangeable ids that symmetry reduction used, with its type."""
     unmerged: tuple[str, ...] = ()
     """The obstacles to partial-order reduction."""
+    audit: Audit | None = None
+    """The random runs with which the engine itself has tested its proofs."""
 
     def states_behind(self, answer: EngineAnswer) -> int:
         """The number of states of the search that gave an answer."""

@@ -159,6 +159,10 @@ class WalkContext:
         """Whether the clock has to wait for one of these instances."""
         return any(self.compiled.holds_up_clock(row, instance, evaluation) for instance, evaluation in possible)
 
+    def is_busy(self, enabled: Enabled) -> bool:
+        """Whether the clock has to wait in the current row of a walk."""
+        return self._is_awaited(enabled.row, enabled.among(self.urgent))
+
     def is_stuck(self, row: str) -> bool:
         """Whether only faults are possible, and not even a step that needs an id from an exhausted pool."""
         return self.compiled.is_deadlock(row, self.compiled.steps(row))

@@ -1,0 +1,182 @@
+"""The steps that may go before all others after an event, each with its reason. `obstacles.py` has their premises."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from clusterproof import Action
+from clusterproof.models.kubernetes.components import (
+    application,
+    daemonset_controller,
+    faults,
+    kubectl,
+    kubectl_sets,
+    kubelet,
+    needs,
+    node_lifecycle,
+    replicaset_controller,
+    scheduler,
+    statefulset_controller,
+    taint_eviction,
+)
+from clusterproof.models.kubernetes.decisions.scheduler import hard_constraints
+from clusterproof.models.kubernetes.recovery.equal_states import has_twin_for_each_node, sharing_pods
+from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
+from clusterproof.models.kubernetes.state import Cluster, Pod
+from clusterproof.models.kubernetes.state.names import NodeId, Ordinal, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.termination import FirstSteps
+
+ROLLOUTS = (kubectl.rollout, kubectl_sets.rollout_stateful_set, kubectl_sets.rollout_daemon_set)
+
+OF_A_NODE = (
+    faults.restart_process,
+    kubelet.sync,
+    kubelet.renew_lease,
+    kubelet.report_node_ready,
+    node_lifecycle.mark_unreachable,
+    node_lifecycle.mirror_no_schedule,
+    node_lifecycle.taint_no_execute,
+    node_lifecycle.untaint_no_execute,
+)
+
+OF_A_POD = (
+    application.listen,
+    kubelet.start_container,
+    kubelet.finish_init_container,
+    kubelet.restart_container,
+    kubelet.restart_sidecars,
+    kubelet.forget_back_off,
+    kubelet.pass_startup_probe,
+    kubelet.become_ready,
+    kubelet.become_unready,
+    kubelet.become_available,
+    kubelet.kill_unhealthy_container,
+    kubelet.report_status,
+    kubelet.hear_deletion,
+    kubelet.stop_container,
+    kubelet.finish_deletion,
+    kubectl.evict,
+    kubectl.delete_evicted,
+    needs.fail_probes,
+    needs.answer_probes,
+    taint_eviction.cancel,
+    taint_eviction.delete,
+)
+
+
+def first_steps(scope: ClusterScope, event: Action[Any]) -> Iterator[FirstSteps]:
+    """The declarations, in the order in which they are tried."""
+    when = Conditions(scope, event)
+    if event in (faults.crash_node, faults.reboot_node):
+        yield from _after_a_lost_node(when)
+    yield FirstSteps(
+        actions=OF_A_POD,
+        each=PodId,
+        when=when.moves_alone,
+        reason="a pod that starts or stops only adds to what others can do, and they give it no further choice",
+    )
+    if when.binds_alone():
+        yield FirstSteps(
+            actions=(scheduler.bind,),
+            reason="no filter looks at other pods, and a node that returns later is like one that the pod can take now",
+        )
+    yield FirstSteps(
+        actions=(replicaset_controller.create_pod, daemonset_controller.create_pod),
+        reason="after one event, a pod that is missing stays wanted, and it hinders nobody until it is bound",
+    )
+    yield FirstSteps(
+        actions=(statefulset_controller.create_pod,),
+        when=when.stays_wanted,
+        reason="the same, unless the controller may still have to wait for a lower ordinal",
+    )
+
+
+def _after_a_lost_node(when: Conditions) -> Iterator[FirstSteps]:
+    yield FirstSteps(
+        actions=OF_A_NODE,
+        each=NodeId,
+        when=when.is_back,
+        reason="the node is ready and without taints before time passes, and a passing taint only forbids bindings",
+    )
+    yield FirstSteps(
+        actions=(node_lifecycle.mark_pod_not_ready,),
+        when=when.is_available_at_once,
+        reason="if the node returned first, its kubelet could report the same, and no pod is missing so early",
+    )
+    yield FirstSteps(
+        actions=(taint_eviction.delete,),
+        when=when.is_evicted_alone,
+        beside=(faults.start_node,),
+        reason="only the return of its node can save the pod, and the other pods can still be deleted after that",
+    )
+    yield FirstSteps(
+        actions=(taint_eviction.schedule,),
+        reason="nobody else reads the timer, and it is cancelled if the node returns in the same instant",
+    )
+
+
+class Conditions:
+    """When the reasons hold, for one cluster and one event."""
+
+    def __init__(self, scope: ClusterScope, event: Action[Any]) -> None:
+        self.scope, self.event = scope, event
+        self.sharing = sharing_pods(scope)
+        self.spreads = any(map(hard_constraints, possible_specs(scope)))
+        sets = (each for each in scope.stateful_sets.values() if each.manifests[0].pod_management_policy != "Parallel")
+        self.ordered = {p for each in sets for p in each.all_pods}
+
+    def is_back(self, c: Cluster, n: NodeId) -> bool:
+        """A node that is still away may return between any two steps."""
+        return c.machines[n].up
+
+    def is_available_at_once(self, c: Cluster, p: PodId) -> bool:
+        """A pod that stays ready would not wait for minReadySeconds again."""
+        return not c.scope.min_ready_seconds(c.pods[p].owner)
+
+    def is_evicted_alone(self, c: Cluster, p: PodId) -> bool:
+        """Whether a pod on a silent node may be deleted first."""
+        return not _is_on_running_node(c, c.pods[p]) and self.is_deleted_alone(p, c.pods[p])
+
+    def is_deleted_alone(self, p: PodId, pod: Pod) -> bool:
+        """A spread stops counting a deleted pod, and OrderedReady stops creating the pods after it."""
+        return not self.spreads and not (p in self.ordered and pod.ready)
+
+    def moves_alone(self, c: Cluster, p: PodId) -> bool:
+        """Whether the next steps of a pod are independent of all others."""
+        pod = c.pods.get(p)
+        if p in self.sharing:  # it may take a disk that another pod waits for
+            return False
+        if pod is None or pod.deleting:
+            return True
+        if not _is_on_running_node(c, pod):
+            return False
+        if pod.awaited or pod.eviction.due():
+            return not self.asks_budget(p, pod) and self.is_deleted_alone(p, pod)
+        return not self.is_counted_next(c, p, pod)
+
+    def asks_budget(self, p: PodId, pod: Pod) -> bool:
+        """The pods on a drained node compete for the evictions that their budget allows."""
+        return pod.awaited and not pod.evicting and p in self.scope.budgets_of_pod
+
+    def is_counted_next(self, c: Cluster, p: PodId, pod: Pod) -> bool:
+        """The arithmetic of a rollout may see each count of available pods. Its old pods only stop."""
+        if self.event not in ROLLOUTS:
+            return False
+        return pod.until_available.due() or (p in c.containers and c.containers[p].ready != pod.ready)
+
+    def binds_alone(self) -> bool:
+        """Whether a pod loses no choice, and takes none from others, if it is bound at once."""
+        may_return = self.event in (kubectl.drain, faults.reboot_node)
+        return not (self.scope.neighbours or self.sharing) and (not may_return or has_twin_for_each_node(self.scope))
+
+    def stays_wanted(self, c: Cluster, s: StatefulSetId, ordinal: Ordinal) -> bool:
+        """Whether no pod that this ordinal waits for may be deleted in this instant."""
+        pools = (pool for lower, pool in c.scope.stateful_sets[s].pods.items() if lower < ordinal)
+        pods = (c.pods[p] for pool in pools for p in pool if p in self.ordered and p in c.pods)
+        return not any(pod.awaited or pod.eviction.due() for pod in pods)
+
+
+def _is_on_running_node(c: Cluster, pod: Pod) -> bool:
+    return pod.node is not None and c.machines[pod.node].up

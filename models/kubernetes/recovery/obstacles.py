@@ -1,0 +1,65 @@
+"""The clusters that the reasons in `first_steps.py` do not cover. The general engines search these."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from clusterproof import Action
+from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.components import faults, kubectl
+from clusterproof.models.kubernetes.components.scheduler import UNREACHABLE_NO_SCHEDULE
+from clusterproof.models.kubernetes.couplings import couplings
+from clusterproof.models.kubernetes.decisions import taint_eviction
+from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
+from clusterproof.models.kubernetes.decisions.scheduler import hard_constraints, may_run_on
+from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
+from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
+from clusterproof.models.kubernetes.state import Cluster, PodPhase
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+
+
+def obstacles(states: Sequence[Cluster], event: Action[Any]) -> Iterator[str]:
+    """Why the steps of a cluster need all their orders. Jobs and autoscalers have actions without a declaration."""
+    scope, specs = states[0].scope, possible_specs(states[0].scope)
+    loses_node = event in (faults.crash_node, faults.reboot_node)
+    found = {
+        "a pod needs others": scope.needed,
+        "each pod changes the scheduler's scores": scope.scheduler != "any-feasible-node",
+        "a pod must run beside another": any(each.required_pod_affinity for each in specs),
+        "a spread leaves out tainted nodes": (loses_node or event is kubectl.drain)
+        and any(map(_honours_taints, specs)),
+        "a pod has not started at the beginning": not all(map(_has_started, states)),
+    }
+    yield from couplings(scope, evicts=event is kubectl.drain)
+    yield from (why for why, applies in found.items() if applies)
+    for spec in specs:
+        yield from _evictions_of(spec, scope, loses_node=loses_node)
+
+
+def _honours_taints(spec: PodSpec) -> bool:
+    """Then the return of a node can take a choice away."""
+    return any(each.node_taints_policy == "Honor" for each in hard_constraints(spec))
+
+
+def _has_started(c: Cluster) -> bool:
+    """Otherwise an old pod, or a claim without a volume, may still act while controllers choose among the pods."""
+    return all(pod.phase is PodPhase.RUNNING for pod in c.pods.values())
+
+
+def _evictions_of(spec: PodSpec, scope: ClusterScope, *, loses_node: bool) -> Iterator[str]:
+    """The reasons assume that a pod is evicted only from the lost node, some time after it was marked as not ready."""
+    for node in scope.nodes.values():
+        lasting = taint_eviction.get_no_execute_taints(node.taints)
+        decision = taint_eviction.process_pod_on_node(spec.tolerations, lasting, scheduled=False)
+        if decision.action is not taint_eviction.Action.CANCEL and may_run_on(spec, node):
+            yield "a pod tolerates the taint of a node only for a while"
+    decision = taint_eviction.process_pod_on_node(spec.tolerations, (UNREACHABLE_TAINT,), scheduled=False)
+    if not loses_node or decision.action is taint_eviction.Action.CANCEL:
+        return
+    if not decision.seconds:
+        yield "a pod is evicted as soon as its node is unreachable"
+    if any(tolerates_taint(each, UNREACHABLE_NO_SCHEDULE) for each in spec.tolerations):
+        yield "an evicted pod may be replaced on the same unreachable node"
+    if spec.claims and spec.termination_grace_period_seconds == 0:
+        yield "a disk may be detached by force just before its node returns"
