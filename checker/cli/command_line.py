@@ -14,6 +14,7 @@ from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_li
 from clusterproof.checker.reports.output import NOT_WRITTEN, standard_output
 from clusterproof.checker.reports.workflow_log import guarded_log, is_github, send_command
 from clusterproof.checker.running.errors import USAGE_ERROR, message_and_code, place_of
+from clusterproof.checker.signals import interrupted_by_signals
 
 INTERRUPTED = 3
 BROKEN_PIPE = 141  # the exit code of a program that this signal ends: 128 + SIGPIPE
@@ -24,7 +25,7 @@ def run(argv: Sequence[str] | None, began: float) -> int:
 
     began: the start by `work_clock.now`; time limits count from there.
     """
-    with guarded_log(), standard_output() as output:
+    with interrupted_by_signals(), guarded_log(), standard_output() as output:
         try:
             code = _run(argv, began)
             output.flush()

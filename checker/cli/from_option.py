@@ -17,7 +17,6 @@ from clusterproof.checker.drill.change.environments import ReviewPlan, planned_r
 from clusterproof.checker.drill.change.ledger import trees_of
 from clusterproof.checker.drill.change.reading import Versions, with_rendering
 from clusterproof.checker.inputs.repository.isolation.border import repository_of
-from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.repository.memo import Memo
 from clusterproof.checker.inputs.repository.revisions import Repository
 from clusterproof.checker.inputs.targets.errors import UsageError
@@ -108,7 +107,7 @@ def _revision(
         return
     commit = repository.commit(options.earlier)
     stage(f"reading {options.earlier}")
-    with interrupted_by_signals(), tempfile.TemporaryDirectory(prefix="clusterproof-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="clusterproof-") as scratch:
 
         def mirrored(name: str | Path) -> Path:
             # On macOS, the temporary folder is behind a link.

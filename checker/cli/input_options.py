@@ -13,6 +13,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, nodes_in, read_cluster
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts
 from clusterproof.checker.stages import stage
+from clusterproof.deadlines import stop_if_overdue
 from clusterproof.wording import dashed
 
 if TYPE_CHECKING:
@@ -110,4 +111,5 @@ def _rendering(options: argparse.Namespace, manifests: Sequence[str]) -> Setting
 
 def _announce(unit: str) -> None:
     """Not a lambda, because the settings are pickled for other processes."""
+    stop_if_overdue()
     stage(f"rendering {unit}")

@@ -15,7 +15,6 @@ from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import is_number
 
@@ -44,7 +43,7 @@ class LocalServer(ThreadingHTTPServer):
 
     def serve_until_interrupted(self, announcement: str) -> None:
         """Print how to use the server, and answer requests until Ctrl-C or `kill`, which are no errors."""
-        with interrupted_by_signals(), suppress(KeyboardInterrupt):
+        with suppress(KeyboardInterrupt):
             print(announcement, flush=True)
             self.serve_forever()
 

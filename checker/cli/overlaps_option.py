@@ -10,7 +10,6 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.drill.simulate.parallel import Runner
-from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.overlaps.report.files import write_traces
 from clusterproof.checker.overlaps.report.whole import EXIT_CODES, Presentation, joined_reports, overlaps_report
@@ -33,7 +32,7 @@ def searched_overlaps(
     """Search, and write the files of `--out`. properties: the report for those that the user has named."""
     assert search.bounds.seconds is not None
     earlier = read_baseline(options.baseline).findings
-    with closing(ProgressLine(started=options.began)) as progress, interrupted_by_signals():
+    with closing(ProgressLine(started=options.began)) as progress:
         plan = planned_overlaps(request)
         is_interrupted = properties is not None and properties.is_interrupted
         effort = Effort(

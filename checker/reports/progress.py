@@ -75,7 +75,8 @@ class ProgressLine:
     def initial_states(self, looked_at: int) -> None:
         """Report the number of states in the search for initial states."""
         if looked_at % 64 == 0:
-            self._show(f"deploying: {looked_at:,} states looked at, {self._elapsed()}")
+            self._stage = f"deploying: {looked_at:,} states looked at"
+            self._show(f"{self._stage}, {self._elapsed()}")
 
     def search(self, progress: Progress) -> None:
         """Report the progress of the search."""

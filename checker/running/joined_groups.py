@@ -75,6 +75,7 @@ class GroupResult:
         reasons = [self.incomplete, *(each.cut for each in self.result.explorations)]
         if what is StoppedBy.USER:  # Ctrl-C may come between two searches
             reasons += (one.reason for one in self.result.properties)
+            reasons.append(self.result.audit.cut if self.result.audit else None)
         return any(stopped_by(reason) is what for reason in reasons)
 
 

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager, nullcontext
+from functools import partial
+
 import attrs
 
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.running.errors import UnbuiltSystemError
@@ -13,6 +17,9 @@ from clusterproof.checker.running.one_check import play_first, with_time_left
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.deadlines import Overdue, deadline
 from clusterproof.system import Bounds
+
+GRACE_SECONDS = 3.0
+"""A cluster may be read for this long after the time is over, because only then can a report name its workloads."""
 
 
 def preparation_for(asked: Request, request: Request, bounds: Bounds, started: float) -> Preparation:
@@ -40,14 +47,29 @@ def prepare_subject(asked: Request, request: Request, progress: ProgressLine) ->
     preparation = preparation_for(asked, request, request.all_bounds(), progress.started)
     preparation.on_states = progress.initial_states
     preparation.play_first = play_first
-    with deadline(preparation.is_overdue):
+    with _in_time(preparation, progress, reads_files=is_cluster(request)):
+        subject = prepared(asked, request, preparation)
+    return with_time_left(subject, request.all_bounds(subject.system.bounds), preparation)
+
+
+def expanded_in_time(asked: Request, progress: ProgressLine) -> Request:
+    """Like `expanded`, with progress. A bound on time from the command line ends the rendering."""
+    preparation = Preparation(bounds=Bounds(seconds=asked.bounds.get("seconds")), started=progress.started)
+    with _in_time(preparation, progress, reads_files=True):
+        return expanded(asked)
+
+
+@contextmanager
+def _in_time(preparation: Preparation, progress: ProgressLine, *, reads_files: bool) -> Iterator[None]:
+    """Raise UnbuiltSystemError if the time ends inside the block. No thread for progress runs beside a user's code."""
+    stages = progress.stages() if reads_files and progress.stream.isatty() else nullcontext()
+    with stages, deadline(partial(preparation.is_overdue, GRACE_SECONDS if reads_files else 0.0)):
         try:
-            subject = prepared(asked, request, preparation)
+            yield
         except Overdue:
             if preparation.interrupted:
                 raise KeyboardInterrupt from None
             raise UnbuiltSystemError(preparation.bounds.seconds or 0) from None
-    return with_time_left(subject, request.all_bounds(subject.system.bounds), preparation)
 
 
 def prepare_for_walks(

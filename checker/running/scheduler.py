@@ -8,7 +8,7 @@ from typing import Protocol, Self, TypeVar
 
 import attrs
 
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
@@ -92,9 +92,4 @@ def _run(
 ) -> Result:
     number = numbers[share.number]
     kept = check.checkpoints and check.checkpoints.of_part(number + 1)
-    try:
-        return searches[number].run(
-            attrs.evolve(check, checkpoints=kept, workers=share.workers), share.bounds, progress
-        )
-    except KeyboardInterrupt:  # outside the search itself, which stops between two states
-        return searches[number].skipped(INTERRUPTED)
+    return searches[number].run(attrs.evolve(check, checkpoints=kept, workers=share.workers), share.bounds, progress)

@@ -84,7 +84,7 @@ LAYERS = {
         confirming examples
     """,
     "checker": """
-        atomic_files kernel results stages work_clock
+        atomic_files kernel results signals stages work_clock
         render
         search
         check

@@ -36,7 +36,6 @@ from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.traces import refuse_large, write_traces
 from clusterproof.checker.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
-from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import unit_rows
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number, parse_settings
@@ -223,9 +222,8 @@ def _drilled(
 
 @contextmanager
 def _runner(options: argparse.Namespace, progress: ProgressLine) -> Generator[Runner]:
-    """Inside the block, SIGTERM, with which CI ends a job that takes too long, counts as Ctrl-C."""
     address = ray_address_of(options, is_cluster=True)
-    with closing(progress), interrupted_by_signals(), machines_at(address, progress.say) as machines:
+    with closing(progress), machines_at(address, progress.say) as machines:
         yield Runner(cores=cores_of(options), machines=machines, progress=progress.tasks)
 
 

@@ -16,8 +16,8 @@ from typing import Any, TypeVar
 
 from attrs import Factory
 
-from clusterproof.checker.inputs.repository.isolation.processes import interrupted_by_signals
 from clusterproof.checker.inputs.repository.units import NotRenderedError
+from clusterproof.checker.signals import interrupted_by_signals
 from clusterproof.data_classes import define
 from clusterproof.paths import relative_path
 

@@ -15,11 +15,11 @@ from attrs import Factory, evolve, field
 from clusterproof.checker.inputs.repository.isolation.border import Border, repository_of
 from clusterproof.checker.inputs.repository.isolation.processes import (
     ProgramError,
-    interrupted_by_signals,
 )
 from clusterproof.checker.inputs.repository.isolation.renderers import Renderers, download
 from clusterproof.checker.inputs.repository.memo import Memo
 from clusterproof.checker.inputs.repository.units import NotRenderedError, ReleaseName, Unit
+from clusterproof.checker.signals import interrupted_by_signals
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.yaml_nodes import Node

@@ -217,9 +217,10 @@ class Preparation:
         """The time so far."""
         return work_clock.now() - self.started
 
-    def is_overdue(self) -> bool:
+    def is_overdue(self, grace_seconds: float = 0.0) -> bool:
         """Whether the user has interrupted, or no time is left for a search."""
-        return bool(self.interrupted) or (self.bounds.seconds is not None and self.seconds > self.bounds.seconds)
+        bound = self.bounds.seconds
+        return bool(self.interrupted) or (bound is not None and self.seconds > bound + grace_seconds)
 
     def note_size(self, instances: int) -> None:
         """Note how many instances of actions the searched system has."""

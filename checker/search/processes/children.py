@@ -18,5 +18,6 @@ WATCHER = "ends with the first process"
 def ignore_ctrl_c() -> None:
     """Ignore Ctrl-C from the terminal in a child process. The parent passes it on."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)  # a pool ends its children with it
     if sys.platform != "win32":
         os.setpgid(0, 0)

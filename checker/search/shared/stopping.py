@@ -29,6 +29,9 @@ MEMORY_EVERY_SECONDS = 0.05
 LARGE_BYTES = 64 << 20
 """The memory that a search leaves free for its answers. Larger allocations are checked against the free memory."""
 
+SPARE_SHARE = 0.2
+"""Without a bound on memory, a search leaves this share of what the process could have when the search began."""
+
 
 class Cut(Exception):
     """Stops a search early.
@@ -55,6 +58,7 @@ class Watchdog:
     _reported: tuple[float, int] = (0.0, 0)
     """The time and the number of states of the last progress report."""
     _memory_due: float = 0.0
+    _spare_bytes: int = 0
 
     def __attrs_post_init__(self) -> None:
         self._reported = (self.started, 0)
@@ -113,7 +117,12 @@ class Watchdog:
         bound = self.options.bounds.memory_bytes
         if bound is not None and resident_bytes() + more_bytes > bound:
             raise Cut(memory_bound(size_text(bound)), by_chance=True)
-        if (more_bytes == 0 or more_bytes > LARGE_BYTES) and more_bytes + LARGE_BYTES > free_bytes():
+        if 0 < more_bytes <= LARGE_BYTES:
+            return
+        free = free_bytes()
+        if bound is None and not self._spare_bytes:
+            self._spare_bytes = int(SPARE_SHARE * (free + resident_bytes()))
+        if more_bytes + max(LARGE_BYTES, self._spare_bytes) > free:
             raise Cut(no_memory(), by_chance=True)
 
 

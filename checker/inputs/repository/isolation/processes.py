@@ -10,8 +10,8 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Generator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from collections.abc import Mapping, Sequence
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import IO
 
@@ -19,6 +19,7 @@ from attrs import Factory
 
 from clusterproof.checker.inputs.repository.isolation.sandbox import Hidden, confined
 from clusterproof.checker.inputs.repository.units import NotRenderedError
+from clusterproof.checker.signals import interrupted_by_signals
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
 
@@ -89,21 +90,6 @@ def run_program(
         if limits.memory_bytes and _OUT_OF_MEMORY.search(said):
             raise ProgramError(f"{name} needs more than {limits.memory_bytes >> 20:,} MiB of memory")
         raise ProgramError(f"{name}: {_last_error(said) or f'exit code {code}'}", said)
-
-
-@contextmanager
-def interrupted_by_signals() -> Generator[None]:
-    """Treat SIGTERM and SIGHUP like Ctrl-C inside the block, so that `finally` cleans up. Other handlers stay."""
-    numbers = [getattr(signal, name) for name in ("SIGTERM", "SIGHUP") if hasattr(signal, name)]
-    is_main = threading.current_thread() is threading.main_thread()
-    changed = [each for each in numbers if is_main and signal.getsignal(each) == signal.SIG_DFL]
-    try:
-        for each in changed:
-            signal.signal(each, signal.default_int_handler)
-        yield
-    finally:
-        for each in changed:
-            signal.signal(each, signal.SIG_DFL)
 
 
 @define(eq=False)
