@@ -33,6 +33,11 @@ class LimitKind(Enum):
     DECLARED_FACT = Effect.VOIDS, "{about} is assumed to {detail}. clusterproof drill takes that into account"
     UNMODELLED_PROGRAM = Effect.IS_NAMED, "{about} is assumed to {detail}"
     UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
+    SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved on {detail}. Write your number with --workers N"
+    LARGEST_SIZE = (
+        Effect.IS_NAMED,
+        "{about} fails at maxReplicas, with {detail}. --set autoscaled=max shows why",
+    )
 
     def __init__(self, effect: Effect, sentence: str) -> None:
         self.effect = effect

@@ -25,7 +25,7 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs, read_topology
 from clusterproof.checker.inputs.clusters.invented import Invented, missing_claims
 from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import SPARE_WORKERS, Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
@@ -46,7 +46,7 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
     assumed = [] if sizes else ["room for all pods"]
     if not request.cluster:
         topology = min(_candidates(inputs, request, manifests), key=lambda each: _missing_workers(each, manifests))
-        if "workers" not in request.settings:
+        if "workers" not in request.settings and request.is_on(SPARE_WORKERS, default=True):
             topology = _with_spares(topology)
             assumed.append("a spare worker in each zone and pool")
         zones = {node.labels[ZONE] for node in topology.nodes if ZONE in node.labels}

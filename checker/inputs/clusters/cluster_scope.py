@@ -11,8 +11,10 @@ from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import (
+    AUTOSCALED,
     NODES_FOR,
     RECOVERY,
+    SPARE_WORKERS,
     STORAGE_CLASSES,
     UPGRADES,
     Request,
@@ -51,6 +53,8 @@ SETTINGS = (
     NODES_FOR,
     UPGRADES,
     STORAGE_CLASSES,
+    AUTOSCALED,
+    SPARE_WORKERS,
     *node_pools.SETTINGS,
 )
 SCHEDULERS = ("any-feasible-node", "highest-score")

@@ -9,6 +9,7 @@ from typing import Any, Self
 import attrs
 
 from clusterproof.checker.inputs.clusters.assumed_for_events import with_harmless_cluster
+from clusterproof.checker.inputs.clusters.autoscaled import Sizes, at_fixed_size, autoscaled_sizes, fixed_size
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
@@ -22,7 +23,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import NODES_FOR, RECOVERY, Request
+from clusterproof.checker.inputs.targets.request import NODES_FOR, RECOVERY, SPARE_WORKERS, Request
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
@@ -45,7 +46,7 @@ class WholeCluster:
     """The inputs with the needs of their pods, before anything is assumed about the nodes."""
     own: Mapping[Action[Any], Budget]
     """The budget of each action that a test has added to the cluster."""
-    _parts: dict[tuple[tuple[str, ...], bool], Inputs] = attrs.field(init=False, factory=dict)
+    _parts: dict[object, Inputs] = attrs.field(init=False, factory=dict)
 
     @classmethod
     def of(cls, inputs: Inputs, request: Request, preparation: Preparation) -> Self:
@@ -74,6 +75,11 @@ class WholeCluster:
         return names_in(self.described.applied)
 
     @cached_property
+    def sizes(self) -> dict[str, Sizes]:
+        """The sizes of its autoscaled workloads."""
+        return autoscaled_sizes(self.described.applied[0])
+
+    @cached_property
     def facts(self) -> CheckedFacts:
         """What limits its proofs."""
         return CheckedFacts(self.inputs, self.request, cluster_scope(self.request, self.inputs))
@@ -85,17 +91,24 @@ class WholeCluster:
 
     def inputs_for(self, request: Request) -> Inputs:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
-        if not request.group:
-            return self.inputs
-        key = request.group, _has_own_nodes(request)
+        if missing := set(request.group) - self.names:
+            raise unknown("object", min(missing), sorted(self.names))
+        key = request.group, _has_own_nodes(request), fixed_size(request), request.settings.get(SPARE_WORKERS)
         if key not in self._parts:
-            if missing := set(request.group) - self.names:
-                raise unknown("object", min(missing), sorted(self.names))
-            if _has_own_nodes(request):
-                self._parts[key] = with_harmless_cluster(_restricted(self.described, request.group), self.request)
-            else:
-                self._parts[key] = _restricted(self.inputs, request.group)
+            self._parts[key] = self._part(request)
         return self._parts[key]
+
+    def _part(self, request: Request) -> Inputs:
+        if request.group and not _has_own_nodes(request):
+            return _restricted(self.inputs_for(attrs.evolve(request, group=())), request.group)
+        if not request.is_on(RECOVERY):
+            return self.inputs
+        inputs = _restricted(self.described, request.group) if request.group else self.described
+        if size := fixed_size(request):
+            inputs = attrs.evolve(inputs, applied=tuple(at_fixed_size(each, size) for each in inputs.applied))
+        return with_harmless_cluster(
+            inputs, attrs.evolve(self.request, settings={**self.request.settings, **request.settings})
+        )
 
     def scope_for(self, request: Request) -> Scope:
         """The faults and the actions of a request, as far as they are about its group. Raises UsageError."""

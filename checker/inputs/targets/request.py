@@ -39,6 +39,8 @@ RECOVERY, UPGRADES, STORAGE_CLASSES = "recovery", "upgrades", "storage_classes"
 """The settings with which an event becomes an ordinary request, and so the request of a trace."""
 NODES_FOR = "nodes_for"
 """The setting that says whether the assumed nodes fit `all` workloads, as in traces of 0.4, or only the `group`."""
+AUTOSCALED, SPARE_WORKERS = "autoscaled", "spare_workers"
+"""The settings for the size of autoscaled workloads under events, and for the spares of the assumed cluster."""
 ALL_EVENTS = "all"
 
 

@@ -22,6 +22,7 @@ from clusterproof.checker.results.trial import Trial
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.events.alone import action_of, one_placement, played_alone, simulation_of
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.events.variants import Variants
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_searches import joined_searches
@@ -86,6 +87,10 @@ class _Scenarios:
         for _, one in played_alone(self.plan, group, simulation, lambda: not self._cut(end)):
             found.append(one)
             self.has_finding = True
+        variants = Variants(self.plan, group, lambda: not self._cut(end))
+        variants.try_other_sizes(() if found else group.questions)
+        found += (each.result for each in variants.refuted)
+        self.has_finding |= bool(found)
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
         return self._result(simulation, found, self._cut(end) or (quoting("", problem) if problem else None))
 

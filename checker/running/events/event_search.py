@@ -60,6 +60,10 @@ class EventSearch:
     """Those of them whose runs this search has, too. It must not prove them."""
     is_decided: bool = False
     """Whether the simulator has refuted all that it asks."""
+    limits: tuple[EventCell, ...] = ()
+    """The limits that simulations of other inputs put on its cells."""
+    assumed: tuple[str, ...] = ()
+    """Further assumptions, which come first."""
 
     @property
     def request(self) -> Request:
@@ -130,11 +134,11 @@ class EventSearch:
                 traces = (_with_event(each, self.question) for each in one.traces)
                 properties.append(limited(attrs.evolve(one, traces=tuple(traces)), limits))
         return EventResult(
-            result=attrs.evolve(result, properties=tuple(properties)),
+            result=attrs.evolve(result, properties=tuple(properties), assumptions=(*self.assumed, *result.assumptions)),
             initial_states=found.initial_states,
             incomplete=found.incomplete,
             independence_property="",
-            cells=tuple(cell_parts(self.group, self.question, properties, owners_in(constants))),
+            cells=(*cell_parts(self.group, self.question, properties, owners_in(constants)), *self.limits),
         )
 
     def _compared(self, result: CheckResult) -> tuple[CheckResult, list[PropertyResult]]:

@@ -7,6 +7,7 @@ from functools import partial
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND, fixed_size
 from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
@@ -17,6 +18,7 @@ from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import (
+    AUTOSCALED,
     NODES_FOR,
     Request,
 )
@@ -48,7 +50,8 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
         raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
     whole = WholeCluster.of(inputs, without, preparation)
-    cluster = CheckedCluster.of(whole, title, with_questions(request, questions))
+    with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
+    cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
     may_divide = request.reductions and request.sliced is not False and not request.group
     groups = cluster.groups(for_proofs=True) if may_divide else ()
     plan = _plan(cluster, request, questions, groups)
@@ -129,6 +132,8 @@ def _group(whole: WholeCluster, request: Request, questions: Sequence[Question])
     group = WorkloadGroup(
         workloads=workloads, objects=request.group, questions=own, inputs=inputs, scope=scope, constants=constants
     )
+    if fixed_size(asked) == "min":
+        group = attrs.evolve(group, sizes={name: whole.sizes[name] for name in workloads if name in whole.sizes})
     is_plain = not (request.properties or request.faults or request.actions)
     return attrs.evolve(group, is_idle=is_plain and _has_only_harmless_jobs(group, whole))
 

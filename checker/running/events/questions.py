@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import (
     ALL_EVENTS,
+    AUTOSCALED,
     RECOVERY,
     STORAGE_CLASSES,
     UPGRADES,
@@ -89,6 +90,8 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
             named = faults.get(question.start, FaultChoice(budget=0))
             if named.budget != "unbounded":
                 faults[question.start] = attrs.evolve(named, budget=named.budget + times)
+    if not (request.properties or request.actions):  # which may be about an autoscaler, or change the size
+        settings.setdefault(AUTOSCALED, "min")
     if request.drill is not None and request.drill.storage_classes:  # traces keep the settings, but not the drill
         declared = ",".join(f"{name}={kind}" for name, kind in request.drill.storage_classes.items())
         settings.setdefault(STORAGE_CLASSES, declared)

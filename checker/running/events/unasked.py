@@ -8,7 +8,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
 from clusterproof.checker.results.verdict import Verdict
@@ -16,6 +16,7 @@ from clusterproof.checker.running.events.alone import played_alone, simulation_o
 from clusterproof.checker.running.events.cells import owners_in, workloads_behind
 from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.running.events.planning import events_subject
+from clusterproof.checker.running.events.variants import MAX_INSTANCES
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS
@@ -25,8 +26,6 @@ from clusterproof.system import Bounds
 
 MAX_STEPS = 6_000
 """The allowance of all runs together."""
-MAX_INSTANCES = 10_000
-"""A group with more instances of actions takes too long to deploy."""
 UNTRIED = tuple(name for name, each in CHECKED_EVENTS.items() if not DEFAULT_FAULTS.keys() >= set(each.starts))
 """The events that the default faults leave out."""
 
@@ -58,6 +57,7 @@ def with_unasked_events(result: CheckResult, subject: Subject, request: Request)
 
 def _unrecovered(subject: Subject, request: Request) -> Iterator[tuple[str, PropertyResult, list[str]]]:
     """Each event that fails, with its verdict and its workloads."""
+    request = attrs.evolve(request, settings={AUTOSCALED: "written", **request.settings})  # as in the proof
     whole = Preparation(inputs=subject.inputs)
     plan = EventPlan.of(
         events_subject(subject.title, attrs.evolve(request, events=UNTRIED, reductions=True, sliced=None), whole)
