@@ -14,7 +14,7 @@ nav:
   - README.md
   - Guides:
       - guides/test-your-manifests.md
-      - guides/gate-a-pull-request.md
+      - guides/check-a-pull-request.md
       - guides/drain.md
       - guides/undetermined.md
       - tutorial.md
@@ -26,10 +26,10 @@ nav:
       - examples/drain/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
-  - Check and explore: [events.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, pytest.md, check-files.md, ci.md, ray.md]
+  - Check and explore: [events.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, check-files.md, ci.md, large-checks.md]
   - Drill: [drill.md, diagnostics.md, drill-rules.md, live.md, changes.md, drill-json.md]
   - Inputs: [repositories.md, inputs.md, operator-kinds.md, request-path.md, dependencies.md]
   - Specifications: [language.md, api.md, operators.md, custom-controllers.md, testing-code.md, validating-logs.md]
-  - Tools: [cli.md, pictures.md, html-report.md, kubectl.md, editors-and-shells.md, glossary.md]
+  - Tools: [cli.md, pictures.md, kubectl.md, glossary.md]
   - What an answer rests on: [kubernetes-model.md, reductions.md, accuracy.md, benchmarks.md]
   - Development: [architecture.md, extending.md, adr/README.md]

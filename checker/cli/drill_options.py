@@ -94,7 +94,7 @@ def _add_results(results: argparse._ArgumentGroup) -> None:
         "--fail-on",
         choices=(*FAIL_ON, "waits"),
         help="breakage: fail only for what needs no fault, and report other outages as weaknesses; "
-        "waits: with --drain, exit code 3 if a yes waits for a new pod; default: outages",
+        "waits: with --drain, exit code 3 if the drain waits for a new pod; default: outages",
     )
     add_finding_options(results)
     results.add_argument("--out", metavar="DIR", help="save a trace of each outage, for replay, kubectl and serve")

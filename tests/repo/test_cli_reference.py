@@ -11,8 +11,10 @@ HEAD = """\
 # Commands
 
 `clusterproof COMMAND --help` prints the same, and [verdicts](verdicts.md) has the exit codes.
-`tests/repo/test_cli_reference.py` makes this page from the parser.
+`tests/repo/test_cli_reference.py` makes the tables from the parser.
 """
+LAST_HEADING = "## Editors and shells\n"
+"""From here on, the page is edited directly."""
 SHARED = {"input options": "-f, --filename", "system options": "--fault", "result options": "--accept"}
 """The tables that several commands share. Each has what all commands with the given option have in common."""
 
@@ -67,7 +69,8 @@ def test_the_reference_has_every_option(checkout, request) -> None:
             names = (re.split("[` ,]", row)[2] for row in same)
             also += f" As in {link(other)}: `{'`, `'.join(names)}`."
         lines += section(name, f"{summaries[name]}.{also}", rows)
-    text, path = "\n".join([*lines, *shared]), checkout.root / "docs" / "cli.md"
+    path = checkout.root / "docs" / "cli.md"
+    text = "\n".join([*lines, *shared, LAST_HEADING + path.read_text().partition(LAST_HEADING)[2]])
 
     if request.config.getoption("--rewrite-snapshots"):
         path.write_text(text)
