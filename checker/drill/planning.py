@@ -29,7 +29,14 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose
 from clusterproof.checker.inputs.clusters.facts.leaders import with_leaders
 from clusterproof.checker.inputs.clusters.facts.second_pods import once_and_twice
-from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs, read_topology
+from clusterproof.checker.inputs.clusters.inputs import (
+    Inputs,
+    file_of_dumped_nodes,
+    modelled,
+    nothing_to_check,
+    read_files,
+    read_topology,
+)
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
@@ -47,7 +54,6 @@ from clusterproof.checker.stages import stage
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.managed_cluster import managed_topology
-from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import dashed
 
@@ -96,7 +102,7 @@ def plan_of(request: Request, inputs: Inputs) -> DrillPlan:
     choice = request.drill or DrillChoice()
     events = _events(request, choice.events or _events_of_place(choice))
     manifests = inputs.applied[0]
-    request = attrs.evolve(request, nodes=_file_of_nodes(request, manifests))
+    request = attrs.evolve(request, nodes=request.nodes or file_of_dumped_nodes(request, manifests))
     stage("planning")
     check_annotations(manifests)
     written, traffic = manifests.written, traffic_of(request, inputs.applied[:1], default_on=True)
@@ -178,13 +184,9 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     """Read the manifests and nodes. Assumed nodes are numerous enough for pods that must not share one."""
     complete = _with_default_cluster(request)
     refuse_unknown_settings(complete)
-    inputs = read_inputs(
-        complete,
-        ROLLOUTS,
-        keep_going=True,
-        may_be_empty=may_be_empty,
-        operator_kinds=table_of(complete.drill.kinds if complete.drill else ()),
-    )
+    inputs = read_files(complete, ROLLOUTS, with_operators=True)
+    if not (modelled(inputs.applied[0]) or inputs.applied[0].omitted or may_be_empty):
+        raise nothing_to_check(complete, inputs)
     first, *later = map(as_drilled, inputs.applied)
     if request.drill is not None and request.drill.healthy:
         idle = {name: size for name, size in first.status.sizes.items() if not size}
@@ -192,7 +194,7 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     inputs = attrs.evolve(inputs, applied=(first, *later))
     if complete.nodes or complete.cluster:
         return inputs
-    if _file_of_nodes(request, inputs.applied[0]):
+    if file_of_dumped_nodes(request, inputs.applied[0]):
         return attrs.evolve(inputs, topology=read_topology(request, inputs.applied[0].nodes))
     named = sorted({pod.node for pod in first.status.pods if pod.node and not pod.has_ended})
     describing = {"workers", "zones"} if is_live(request.manifests) else {*NODES}  # --live sets control_plane itself
@@ -207,12 +209,6 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     settings = {**complete.settings, **{key: str(number) for key, number in size.items()}}
     topology = read_topology(attrs.evolve(complete, settings=settings))
     return attrs.evolve(inputs, topology=with_wanted_names(topology, first))
-
-
-def _file_of_nodes(request: Request, manifests: Manifests) -> str:
-    """The file with the nodes: that of --nodes, or one among the manifests unless the request describes others."""
-    is_described = request.nodes or request.cluster or NODES.keys() & request.settings.keys()
-    return request.nodes if is_described or not manifests.nodes else manifests.nodes[0].file
 
 
 def _with_default_cluster(request: Request) -> Request:

@@ -20,7 +20,7 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
 
     Raises ManifestError if Kubernetes would refuse the result, and UsageError if a setting would hide a change.
     """
-    versions = [Documents.all_of(each) for each in inputs.applied]
+    versions = [Documents.all_of(each, inputs.operator_kinds) for each in inputs.applied]
     written = [{Ref.to(each): each for each in manifests.written} for manifests in inputs.applied]
     for change in changes:
         name = Ref.named(change.object_name)

@@ -41,7 +41,7 @@ class WholeCluster:
     """The inputs of a check with all that is assumed about them. It can be sent to another process."""
 
     request: Request
-    """With the files of a built-in cluster, and with the number of workers if that is assumed."""
+    """With the files of a built-in cluster and of dumped Nodes, and with the number of workers if that is assumed."""
     described: Inputs
     """The inputs with the needs of their pods, before anything is assumed about the nodes."""
     own: Mapping[Action[Any], Budget]
@@ -51,7 +51,7 @@ class WholeCluster:
     @classmethod
     def of(cls, inputs: Inputs, request: Request, preparation: Preparation) -> Self:
         """The cluster of some inputs as they were read. Raises UsageError."""
-        request = with_manifests(request)
+        request = attrs.evolve(with_manifests(request), nodes=request.nodes or inputs.file_of_nodes)
         inputs = with_dependencies(inputs, request)
         if not request.as_in_0_3:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))

@@ -31,6 +31,11 @@ def is_synced_by_argo(resource: Resource) -> bool:
     return not _ARGO_PHASES.isdisjoint(hooks) if hooks else is_installed_by_helm(resource)
 
 
+def exists_after_release(resource: Resource) -> bool:
+    """Whether an object that `helm template` may have printed is installed. One from a dump exists in any case."""
+    return is_installed_by_helm(resource) or is_synced_by_argo(resource) or bool(resource.text("metadata", "uid"))
+
+
 def as_argo_syncs(resource: Resource, sync_options: Collection[str]) -> Resource:
     """An object whose own annotations say what each sync does with it. sync_options: those of its Application."""
     if not _words(resource, ARGO_HOOK):

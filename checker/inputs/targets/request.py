@@ -176,6 +176,8 @@ class Request:
     """Whether it comes from a trace of an earlier release, and so needs the cluster that was assumed then."""
     as_in_0_3: bool = False
     """Whether it is for steps of 0.3 or before, which had no needs of the API server and no minimums of scalers."""
+    as_in_0_4: bool = False
+    """Whether it is for steps of 0.4 or before, which had all hooks; and in checks no dumped Nodes and no operators."""
     simulated: bool = True
     """Whether the simulator finds the placements. Traces and tests that do not say so count those found on rows."""
     places: Mapping[str, str] = Factory(dict)
@@ -275,6 +277,7 @@ class Request:
             needs=() if top.get("needs") is None else tuple(each.record(DeclaredNeed) for each in top.inners("needs")),
             older=top.get("older") is None or top.flag("older"),
             as_in_0_3=top.get("as_in_0_3") is None or top.flag("as_in_0_3"),
+            as_in_0_4=top.get("as_in_0_4") is None or top.flag("as_in_0_4"),
             simulated=top.get("simulated") is not None and top.flag("simulated"),
         )
 

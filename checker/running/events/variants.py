@@ -135,7 +135,7 @@ class Variants:
     def _judge(self, failure: Failure, size: str) -> None:
         """`maxReplicas` may be more than ever runs, and nodes that the user describes may be added under load."""
         pods = series(f"{counted(getattr(of, size), 'pod')} of {name}" for name, of in self.group.sizes.items())
-        request = self.plan.request
+        request = self.plan.whole.request
         has_given_nodes = request.nodes or request.cluster or request.settings.keys() & {"workers", *SIZES}
         if size == "max" and (failure.question is None or has_given_nodes):
             self.limit(failure, LimitKind.LARGEST_SIZE, pods)

@@ -144,6 +144,18 @@ def _other_owners(applied: Sequence[api.Manifests], kinds: Collection[tuple[str,
         for each, has_pods in other_owners(manifests, kinds):
             if has_pods:
                 yield Fact(FactKind.OTHER_OWNER, Ref.to(each), assumed, each.source, is_cluster_wide=True)
+        yield from _made_by_operators(manifests)
+
+
+def _made_by_operators(manifests: api.Manifests) -> Iterator[Fact]:
+    """We know the objects that an operator makes, but not what it does during an event."""
+    for each in workloads_of(manifests):
+        about = Ref.to(each)
+        if maker := manifests.made.get((about.kind, each.metadata.namespace, each.metadata.name)):
+            assumed = f"be what the operator makes of {maker.kind}/{maker.metadata.name}, and to recover without it"
+            if maker.other_pods:
+                assumed += f"; the pods of {maker.other_pods.path} are not checked"
+            yield Fact(FactKind.OTHER_OWNER, about, assumed, each.source)
 
 
 def _of_templates(manifests: api.Manifests) -> Iterator[Fact]:
