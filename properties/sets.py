@@ -9,10 +9,10 @@ from __future__ import annotations
 from clusterproof import Claims, StepInfo, always, claim, eventually_always, step
 from clusterproof.models.kubernetes.components import daemonset_controller, statefulset_controller
 from clusterproof.models.kubernetes.components.container_runtime import runs
-from clusterproof.models.kubernetes.components.endpoints import really_ready
+from clusterproof.models.kubernetes.components.locks import expected_ready, is_ready_or_standby
 from clusterproof.models.kubernetes.decisions.statefulset import StatefulSetView, get_stateful_set_max_unavailable
 from clusterproof.models.kubernetes.state import Cluster, Pod, PodPhase
-from clusterproof.models.kubernetes.state.names import DaemonSetId, Ordinal, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, Ordinal, PodId, StatefulSetId, WorkloadId
 from clusterproof.models.kubernetes.state.pods import ENDED, is_available
 from clusterproof.properties.excuses import lost_workers
 from clusterproof.properties.workloads import CONVERGE, really_available, was_created
@@ -44,14 +44,19 @@ def stateful_sets_converge(c: Cluster, s: StatefulSetId) -> Claims:
     ready = [
         (ordinal, p)
         for ordinal, p, pod in held
-        if really_ready(c, p, pod) and (ordinal < first_updated or pod.owner == stateful_set.template)
+        if is_ready_or_standby(c, p, pod) and (ordinal < first_updated or pod.owner == stateful_set.template)
     ]
     blame = [p for ordinal, p, _ in held if (ordinal, p) not in ready or ordinal not in wanted]
     exact = [ordinal for ordinal, _ in ready] == list(wanted) and len(held) == len(wanted)
     yield claim(exact, "exactly the wanted pods run and are ready", s, *blame)
     counts = (stateful_set.status_replicas, stateful_set.ready_replicas, stateful_set.available_replicas)
     updated = sum(pod.owner == stateful_set.template for _, _, pod in held)
-    says = stateful_set.observed and counts == (len(wanted),) * 3 and stateful_set.updated_replicas == updated
+    expected = expected_ready(c, (p for _, p, _ in held), len(wanted))
+    says = (
+        stateful_set.observed
+        and counts == (len(wanted), expected, expected)
+        and stateful_set.updated_replicas == updated
+    )
     yield claim(says, "the status says so: observedGeneration is current, and all counts are spec.replicas", s)
 
 
@@ -75,7 +80,7 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
     blame: list[PodId] = []
     for n in running:
         staying = [(p, pod) for p, pod in daemonset_controller.pods_on(c, d, n) if not pod.deleting]
-        ready = [p for p, pod in staying if really_ready(c, p, pod)]
+        ready = [p for p, pod in staying if is_ready_or_standby(c, p, pod)]
         current = [p for p, pod in staying if may_be_old or pod.owner == daemon_set.template]
         if not (len(staying) == len(ready) == len(current) == 1):
             without.append(n)
@@ -84,7 +89,8 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
     scheduled = (daemon_set.desired_number_scheduled, daemon_set.current_number_scheduled)
     serving = (daemon_set.number_ready, daemon_set.number_available)
     updated = may_be_old or daemon_set.updated_number_scheduled in range(len(running), len(desired) + 1)
-    right = scheduled == (len(desired),) * 2 and serving == (len(running),) * 2 and updated
+    expected = expected_ready(c, c.scope.pods_of_workload(WorkloadId(f"DaemonSet/{d}")), len(running))
+    right = scheduled == (len(desired),) * 2 and serving == (expected,) * 2 and updated
     says = "the status says so: observedGeneration is current, and all counts are the nodes that should run it"
     yield claim(daemon_set.observed and right, says, d)
 

@@ -9,6 +9,7 @@ from clusterproof import Claims, StepInfo, claim, eventually_always, step
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import deployment_controller, ownership
 from clusterproof.models.kubernetes.components.endpoints import really_ready
+from clusterproof.models.kubernetes.components.locks import expected_ready, is_ready_or_standby
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import (
     BareReplicaSetId,
@@ -51,7 +52,7 @@ def _is_not_deleting(p: PodId, c: Cluster) -> bool:
 
 def _is_no_ready_pod_of(p: PodId, c: Cluster, r: ReplicaSetId | None) -> bool:
     pod = c.pods[p]
-    return not pod.deleting and not (pod.owner == r and really_ready(c, p, pod))
+    return not pod.deleting and not (pod.owner == r and is_ready_or_standby(c, p, pod))
 
 
 @eventually_always(name=CONVERGE)
@@ -86,11 +87,12 @@ def _status_matches(d: DeploymentId, c: Cluster, wanted: int) -> bool:
     """Whether the status of a Deployment counts the wanted pods."""
     it = c.deployments[d]
     status = (it.status_replicas, it.updated_replicas, it.ready_replicas, it.available_replicas)
-    return it.observed and status == (wanted,) * 4
+    ready = expected_ready(c, c.scope.pods_of_deployment[d], wanted)
+    return it.observed and status == (wanted, wanted, ready, ready)
 
 
-def _is_really_ready(p: PodId, c: Cluster) -> bool:
-    return really_ready(c, p, c.pods[p])
+def _is_ready_or_standby(p: PodId, c: Cluster) -> bool:
+    return is_ready_or_standby(c, p, c.pods[p])
 
 
 @eventually_always(name=CONVERGE)
@@ -105,11 +107,12 @@ def bare_replica_sets_converge(c: Cluster, r: BareReplicaSetId) -> Claims:
         return
     pods = c.scope.replica_sets[r].pods
     staying = c.pods.count(_is_not_deleting, c, among=pods)
-    ready = c.pods.count(_is_really_ready, c, among=pods)
+    ready = c.pods.count(_is_ready_or_standby, c, among=pods)
     wanted = rs.replicas
     yield claim(ready == staying == wanted, "exactly the wanted pods run and are ready", r)
     status = (rs.status_replicas, rs.ready_replicas, rs.available_replicas)
-    yield claim(rs.observed and status == (wanted,) * 3, "the status says so", r)
+    expected = expected_ready(c, pods, wanted)
+    yield claim(rs.observed and status == (wanted, expected, expected), "the status says so", r)
 
 
 # ---------------------------------------------------------------- rolling update

@@ -12,6 +12,8 @@ from clusterproof.checker.inputs.clusters.assumed_for_events import with_harmles
 from clusterproof.checker.inputs.clusters.autoscaled import Sizes, at_fixed_size, autoscaled_sizes, fixed_size
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.cycles import follows_cycles
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
@@ -96,11 +98,14 @@ class WholeCluster:
         key = request.group, _has_own_nodes(request), fixed_size(request), request.settings.get(SPARE_WORKERS)
         if key not in self._parts:
             self._parts[key] = self._part(request)
-        return self._parts[key]
+        inputs = self._parts[key]
+        if not follows_cycles(request):
+            return inputs
+        return attrs.evolve(inputs, applied=tuple(with_needs(m, self.facts.cycles.needs) for m in inputs.applied))
 
     def _part(self, request: Request) -> Inputs:
         if request.group and not _has_own_nodes(request):
-            return _restricted(self.inputs_for(attrs.evolve(request, group=())), request.group)
+            return _restricted(self.inputs_for(attrs.evolve(request, group=(), faults={})), request.group)
         if not request.is_on(RECOVERY):
             return self.inputs
         inputs = _restricted(self.described, request.group) if request.group else self.described

@@ -87,6 +87,7 @@ SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
     "a probe asks another Service": lambda: system_with_needs(
         app("web", probe("readiness", "curl", "db")), app("db"), faults={"crash-container": FaultBudget()}
     ),
+    "all pods are lost": _system(deployment(), faults={"lose-all-pods": 1}),
     "init containers fail": _system(
         deployment(spec=INIT), faults={"fail-init-container": 1}, actions={"delete-pod": 1}
     ),

@@ -6,7 +6,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import O
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import needs_of_registries
-from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import finds_unready_peers, readiness_needs_quorum
 from clusterproof.checker.inputs.clusters.facts.gates import gates_in
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader
@@ -59,6 +59,8 @@ def facts_in(
 def _quorums(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:
     latest = [*{full_name(each): each for each in manifests.stateful_sets}.values()]
     for each in latest:
+        if readiness_needs_quorum(each, dependencies):
+            yield Fact(FactKind.NEED_OF_PODS, Ref.to(each), "be ready without its quorum", each.source)
         needed, members = quorum_of(each, manifests.pod_disruption_budgets), each.replicas
         if shared := group_of(each) and shared_quorum(each, latest):
             needed, members = shared.needed, sum(replicas_of(voter) or 0 for voter in shared.voters)
@@ -68,8 +70,6 @@ def _quorums(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[F
         needs = "needs" if is_declared else "probably needs"
         assumed = f"answer while one pod does, although it {needs} a quorum of {needed}"
         yield Fact(FactKind.QUORUM, Ref.to(each), assumed, each.source, Stake.SERVICES, is_declared, members - needed)
-        if readiness_needs_quorum(each, dependencies):
-            yield Fact(FactKind.NEED_OF_PODS, Ref.to(each), "be ready without its quorum", each.source)
 
 
 def _leaders(manifests: api.Manifests) -> Iterator[Fact]:
@@ -122,7 +122,10 @@ def _ports(manifests: api.Manifests) -> Iterator[Fact]:
 def _needs(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:
     """Webhooks and the API server are parts of the model, so every command follows them."""
     services = set(map(service_name, manifests.services)) - {API_SERVER}
+    with_quorum = {full_name(each) for each in manifests.stateful_sets if quorum_of(each, ()) > 1}
     for each in dependencies.edges:
+        if finds_unready_peers(each, manifests, dependencies) and each.workload not in with_quorum:
+            continue
         if each.is_certain and each.origin is not Origin.WEBHOOK and each.service in services:
             kind, stake = FactKind.NEED_OF_PODS, Stake.ALL
             if each.purpose is Purpose.REQUESTS:

@@ -1,8 +1,8 @@
 """Partial-order reduction for `start: deployed`: finds the steps whose order may change the stable state.
 
 While a cluster only grows, a step enables others and disables none, so it may be taken first. The exceptions are
-steps that take a scarce resource: the capacity of a node, a quota, a volume. Once anything else happens, such as the
-deletion of a pod, all orders are tried. See docs/reductions.md.
+steps that take a scarce resource: the capacity of a node, a quota, a volume, a lock. Once anything else happens, such
+as the deletion of a pod, all orders are tried. See docs/reductions.md.
 """
 
 from __future__ import annotations
@@ -160,7 +160,15 @@ class Races:
             scope = self._first.scope
             actions = CREATING | MOUNTING if scope.claims or _names_nodes(scope) else CREATING
             self.racing |= {each for each in instances if each.action in actions}
+        if standbys := self._with_rivals(ends):
+            self.racing |= {e for e in instances if e.action is kubelet.become_ready and e.arguments[1] in standbys}
         return self.racing != before
+
+    def _with_rivals(self, ends: Collection[str]) -> set[PodId]:
+        """The pods that exist beside another one that needs their lock. Any of them may be the first to take it."""
+        rivals = self._first.scope.lock_rivals
+        states = map(self.compiled.schema.state, ends if rivals else ())
+        return {p for c in states for p in c.pods if any(other in c.pods for other in rivals.get(p, ()))}
 
     def _changes_objects(self) -> bool:
         """Whether kubectl sends an object twice, so that others may see either version."""

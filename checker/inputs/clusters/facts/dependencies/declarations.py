@@ -18,6 +18,8 @@ NOTHING = "nothing"
 """The purpose that rejects a dependency."""
 QUORUM = "quorum"
 """Written instead of a Service: a pod is ready only while a majority of its workload runs."""
+LOCK = "lock"
+"""Written instead of a Service: one pod of the workload at a time is ready."""
 
 _PURPOSES = {each.value: each for each in Purpose}
 
