@@ -22,3 +22,9 @@ class UnmodelledObject(str):
     """An object of the manifests whose kind the model ignores. The terminal shows it among the warnings."""
 
     __slots__ = ()
+
+
+class DetailLine(str):
+    """A line that the first screen leaves out, because its table says the same or nobody can act on it."""
+
+    __slots__ = ()

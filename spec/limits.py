@@ -58,6 +58,8 @@ class Limit:
     """The object, or the expression with its place; empty for the whole system."""
     detail: str = ""
     """The words that complete the sentence of the kind."""
+    is_minor: bool = False
+    """Whether users can do nothing about it. It then qualifies no cell of a check of events."""
 
     def __str__(self) -> str:
         return self.kind.sentence.format(about=self.about, detail=self.detail)

@@ -23,23 +23,31 @@ from clusterproof.checker.pytest_plugin.folders import out_folder
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.text import trace_text
-from clusterproof.checker.reports.acceptance import Accepted, with_accepted
+from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.checker.reports.answers import Answer, is_expected
+from clusterproof.checker.reports.cell_answers import Answered
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
-from clusterproof.checker.reports.expected import accepted_of
+from clusterproof.checker.reports.expected import ExpectedFindings, accepted_of
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.verdict_answers import verdict_answers
 from clusterproof.checker.reports.words import command_of, from_here
+from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.search.processes.tasks import cores
-from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, folder_of_test, saved_text, warn_of_mistakes
+from clusterproof.checker.testing.failures import (
+    WIDTH,
+    PropertyFailed,
+    folder_of_test,
+    saved_text,
+    warn_of_mistakes,
+    warn_without_recovery,
+)
 from clusterproof.runtime.compiled import Compiled
 
 
@@ -50,6 +58,8 @@ class CheckFile(pytest.File):
     """
 
     accepted: Sequence[Accepted] = ()
+    cells: Sequence[CellKey] = ()
+    _has_warned = False
 
     @cached_property
     def request(self) -> Request:
@@ -111,21 +121,36 @@ class CheckFile(pytest.File):
         from clusterproof.checker.running.events.cells import cells_of  # noqa: PLC0415  (loads the simulator)
         from clusterproof.checker.running.events.plan import EventPlan  # noqa: PLC0415
 
-        for workload, event in cells_of(EventPlan.of(self.subject)):
-            yield EventItem.from_parent(self, name=printable(f"after-{event}[{workload}]"), key=(event, workload))
+        warn_without_recovery(self.subject)
+        self.cells = cells_of(EventPlan.of(self.subject))
+        for workload, event in self.cells:
+            yield EventItem.from_parent(self, name=printable(f"after-{event}[{workload}]"), key=(workload, event))
 
     @cached_property
     def result(self) -> CheckResult:
-        """The result for the selected properties: by `-k`, by name, or all."""
-        wanted = {item.key[0] for item in self.session.items if isinstance(item, PropertyItem) and item.parent is self}
+        """The result for the selected tests: by `-k`, by name, or all."""
+        wanted = {item.key for item in self.session.items if isinstance(item, PropertyItem) and item.parent is self}
+        if self.request.events:
+            from clusterproof.checker.running.events.selection import with_only_cells  # noqa: PLC0415
+
+            subject = with_only_cells(self.subject, wanted)
+        else:
+            subject = with_only_properties(self.subject, {name for name, _ in wanted})
         workers = 1 if hasattr(self.config, "workerinput") else cores()  # pytest-xdist uses the other cores itself
-        subject = self.subject if self.request.events else with_only_properties(self.subject, wanted)
-        return check_subject(subject, ProgressLine(), OneCheck(workers=workers))[0]
+        return check_subject(subject, ProgressLine(), OneCheck(workers=workers, expects_findings=bool(self.accepted)))[
+            0
+        ]
 
     @cached_property
-    def verdicts(self) -> dict[PropertyKey, PropertyResult]:
-        """The results by property and object."""
-        return {one.key: one for one in self.result.properties}
+    def answered(self) -> Sequence[Answered]:
+        """The answers that the command line judges, too."""
+        return ExpectedFindings(accepted=self.accepted, earlier={}).judge(self.result, self.subject).answered
+
+    def warn_once(self) -> None:
+        """Issue the warnings of the result, unless another test has."""
+        if not self._has_warned:
+            self._has_warned = True
+            warn_of_mistakes(self.result)
 
     @cached_property
     def evidence(self) -> Evidence:
@@ -149,27 +174,29 @@ class PropertyItem(FileItem):
 
     def runtest(self) -> None:
         """Pass or fail by the verdict. Raises PropertyFailed, and skips properties that were not checked."""
-        one = self._result()
-        if one.verdict is None:
-            pytest.skip(f"not checked: {one.reason}")
-        self.user_properties += [("verdict", one.verdict.value), ("states", self.parent.result.states)]
-        self.user_properties += [("limit", str(each)) for each in one.caveats]
-        if one.reason:
-            self.user_properties.append(("reason", str(one.reason)))  # pytest-xdist sends no other class of text
-        if one.verdict is Verdict.REFUTED and is_expected(answer := self._answer(one)):
-            pytest.xfail(answer.note)
-        allowed = one.verdict is Verdict.UNDETERMINED and self.parent.subject.request.allow_undetermined
-        if one.verdict is not Verdict.PROVED and not allowed:
-            raise PropertyFailed(self._failure(one))
-        if one.key == next((key for key, each in self.parent.verdicts.items() if each.verdict is Verdict.PROVED), None):
-            warn_of_mistakes(self.parent.result)
+        answered = [each for each in self._answered() if each.result.verdict]
+        if not answered:
+            pytest.skip(f"not checked: {next((e.result.reason for e in self._answered()), 'no property is about it')}")
+        self._record(answered)
+        allowed = {Verdict.PROVED, *([Verdict.UNDETERMINED] if self.parent.request.allow_undetermined else [])}
+        if failed := [one for answer, one in answered if one.verdict not in allowed and not is_expected(answer)]:
+            worst = combined(one.verdict for one in failed)
+            raise PropertyFailed("\n".join(self._failure(one) for one in failed if one.verdict is worst))
+        if notes := [answer.note for answer, _ in answered if is_expected(answer)]:
+            pytest.xfail(notes[0])
+        self.parent.warn_once()
 
-    def _result(self) -> PropertyResult:
-        return self.parent.verdicts[self.key]
+    def _answered(self) -> list[Answered]:
+        return [each for each in self.parent.answered if each.result.key == self.key]
 
-    def _answer(self, one: PropertyResult) -> Answer:
-        (answer,) = with_accepted(verdict_answers([one], self.parent.subject, "undetermined"), self.parent.accepted)
-        return answer
+    def _record(self, answered: Sequence[Answered]) -> None:
+        """Keep the most serious verdict for reports. pytest-xdist sends no subclass of `str`."""
+        verdict = combined(each.result.verdict for each in answered)
+        assert verdict is not None
+        answer, one = next(each for each in answered if each.result.verdict is verdict)
+        self.user_properties += [("verdict", verdict.value), ("states", self.parent.result.states)]
+        texts = [*(("limit", each) for each in answer.limits), ("excuse", answer.excuse), ("reason", one.reason)]
+        self.user_properties += [(name, str(text)) for name, text in texts if text]
 
     def _failure(self, one: PropertyResult) -> str:
         if one.verdict is Verdict.REFUTED and one.traces:
@@ -193,22 +220,19 @@ class PropertyItem(FileItem):
 
 
 class EventItem(PropertyItem):
-    """One event and workload of a check file, which are its key."""
+    """One workload and event of a check file, which are its key."""
 
-    def _result(self) -> PropertyResult:
-        """The verdict that decides its cell; one that is not accepted comes first."""
-        result, event = self.parent.result, self.key[0]
-        cell = next(each for each in result.cells if (each.event, each.workload) == self.key)
-        unchecked = [one for one in result.properties if one.name in self.parent.subject.named and one.needs]
-        found = [self.parent.verdicts[key] for key in cell.keys]
-        if cell.verdict is Verdict.REFUTED:
-            one = min(found, key=lambda each: is_expected(self._answer(each)))
-            return evolve(one, traces=tuple(each for each in one.traces if set(each.events) <= {event}))
-        if vacuous := [one for one in unchecked if one.verdict is Verdict.UNDETERMINED]:
-            return vacuous[0]
-        one = found[0] if found else PropertyResult(name=event, object_name=cell.workload)
-        reason = cell.reason if cell.verdict else "no property is about it"
-        return evolve(one, verdict=cell.verdict, reason=reason, traces=())
+    def _answered(self) -> list[Answered]:
+        """The answers of its cell. A failure that belongs to no cell has no test of its own, so it fails them all."""
+
+        def is_own(answer: Answer) -> bool:
+            return (answer.about, answer.after) == self.key if answer.after else self._is_untested_failure(answer)
+
+        return [each for each in self.parent.answered if is_own(each.answer)]
+
+    def _is_untested_failure(self, answer: Answer) -> bool:
+        """A workload with tests of its own is left to these, even if they are not selected."""
+        return answer.state in ("finding", "no answer") and all(row != answer.about for row, _ in self.parent.cells)
 
     def _command(self) -> str:
-        return command_of(Request(target=from_here(self.path), events=self.key[:1]), "check")
+        return command_of(Request(target=from_here(self.path), events=self.key[1:]), "check")

@@ -1,7 +1,7 @@
 """The findings that the user accepts: `--accept`, `accept:` in a check file, and an annotation in a manifest.
 
-All three have the same syntax: `[OBJECT:]EVENT<=DURATION`, `[OBJECT:]RULE` or `[OBJECT:]PROPERTY`, optionally followed
-by `until DATE` and `because REASON`.
+All three have the same syntax: `[OBJECT:]EVENT<=DURATION` or `[OBJECT:]RULE` for a drill, and `[OBJECT:]PROPERTY` or
+`[OBJECT:]EVENT` for a check, optionally followed by `until DATE` and `because REASON`.
 """
 
 from __future__ import annotations
@@ -34,6 +34,8 @@ class DrillNames:
 
     events: Collection[str]
     rules: Collection[str]
+    columns: Collection[str] = ()
+    """The events that a check has, too."""
 
 
 @frozen(kw_only=True)
@@ -46,13 +48,16 @@ class Accepted:
     """The object or the Service; empty for all."""
     seconds: float = inf
     """How long an outage may last."""
+    is_for_cells: bool = False
+    """Whether it names an event of a check. Who accepts an outage has not accepted that pods never come back."""
     until: date | None = None
     """The last day on which the entry is valid."""
     reason: str = ""
 
     def covers(self, answer: Answer) -> bool:
         """Whether this entry accepts the finding, apart from its date."""
-        is_named = bool(answer.event) if self.name == ANY else self.name == answer.name
+        name = answer.after if self.is_for_cells else answer.name
+        is_named = bool(answer.event) if self.name == ANY else self.name == name
         return is_named and (not self.about or self.about in _names(answer.objects)) and answer.seconds <= self.seconds
 
     def __str__(self) -> str:
@@ -83,7 +88,8 @@ def accepted_by(
     """
     drill = request.drill.accept if request.drill else ()
     found = [_parse(text, request.place("accept") or "--accept", known(), own) for text in request.accept]
-    found += [_parse(text, request.place("drill", "accept") or "--accept", known(), own) for text in drill]
+    for text in drill:
+        found.append(_parse(text, request.place("drill", "accept") or "--accept", evolve(known(), columns=()), own))
     names = [*map(name_of, written)] if found else []
     found = [evolve(each, about=about) for each in found for about in _full_names(each.about, names)]
     for each in written:
@@ -109,7 +115,8 @@ def _parse(text: str, place: str, known: DrillNames, own: Collection[str]) -> Ac
     events = (*known.events, OVERLAP, ANY)
     if name not in events and name not in own and name not in _properties() and name not in known.rules:
         raise unknown("event or property", name, (*events, *own, *_properties(), *known.rules), place)
-    if (name in events and not length.strip()) or (colon and not about):
+    is_for_cells = name in known.columns and not sign
+    if (name in events and not length.strip() and not is_for_cells) or (colon and not about):
         raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
     if sign and name not in events:
         raise UsageError.at(place, f"{text!r}: a property has no duration; write {name}")
@@ -117,6 +124,7 @@ def _parse(text: str, place: str, known: DrillNames, own: Collection[str]) -> Ac
         name=name,
         about=about,
         seconds=inf if length.strip() in ("", FOR_GOOD) else duration_seconds(length.strip(), place),
+        is_for_cells=is_for_cells,
         until=_day(until.strip(), place) if until else None,
         reason=reason.strip(),
     )
@@ -160,6 +168,8 @@ def accepted_lines(answers: Sequence[Answer]) -> Iterator[str]:
     stuck = {(each.about, each.name) for each in answers if each.is_stuck and not each.note}
     for answer in (each for each in answers if each.note):
         name = f"the outage in {answer.name}" if (answer.about, answer.name) in stuck else answer.name
-        alike.setdefault((answer.about, answer.note), {})[name] = None
+        alike.setdefault((answer.about, answer.note), {})[f"{name} after {answer.after}" if answer.after else name] = (
+            None
+        )
     for (about, note), names in alike.items():
         yield f"{f'{about}: ' if about else ''}{', '.join(names)}, {note}"

@@ -7,10 +7,14 @@ from math import inf
 from typing import Any, Literal
 
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.limits import Limit
+from clusterproof.wording import series
 
 State = Literal["holds", "finding", "accepted", "known", "no answer", "not checked", "warning", "question"]
 """Only a `finding` fails a run. It is `accepted` if the user accepts it, and `known` if it is in the baseline."""
+
+AnswerKey = tuple[str, str, str, bool]
 
 
 @frozen(kw_only=True)
@@ -52,6 +56,10 @@ class Answer:
     """Why it is accepted, or no longer is."""
     event: str = ""
     """The event in words that follow "when"; empty for a property."""
+    after: str = ""
+    """For a property in a cell, the name of the event. `about` is then the workload."""
+    excuse: str = ""
+    """Why the workload of a proved cell may wait for a lost worker."""
     is_stuck: bool = False
     """Whether it says that the event does not end. An outage in the same event is another finding."""
     is_weakness: bool = False
@@ -60,12 +68,13 @@ class Answer:
     """What the proof of a property leaves out."""
 
     @property
-    def key(self) -> tuple[str, str, bool]:
+    def key(self) -> AnswerKey:
         """What identifies it across runs."""
-        return self.name, self.about, self.is_stuck
+        return self.name, self.about, self.after, self.is_stuck
 
     def __str__(self) -> str:
-        return f"{self.name}[{self.about}]" if self.about else self.name
+        name = f"{self.name}[{self.about}]" if self.about else self.name
+        return f"{name} after {self.after}" if self.after else name
 
     def to_json(self) -> dict[str, Any]:
         """A finding as JSON; seconds is null for an outage that does not end by itself."""
@@ -73,7 +82,8 @@ class Answer:
             "name": self.name,
             "object": self.about,
             "text": self.text,
-            "event": self.event or None,
+            "event": self.event or self.after or None,
+            **({"workload": self.about} if self.after else {}),
             "accepted": self.note if self.state == "accepted" else None,
             "cause": self.cause,
             "change": self.change,
@@ -104,6 +114,9 @@ class Alert:
     @property
     def what_happens(self) -> str:
         """The text of the worst finding, followed by the other events with the same cause."""
+        if cells := grouped((each.about, each.after) for each in self.findings if each.after):
+            named = (f"{workload} after {series(events, 'or')}" for workload, events in cells.items())
+            return f"{self.first.text} ({'; '.join(named)})"
         events = dict.fromkeys(each.event for each in self.findings if each.event != self.first.event)
         return self.first.text + (f"; also when {', or when '.join(events)}" if events else "")
 

@@ -147,7 +147,7 @@ def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
     sections = (
         ("assumed", outcome.assumed),
         ("accepted", [*accepted_lines(outcome.answers)]),
-        ("warnings", outcome.warnings),
+        ("warnings", [*outcome.without_recovery, *outcome.warnings]),
         ("not covered", result.marks_missing),
         ("notes", result.diagnostics),
         ("unused", [unused] if unused else []),  # the actions that never happened, and give no warning

@@ -3,15 +3,54 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
+
+from attrs import evolve
 
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.acceptance import Accepted, DrillNames, accepted_by, with_accepted
-from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.baseline import EarlierFindings, differences, read_baseline, with_known
+from clusterproof.checker.reports.answers import Answer, is_expected
+from clusterproof.checker.reports.baseline import EarlierFindings, differences, in_cells, read_baseline, with_known
+from clusterproof.checker.reports.cell_answers import Answered, answers_of
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.verdict_answers import objects_of
+from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.verdict import FailOn, Verdict
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+
+
+@frozen(kw_only=True)
+class Judgement:
+    """What a result means for a run. The exit code and all outputs come from it."""
+
+    result: CheckResult
+    answered: Sequence[Answered]
+    """With accepted and known findings marked."""
+    earlier: EarlierFindings
+
+    @property
+    def answers(self) -> list[Answer]:
+        """One answer for each key. A finding is expected only if all its traces are."""
+        alike = grouped((each.answer.key, each.answer) for each in self.answered)
+        return [min(each, key=is_expected) for each in alike.values()]
+
+    @property
+    def verdicts(self) -> list[Verdict | None]:
+        """The verdicts for the exit code."""
+        return [Verdict.PROVED if is_expected(answer) else one.counts_as for answer, one in self.answered]
+
+    @property
+    def unexpected(self) -> list[PropertyResult]:
+        """The refuted properties, with the traces that are neither accepted nor known."""
+        found = grouped((one.key, one) for answer, one in self.answered if answer.state == "finding")
+        traces = {key: {id(trace) for one in own for trace in one.traces} for key, own in found.items()}
+        return [
+            evolve(found[one.key][0], traces=tuple(each for each in one.traces if id(each) in traces[one.key]))
+            for one in self.result.properties
+            if one.key in found
+        ]
 
 
 @frozen(kw_only=True)
@@ -22,25 +61,43 @@ class ExpectedFindings:
     earlier: EarlierFindings
     baseline: Sequence[str] = ()
     """The files from which the earlier findings were read."""
+    refuted_earlier: Collection[CellKey] | None = None
+    """As `Baseline.refuted`."""
 
     def marked(self, answers: Iterable[Answer]) -> list[Answer]:
         """Mark the expected findings as accepted or known."""
         return [*with_known(with_accepted(answers, self.accepted), self.earlier)]
 
+    def judge(self, result: CheckResult, subject: Subject, fail_on: FailOn = "undetermined") -> Judgement:
+        """The answers of a check or a random search. fail_on: as for the exit code."""
+        found = [*answers_of(result, subject, fail_on)]
+        answers = [each.answer for each in found]
+        earlier = in_cells(self.earlier, self.refuted_earlier, answers)
+        marked = evolve(self, earlier=earlier).marked(answers)
+        answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]
+        return Judgement(result=result, answered=answered, earlier=earlier)
+
     def changes(self, answers: Sequence[Answer], terminal: Terminal, *, complete: bool = True) -> str:
-        """Describe the changes since the baseline; empty without one. complete: see `baseline.changes`."""
+        """Describe the changes since the baseline; empty without one. complete: see `baseline.differences`."""
         if not self.baseline:
             return ""
         return differences(answers, self.earlier, self.baseline, complete=complete).text(terminal, is_whole=True) + "\n"
+
+
+def findings_of(result: CheckResult, subject: Subject) -> EarlierFindings:
+    """The findings of a result, for the comparison with a later version."""
+    return {each.key: each for each, _ in answers_of(result, subject, "refuted") if each.state == "finding"}
 
 
 def expected_findings(
     subject: Subject, options: argparse.Namespace, known: Callable[[], DrillNames]
 ) -> ExpectedFindings:
     """Read the options, the check file and the manifests. Raises UsageError, so call it before a long search."""
+    accepted, earlier = accepted_of(subject, known), read_baseline(options.baseline)
     return ExpectedFindings(
-        accepted=accepted_of(subject, known),
-        earlier=read_baseline(options.baseline).findings,
+        accepted=accepted,
+        earlier=earlier.findings,
+        refuted_earlier=earlier.refuted,
         baseline=options.baseline,
     )
 

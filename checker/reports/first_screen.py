@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.assumption_kinds import DetailLine, SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import reasons
@@ -17,11 +17,13 @@ from clusterproof.checker.reports.findings import COLUMN, finding_sections, find
 from clusterproof.checker.reports.proof_basis import (
     audit_lines,
     between_timers,
+    merged_limits,
     notes_on_names,
     rests_on_in_plain_words,
 )
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import in_files
+from clusterproof.checker.results.cell import NOT_ASKED
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import PropertyResult, but
@@ -48,10 +50,10 @@ def first_screen(outcome: ReportData) -> str:
     sections = [
         *([trace_text(run, "", outcome.terminal.width).rstrip()] for run in runs),
         *unrecovered_sections(outcome, limit=1),
-        *finding_sections(findings(outcome.without_expected.properties), outcome.terminal, outcome.subject.applied),
+        *finding_sections(findings(outcome.judgement.unexpected), outcome.terminal, outcome.subject.applied),
         *_errors(outcome),
         *_undetermined(outcome),
-        [*_others(outcome)],
+        [*(_above_table(outcome) if _has_table(outcome) else _others(outcome))],
         [*event_table(outcome, MAX_ROWS)],
         [*outcome.terminal.rows(_scope(outcome), COLUMN), *_next(outcome)],
         [outcome.exit_line()],
@@ -64,9 +66,16 @@ def _by_reason(outcome: ReportData, verdict: Verdict | None) -> dict[str, list[P
     groups: dict[str, list[PropertyResult]] = {}
     for one in outcome.result.properties:
         if one.verdict is verdict:
-            reason = joined_reasons(part for part in parts_of(one.reason) if not isinstance(part, StatesSeen))
-            groups.setdefault(reason, []).append(one)
+            groups.setdefault(_without_counts(one.reason), []).append(one)
     return groups
+
+
+def _without_counts(reason: str) -> str:
+    return joined_reasons(part for part in parts_of(reason) if not isinstance(part, StatesSeen))
+
+
+def _has_table(outcome: ReportData) -> bool:
+    return any(each.word != NOT_ASKED for each in outcome.result.cells)
 
 
 def _errors(outcome: ReportData) -> Iterator[list[str]]:
@@ -83,20 +92,28 @@ def _errors(outcome: ReportData) -> Iterator[list[str]]:
             ]
 
 
-def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
-    """The undecided properties, by reason. Those of a random search are left out, because it proves nothing.
-
-    A property has several verdicts if it is about several objects. It is listed once, and not if one is REFUTED.
-    """
+def _open_properties(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
+    """A property has several verdicts if it is about several objects. It is listed once, and not if one is REFUTED."""
     already_shown = {one.name for one in outcome.result.properties if one.verdict is Verdict.REFUTED}
-    if outcome.result.cells and not outcome.cut.endswith(FIRST_REFUTATION):
-        already_shown.clear()  # each UNDETERMINED in the table needs its reason
-    groups: list[tuple[str, list[str]]] = []
     for reason, found in _by_reason(outcome, Verdict.UNDETERMINED).items():
         names = [*dict.fromkeys(one.name for one in found if one.name not in already_shown)]
         already_shown.update(names)
-        if names and PROVES_NOTHING not in parts_of(reason):
-            groups.append((reason, names))
+        yield reason, names
+
+
+def _open_cells(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
+    """The workloads of undecided cells. A cell with a new finding needs no word on its other properties."""
+    failing = {(each.about, each.after) for each in outcome.answers if each.state == "finding"}
+    found = (each for each, one in outcome.judgement.answered if one.verdict is Verdict.UNDETERMINED)
+    by_reason = grouped((_without_counts(e.text), e) for e in found if (e.about, e.after) not in failing)
+    for reason, own in by_reason.items():
+        yield reason, [*dict.fromkeys(each.about if each.after else each.name for each in own)]
+
+
+def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
+    """What is undecided, by reason. The results of a random search are left out, because it proves nothing."""
+    found = _open_cells(outcome) if outcome.result.cells else _open_properties(outcome)
+    groups = [(reason, names) for reason, names in found if names and PROVES_NOTHING not in parts_of(reason)]
     for reason, names in groups[:MAX_GROUPS]:
         if parts_of(reason) == (FIRST_REFUTATION,):
             text = f"{listed(names, MAX_NAMES)}: --stop-at-first ended the search"
@@ -112,6 +129,14 @@ def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
 def _with_reason(outcome: ReportData, verdict: Verdict, names: str, reason: str) -> list[str]:
     parts = [("reason", reason.split("\n"))]
     return [*headline(outcome.terminal, verdict, names, []), *outcome.terminal.rows(parts, COLUMN)]
+
+
+def _above_table(outcome: ReportData) -> Iterator[str]:
+    """The answer in one line, if nothing has failed."""
+    if {one.verdict for _, one in outcome.judgement.answered} - {None} == {Verdict.PROVED}:
+        names = [*outcome.verdicts_by_property]
+        text = f"{properties(len(names))}{', within the limits below' if outcome.has_limits else ''}"
+        yield from headline(outcome.terminal, Verdict.PROVED, f"{text}: {', '.join(names)}", [])
 
 
 def _others(outcome: ReportData) -> Iterator[str]:
@@ -144,13 +169,8 @@ def _others(outcome: ReportData) -> Iterator[str]:
 
 
 def _but(limits: Sequence[Limit]) -> str:
-    """The first limits of a proof. The same assumption about several objects is told once."""
-    merged = []
-    for first, *others in grouped(((each.kind, each.detail), each) for each in limits).values():
-        about = first.about
-        if others:
-            about += f" (like {listed((each.about for each in others), MAX_ASSUMED)})"
-        merged.append(Limit(first.kind, about, first.detail))
+    """The first limits of a proof."""
+    merged = [*merged_limits(limits, MAX_ASSUMED)]
     more = f"; and {len(merged) - MAX_ASSUMED} more, with -v" if len(merged) > MAX_ASSUMED else ""
     return but(merged[:MAX_ASSUMED]) + more
 
@@ -184,7 +204,7 @@ def properties(number: int, which: str = "") -> str:
 def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     result, subject, evidence = outcome.result, outcome.subject, outcome.evidence
     yield "scope", [subject.scope]
-    yield "excused", subject.excused
+    yield "excused", [each for each in subject.excused if not (isinstance(each, DetailLine) and _has_table(outcome))]
     yield "together", subject.together[:MAX_GROUPS]
     yield "part", [subject.part.description] if subject.part else []
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
@@ -202,9 +222,10 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     specific = [line for line in assumed if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
     yield "assumed", specific
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
-    limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names)}
+    limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names) and not result.cells}
     yield "limit", _first_lines([f"{listed(names, MAX_NAMES)}: {limit}" for limit, names in limits.items()])
     warnings = [
+        *outcome.without_recovery,
         *outcome.without_object,
         *result.warnings,
         *subject.file_warnings,
@@ -212,7 +233,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         *(subject.warnings if outcome.strict and outcome.exit_code == 3 else ()),
     ]
     yield "warning", _first_lines(warnings)
-    more = len(assumed) - len(specific)
+    more = len(assumed) - len(specific) + len(result.caveats.keys() - result.shown_caveats)
     hidden = [counted(more, "assumption")] if more else []
     hidden += [f"{counted(len(subject.warnings), 'field')} that the model ignores"] if subject.warnings else []
     yield "details", [", ".join(["-v shows every verdict", *hidden])]

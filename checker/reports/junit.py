@@ -37,8 +37,10 @@ def junit_text(report: Report) -> str:
         if answer.state != "holds":
             found = SubElement(case, _ELEMENTS[answer.state], {"message": printable(_message(answer))})
             found.text = "\n".join(map(printable, _lines(answer)))
-        if answer.limits:
+        if answer.limits or answer.excuse:
             yes = answer.text if answer.name == OVERLAP else "PROVED"
+            if answer.excuse:
+                yes += f" once the lost worker returns; it may wait, because {answer.excuse}"
             SubElement(case, "system-out").text = printable(f"{yes}{but(answer.limits)}")
     indent(root)
     return '<?xml version="1.0" encoding="utf-8"?>\n' + tostring(root, encoding="unicode") + "\n"

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Basis, in_order
 from clusterproof.checker.results.result import CheckResult, but
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
 from clusterproof.limits import Limit
-from clusterproof.wording import counted, series
+from clusterproof.wording import counted, listed, series
 
 BASES = {
     Basis.PROMISE: "your promise",
@@ -84,6 +85,13 @@ def notes_on_names(result: CheckResult) -> list[str]:
     """A note for each PROVED property of a cluster that says less than its name suggests."""
     proved = {one.name for one in result.properties if one.verdict is Verdict.PROVED}
     return [f"{name} {note}" for name, note in NOTES.items() if name in proved]
+
+
+def merged_limits(limits: Iterable[Limit], max_names: int) -> Iterator[Limit]:
+    """Tell the same assumption about several objects once."""
+    for first, *others in grouped(((each.kind, each.detail), each) for each in limits).values():
+        like = f" (like {listed((each.about for each in others), max_names)})" if others else ""
+        yield Limit(first.kind, first.about + like, first.detail)
 
 
 def with_caveats(description: str, limits: Collection[Limit]) -> str:

@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-import attrs
-
 from clusterproof.assumption_kinds import BudgetAssumption, UnmodelledObject
 from clusterproof.checker.check.summary import SpeedWarning
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, trace_names
+from clusterproof.checker.reports.expected import Judgement
 from clusterproof.checker.reports.terminal import Terminal
-from clusterproof.checker.reports.words import command_of, file_command
+from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
+from clusterproof.checker.results.cell import MAY_WAIT
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.data_classes import frozen
 from clusterproof.errors import UnsupportedStep
 from clusterproof.limits import Effect
@@ -33,8 +33,7 @@ class ReportData:
     evidence: Evidence
     exit_code: int
     terminal: Terminal
-    answers: Sequence[Answer] = ()
-    """The verdicts, with accepted and known findings marked."""
+    judgement: Judgement
     command: str = "check"
     more: Sequence[str] = ()
     """The arguments that repeat the command and are not part of the request, such as `--part 1/4`."""
@@ -48,11 +47,9 @@ class ReportData:
         return self.subject.asked or self.subject.request
 
     @property
-    def without_expected(self) -> CheckResult:
-        """The result without the findings that are accepted or known."""
-        passed = {(each.name, each.about) for each in self.answers if is_expected(each)}
-        kept = [one for one in self.result.properties if one.key not in passed]
-        return attrs.evolve(self.result, properties=tuple(kept))
+    def answers(self) -> list[Answer]:
+        """The verdicts, with accepted and known findings marked."""
+        return self.judgement.answers
 
     @property
     def verdicts_by_property(self) -> dict[str, set[Verdict]]:
@@ -62,6 +59,16 @@ class ReportData:
             if one.verdict is not None:
                 verdicts.setdefault(one.name, set()).add(one.verdict)
         return verdicts
+
+    @property
+    def has_limits(self) -> bool:
+        """Whether the first screen qualifies some proof."""
+        return bool(self.result.shown_caveats) or any(each.word == MAY_WAIT for each in self.result.cells)
+
+    @property
+    def without_recovery(self) -> list[str]:
+        """The warning for a check file whose properties replace recovery. Even `--strict` lets it pass."""
+        return [WITHOUT_RECOVERY] if self.subject.omits_recovery and not self.asked.properties else []
 
     @property
     def assumed(self) -> list[str]:
@@ -127,7 +134,7 @@ class ReportData:
 
     def exit_line(self) -> str:
         """The exit code with its reason."""
-        worst = self.without_expected.verdict
+        worst = combined(self.judgement.verdicts)
         reasons = {
             0: "no counterexample was found" if self.result.coverage else "everything that was checked is PROVED",
             1: "something is REFUTED",
@@ -136,15 +143,17 @@ class ReportData:
             4: "something is an ERROR",
         }
         reason = reasons[self.exit_code]
-        if self.exit_code == 0 and self.result.verdict is None:
+        if self.exit_code == 0 and self.result.verdict is None and any(e.is_unchanged for e in self.result.cells):
+            reason = "nothing that is checked has changed"
+        elif self.exit_code == 0 and self.result.verdict is None:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
-        elif self.exit_code == 0 and len(self.without_expected.properties) < len(self.result.properties):
+        elif self.exit_code == 0 and any(map(is_expected, self.answers)):
             reason = "every finding is accepted or known"
         elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:
             reason = "the time was over before the first random run"
         elif self.exit_code == 2 and self.evidence.has_failed:
             reason = "a file could not be written"
-        elif self.exit_code == 0 and self.result.caveats:
+        elif self.exit_code == 0 and self.has_limits:
             reason += ", within the limits above"
         if self.exit_code == 3 and worst is Verdict.PROVED and self.strict:
             reason = f"there are {'warnings' if self.warnings else 'limits'}, and --strict was given"

@@ -16,6 +16,11 @@ from clusterproof.paths import relative_path
 MANAGED = frozenset({"workers", "zones"})
 """Settings with an option of their own, which describes a managed cluster unless a file has the nodes."""
 
+WITHOUT_RECOVERY = (
+    "the named properties replace the question whether pods come back, so a rollout or a drain that hangs may pass; "
+    'add "recovery" to them'
+)
+
 COMMANDS_WITH_DRAIN = ("check", "explore")
 
 

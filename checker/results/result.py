@@ -216,6 +216,13 @@ class CheckResult(Displayed):
         return grouped(dict.fromkeys((limit, one.name) for one in self.properties for limit in one.caveats).keys())
 
     @property
+    def shown_caveats(self) -> dict[Limit, list[str]]:
+        """The limits that short reports name. With a table, they are those of its cells, each with its events."""
+        if not self.cells:
+            return self.caveats
+        return grouped(dict.fromkeys((limit, cell.event) for cell in self.cells for limit in cell.caveats).keys())
+
+    @property
     def states(self) -> int:
         """The number of states that were found."""
         return sum(one.states for one in self.explorations)
@@ -300,7 +307,8 @@ class CheckResult(Displayed):
 
     def exit_code(self, fail_on: FailOn = "undetermined") -> int:
         """The exit code of the run."""
-        return exit_code((one.counts_as for one in self.properties), fail_on)
+        verdicts = [*(one.counts_as for one in self.properties), *(each.verdict for each in self.cells)]
+        return exit_code(verdicts, fail_on)
 
     def to_json(
         self, fail_on: FailOn = "undetermined", trace_json: Callable[[Trace], Any] | None = None

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Literal
 
-from attrs import Factory
+from attrs import Factory, field
 
 import clusterproof
 from clusterproof.checker.results.displayed import Displayed
@@ -187,6 +187,8 @@ class Trace(Displayed):
     messages: tuple[Message, ...] = ()
     events: tuple[str, ...] = ()
     """The faults and user actions that it needs, as `component.action`, if a search by events has found it."""
+    cells: tuple[tuple[str, str], ...] = field(default=(), eq=False)
+    """In a check of events, the workload and the event of each cell that it refutes. Its file does not keep them."""
     outnumbered_pods: int = 0
     """The number of pods of its Service, if it has a fault or a drain for each, so that only more pods would help."""
     run: Mapping[str, Any] = Factory(dict)

@@ -15,11 +15,9 @@ from attrs import Factory
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.findings import findings
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.verdict_answers import verdict_answers
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
@@ -58,9 +56,7 @@ class AnyTrials(Protocol):
 def with_trials(trials: AnyTrials, expected: ExpectedFindings) -> CheckResult:
     """The first result with a trial in each trace that has a patch, except for findings that the user expects."""
     result, of_trace = trials.first, dict[int, Trial]()
-    answers = expected.marked(verdict_answers(result.properties, trials.subject, "refuted"))
-    pairs = zip(result.properties, answers, strict=True)
-    news = [one for one, answer in pairs if one.verdict is Verdict.REFUTED and not is_expected(answer)]
+    news = expected.judge(result, trials.subject).unexpected
     for finding in findings(news):
         if traces := [trace for trace in finding.traces if _patches([trace]) and not trace.outnumbered_pods]:
             trials.progress.trying(news)

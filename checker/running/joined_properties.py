@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 import attrs
 
+from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason, seconds_bound, with_bound
@@ -46,10 +47,13 @@ def with_time_limit(result: CheckResult, limit: StopReason) -> CheckResult:
     def whole(reason: str) -> str:
         return joined_reasons(with_bound(part, limit) for part in parts_of(reason))
 
+    def in_cell(cell: EventCell) -> EventCell:
+        return attrs.evolve(cell, reason=whole(cell.reason), parts=tuple(map(in_cell, cell.parts)))
+
     return attrs.evolve(
         result,
         properties=tuple(attrs.evolve(one, reason=whole(one.reason)) for one in result.properties),
-        cells=tuple(attrs.evolve(one, reason=whole(one.reason)) for one in result.cells),
+        cells=tuple(map(in_cell, result.cells)),
         explorations=tuple(
             attrs.evolve(one, cut=one.cut and one.cut.with_time_limit(limit)) for one in result.explorations
         ),

@@ -19,7 +19,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, StoppedBy, quoting, stopped_by
 from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
@@ -122,6 +122,9 @@ def chosen_properties(request: Request) -> list[Property[Any]]:
         raise UsageError(f"{min(taken)} is the name of a built-in property; give yours another one")
     names = [name for name in dict.fromkeys(map(dashed, request.properties)) if name not in own]
     for name in names:
+        if name == RECOVERY:
+            place = request.place("properties", name) or "properties"
+            raise UsageError.at(place, f"{name} is the question of events; name some, or all")
         if name not in CATALOGUE:
             raise unknown("property", name, CATALOGUE, request.place("properties", name))
     if not request.properties:

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, get_args
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS, Schema
-from clusterproof.checker.inputs.targets.request import ALL_EVENTS
+from clusterproof.checker.inputs.targets.request import ALL_EVENTS, RECOVERY
 from clusterproof.data_classes import frozen
 
 OWN_FILES = ("clusterproof.yaml", "clusterproof.yml")
@@ -56,7 +56,7 @@ def _names_or_text(names: Callable[[], Any]) -> Callable[[], Schema]:
 def _properties() -> Any:
     from clusterproof.properties.catalogue import CATALOGUE
 
-    return CATALOGUE
+    return [*CATALOGUE, RECOVERY]
 
 
 def _storage_classes() -> Schema:

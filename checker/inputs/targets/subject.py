@@ -49,6 +49,8 @@ class Subject:
     """The facts in one line."""
     named: tuple[str, ...] = ()
     """The properties that the user named."""
+    omits_recovery: bool = False
+    """Whether it has events, and the named properties replace the question whether everything recovers."""
     is_cluster: bool = False
     incomplete: str = ""
     """Why not all initial states are known; empty if they are."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs
 from hypothesis import strategies as st
@@ -13,15 +13,25 @@ from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason, quoting, seconds_bound
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Trial
+from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.events.alone import action_of, one_placement, played_alone, simulation_of
+from clusterproof.checker.running.events.cells import (
+    Owners,
+    joined_cells,
+    owners_in,
+    with_cells,
+    with_one_trace_for_each_cell,
+)
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.events.questions import Question
 from clusterproof.checker.running.events.variants import Variants
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
@@ -33,9 +43,13 @@ from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenar
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.data_classes import define
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import dashed
 
+SEVERAL = "combined"
+"""The column for scenarios of several events."""
 MAX_MOVES = 4
 INSTANTS = (None, 0, 1, 2, 3, 5, 8)
 """The delays after a move, the simplest first."""
@@ -60,7 +74,12 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
             known = {one.key for one in results[number].properties if one.traces}
             if draws and results[number].transitions and not (known and search.stops_after_finding):
                 results += scenarios.drawn(group, known, groups_left=len(plan.groups) - number)
-    return in_requested_order(joined_searches(results), subject)
+    result = joined_searches(results)
+    parts = [part for each in results for part in each.cells]
+    several = grouped((each.key, each) for each in parts if each.event == SEVERAL and each.verdict is Verdict.REFUTED)
+    cells = (*joined_cells(plan, parts), *(joined_cell(*each) for each in several.items()))
+    properties = tuple(map(with_one_trace_for_each_cell, result.properties))
+    return in_requested_order(attrs.evolve(result, properties=properties, cells=cells), subject)
 
 
 @define(eq=False)
@@ -84,15 +103,29 @@ class _Scenarios:
         end = self.started + self.search.seconds
         simulation = simulation_of(self.plan, group, attrs.evolve(self._preparation(end), for_walks=True))
         found = []
-        for _, one in played_alone(self.plan, group, simulation, lambda: not self._cut(end)):
-            found.append(one)
+        for failure in played_alone(self.plan, group, simulation, lambda: not self._cut(end)):
+            found.append(failure)
             self.has_finding = True
         variants = Variants(self.plan, group, lambda: not self._cut(end))
         variants.try_other_sizes(() if found else group.questions)
-        found += (each.result for each in variants.refuted)
+        found += ((each.question, each.result) for each in variants.refuted)
         self.has_finding |= bool(found)
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
-        return self._result(simulation, found, self._cut(end) or (quoting("", problem) if problem else None))
+        cut = self._cut(end) or (quoting("", problem) if problem else None)
+        by_question = grouped((each, one) for by, one in found for each in ([by] if by else group.questions))
+        result = self._result(group, simulation, by_question, cut)
+        others = self._open_cells(group, simulation, result.properties)
+        return attrs.evolve(result, cells=(*result.cells, *others, *variants.limits))
+
+    def _open_cells(
+        self, group: WorkloadGroup, simulation: Simulation, results: Sequence[PropertyResult]
+    ) -> Iterator[EventCell]:
+        """The parts of the cells for the properties that no scenario has broken."""
+        owners = _owners(simulation)
+        for question in group.questions:
+            asked = set(map(dashed, self.plan.request_for(group, [question]).properties))
+            own = [one for one in results if dashed(one.name) in asked and not one.traces]
+            yield from with_cells(group, question, own, owners)[1]
 
     def drawn(self, group: WorkloadGroup, known: Collection[PropertyKey], groups_left: int) -> Iterator[CheckResult]:
         """The result for the scenarios that Hypothesis draws in a share of the time; none if no time is left."""
@@ -115,8 +148,11 @@ class _Scenarios:
             may_go_on=lambda: not self._cut(end),
         )
         self.has_finding |= bool(found)
-        results = [simulation.result(each, _events_in(each, group, simulation)) for each in found or ()]
-        yield self._result(simulation, results, INTERRUPTED if self.interrupted else None)
+        results = grouped(
+            (_question_of(each, group, simulation), simulation.result(each, _events_in(each, group, simulation)))
+            for each in found or ()
+        )
+        yield self._result(group, simulation, results, INTERRUPTED if self.interrupted else None)
 
     def _preparation(self, end: float) -> Preparation:
         seconds = 0.0 if self._cut(end) else (end - work_clock.now()) / SHARE_OF_SECONDS
@@ -129,9 +165,24 @@ class _Scenarios:
             return FIRST_REFUTATION
         return seconds_bound(self.search.seconds) if work_clock.now() > end else None
 
-    def _result(self, simulation: Simulation, found: Sequence[PropertyResult], cut: StopReason | None) -> CheckResult:
+    def _result(
+        self,
+        group: WorkloadGroup,
+        simulation: Simulation,
+        found: Mapping[Question, Sequence[PropertyResult]],
+        cut: StopReason | None,
+    ) -> CheckResult:
+        """The result with the parts of the refuted cells."""
+        judged = [with_cells(group, question, own, _owners(simulation)) for question, own in found.items()]
+        refuted = [one for results, _ in judged for one in results if one.traces]
+        cells = tuple(each for _, parts in judged for each in parts if each.verdict is not Verdict.UNDETERMINED)
         end = cut or quoting("", PROVES_NOTHING)
-        return simulation.summary(found, cut or NOTHING_FOUND, end, self.seed, self.search.profile)
+        result = simulation.summary(refuted, cut or NOTHING_FOUND, end, self.seed, self.search.profile)
+        return attrs.evolve(result, cells=cells)
+
+
+def _owners(simulation: Simulation) -> Owners:
+    return owners_in(simulation.subject.system.initial_states[0].scope)
 
 
 def _scenarios(simulation: Simulation) -> st.SearchStrategy[tuple[Scenario, int]]:
@@ -151,6 +202,16 @@ def _scenarios(simulation: Simulation) -> st.SearchStrategy[tuple[Scenario, int]
         starts_late=st.sampled_from(player.late_starts),
     )
     return st.tuples(scenarios, st.integers(0, len(simulation.subject.system.initial_states) - 1))
+
+
+def _question_of(found: Counterexample, group: WorkloadGroup, simulation: Simulation) -> Question:
+    """The only event of a scenario, if it has just one. All other scenarios share a column."""
+    moves = [step for step, _ in found.path.steps if step.action in simulation.player().disturbances]
+    for each in group.questions if len(moves) == 1 else ():
+        is_target = not each.workload or Ref.named(each.workload).qualified_name in moves[0].arguments
+        if action_of(each) is moves[0].action and is_target:
+            return each
+    return Question(SEVERAL, "")
 
 
 def _events_in(found: Counterexample, group: WorkloadGroup, simulation: Simulation) -> list[str]:

@@ -20,7 +20,7 @@ from clusterproof.checker.results.result import CheckResult, Exploration, Proper
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.events.cells import cell_parts, owners_in
+from clusterproof.checker.running.events.cells import owners_in, with_cells
 from clusterproof.checker.running.events.excused import shared_control_planes
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.questions import LOSS, REBOOT, Question
@@ -133,12 +133,13 @@ class EventSearch:
             if one.key not in simulated:
                 traces = (_with_event(each, self.question) for each in one.traces)
                 properties.append(limited(attrs.evolve(one, traces=tuple(traces)), limits))
+        properties, cells = with_cells(self.group, self.question, properties, owners_in(constants))
         return EventResult(
             result=attrs.evolve(result, properties=tuple(properties), assumptions=(*self.assumed, *result.assumptions)),
             initial_states=found.initial_states,
             incomplete=found.incomplete,
             independence_property="",
-            cells=(*cell_parts(self.group, self.question, properties, owners_in(constants)), *self.limits),
+            cells=(*cells, *self.limits),
         )
 
     def _compared(self, result: CheckResult) -> tuple[CheckResult, list[PropertyResult]]:

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.targets.request import (
     Request,
 )
+from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, EventPlan
 from clusterproof.checker.running.events.questions import JOB_KINDS, LOSS, UNASKED_KINDS, with_questions
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.properties.excuses import excuses
+from clusterproof.properties.excuses import Excuse, excuses
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed, listed
 
@@ -20,6 +22,24 @@ from clusterproof.wording import dashed, listed
 def shared_control_planes(scope: ClusterScope) -> list[str]:
     """The control-plane nodes that also take ordinary pods. No fault of a worker strikes them."""
     return [f"Node/{n}" for n, node in scope.nodes.items() if n in scope.control_planes and not node.taints]
+
+
+def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
+    """The excuse of each cell in which a worker may stay away. A DaemonSet misses no pod then, so it does not wait."""
+    for group in plan.groups:
+        found = _excuses_in(group.constants) if group.constants.excuses_lost_workers else {}
+        waiting = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
+        for question in group.questions if waiting else ():
+            request = plan.request_for(group, [question])
+            if LOSS in request.faults and request.faults[LOSS].budget and CONVERGE in map(dashed, request.properties):
+                rows = (row for row in group.rows(question) if row in waiting)
+                yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+
+
+def _excuses_in(scope: ClusterScope) -> dict[str, str]:
+    workers = (n for n in scope.nodes if n not in scope.control_planes)
+    found = (each for n in workers for each in excuses(scope, n).items())
+    return {name: excuse.value for name, excuse in found if Ref.named(name).kind not in UNASKED_KINDS}
 
 
 def excused_lines(plan: EventPlan) -> Iterator[str]:
@@ -35,17 +55,15 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         yield f"{listed(plan.of_operators)}: {MADE_BY_OPERATOR}"
     workloads = sorted({name for each in plan.groups for name in each.workloads})
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
-        yield f"{listed(jobs)}: a Job need not run again"
+        yield DetailLine(f"{listed(jobs)}: a Job need not run again")
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
         yield f"{listed(bare)}: nothing replaces a pod without a controller"
 
 
 def _after_a_loss(scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
-    workers = ((scope, n) for scope in scopes for n in scope.nodes if n not in scope.control_planes)
-    found = {name: excuse for scope, n in workers for name, excuse in excuses(scope, n).items()}
-    asked = (name for name in sorted(found) if Ref.named(name).kind not in UNASKED_KINDS)
-    for excuse, names in grouped((found[name], name) for name in asked).items():
-        yield f"{', '.join(names)} may wait until a lost worker returns ({excuse.value})"
+    found = sorted(each for scope in scopes for each in _excuses_in(scope).items())
+    for excuse, names in grouped((excuse, name) for name, excuse in found).items():
+        yield DetailLine(f"{', '.join(names)} may wait until a lost worker returns, because {excuse}")
     if request.faults[LOSS].budget != 1 or scopes[0].user.drains:
         yield "all workloads may wait while a second node is away or being drained"
     if shared := shared_control_planes(scopes[0]):

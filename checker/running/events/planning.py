@@ -26,7 +26,14 @@ from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.running.events.excused import excused_lines
 from clusterproof.checker.running.events.plan import EventPlan, EventSubject, WorkloadGroup
-from clusterproof.checker.running.events.questions import JOB_KINDS, Question, events_of, questions_of, with_questions
+from clusterproof.checker.running.events.questions import (
+    JOB_KINDS,
+    Question,
+    events_of,
+    means_recovery,
+    questions_of,
+    with_questions,
+)
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
@@ -37,11 +44,14 @@ from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.setup.initial.groups import Group
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
+from clusterproof.wording import dashed
 
 
 def events_subject(title: str, request: Request, preparation: Preparation) -> EventSubject:
     """The subject of a request with events. Raises UsageError or ManifestError."""
     _refuse_wrong_names(request)
+    if all(means_recovery(each, request) for each in request.properties):
+        request = attrs.evolve(request, properties=())
     title, request = named_cluster(request, title)
     without = with_questions(request, ())
     inputs = preparation.inputs or read_inputs(builtins.with_manifests(without))
@@ -58,6 +68,8 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         inputs=inputs,
+        named=tuple(dict.fromkeys(dashed(each) for each in request.properties if not means_recovery(each, request))),
+        omits_recovery=_omits_recovery(request, questions),
         own=whole.own,
         shares_timers=len(groups) > 1 and any(groups_may_lack_moments(cluster.scope, g.constants) for g in plan.groups),
         prepare_changed=partial(_changed_subject, request, inputs, plan),
@@ -82,12 +94,14 @@ def _refuse_wrong_names(request: Request) -> None:
     chosen_properties(with_questions(request, ()))
 
 
+def _omits_recovery(request: Request, questions: Sequence[Question]) -> bool:
+    default = with_questions(attrs.evolve(request, properties=()), questions).properties
+    return not set(default).issubset(map(dashed, with_questions(request, questions).properties))
+
+
 def _description(cluster: CheckedCluster, request: Request, plan: EventPlan) -> Subject:
     """What reports say about the cluster. Only a named property needs its objects, which show if it is about any."""
-    if request.properties:
-        subject = cluster.subject(Preparation(bounds=Bounds(states=0)))
-    else:
-        subject = attrs.evolve(cluster.described(), named=())
+    subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if request.properties else cluster.described()
     largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
     events = ", ".join(each.name for each in events_of(request))
     scope = scope_line(largest or cluster.inputs.topology, cluster.whole.facts.scope, events=events)

@@ -75,6 +75,11 @@ def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Questio
             yield from (Question(event.name, start, each) for each in (rolled if start == ROLLOUT else [""]))
 
 
+def means_recovery(name: str, request: Request) -> bool:
+    """Whether a name in a list of properties stands for the default question, and not for a test's own property."""
+    return name == RECOVERY and all(each.name != name for each in request.own_properties)
+
+
 def with_questions(request: Request, questions: Sequence[Question], times: int = 1) -> Request:
     """The ordinary request in which these events may happen, beside what the user has named.
 
@@ -100,7 +105,9 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
         recovery.append(drain_is_not_blocked.name)
     if OUTAGE in faults and faults[OUTAGE].budget:
         recovery.append(SURVIVE)
-    properties = request.properties or tuple(recovery)
+    properties = tuple(each for each in request.properties if not means_recovery(each, request))
+    if properties != request.properties or not properties:
+        properties = tuple(dict.fromkeys([*recovery, *properties]))
     return attrs.evolve(
         request, events=(), faults=faults, actions=tuple(actions), settings=settings, properties=properties
     )

@@ -44,7 +44,7 @@ def gates_in(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
 
 
 def _fact(kind: FactKind, origin: PodOrigin, gate: Unjudged) -> Fact:
-    return Fact(kind, origin.owner, str(gate), origin.source)
+    return Fact(kind, origin.owner, str(gate), origin.source, is_minor=gate.gate is Gate.MOUNT)
 
 
 def _pods(manifests: api.Manifests, around: Surroundings) -> Iterator[tuple[PodOrigin, list[NewPod]]]:

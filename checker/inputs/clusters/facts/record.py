@@ -66,3 +66,5 @@ class Fact:
     """The number of pods that can stop before it matters; negative if it matters without any fault."""
     is_cluster_wide: bool = False
     """Whether it limits the answers about all objects. Otherwise it is about a workload or a Service."""
+    is_minor: bool = False
+    """As in `Limit`."""
