@@ -31,7 +31,6 @@ from clusterproof.checker.reports.expected import ExpectedFindings, accepted_of
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of, from_here
-from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict, combined
@@ -58,7 +57,6 @@ class CheckFile(pytest.File):
     """
 
     accepted: Sequence[Accepted] = ()
-    cells: Sequence[CellKey] = ()
     _has_warned = False
 
     @cached_property
@@ -122,8 +120,7 @@ class CheckFile(pytest.File):
         from clusterproof.checker.running.events.plan import EventPlan  # noqa: PLC0415
 
         warn_without_recovery(self.subject)
-        self.cells = cells_of(EventPlan.of(self.subject))
-        for workload, event in self.cells:
+        for workload, event in cells_of(EventPlan.of(self.subject)):
             yield EventItem.from_parent(self, name=printable(f"after-{event}[{workload}]"), key=(workload, event))
 
     @cached_property
@@ -226,13 +223,11 @@ class EventItem(PropertyItem):
         """The answers of its cell. A failure that belongs to no cell has no test of its own, so it fails them all."""
 
         def is_own(answer: Answer) -> bool:
-            return (answer.about, answer.after) == self.key if answer.after else self._is_untested_failure(answer)
+            return (
+                (answer.about, answer.after) == self.key if answer.after else answer.state in ("finding", "no answer")
+            )
 
         return [each for each in self.parent.answered if is_own(each.answer)]
-
-    def _is_untested_failure(self, answer: Answer) -> bool:
-        """A workload with tests of its own is left to these, even if they are not selected."""
-        return answer.state in ("finding", "no answer") and all(row != answer.about for row, _ in self.parent.cells)
 
     def _command(self) -> str:
         return command_of(Request(target=from_here(self.path), events=self.key[1:]), "check")

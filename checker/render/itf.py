@@ -95,6 +95,7 @@ def from_json(data: Any) -> Trace:
         property_name=meta.text("property"),
         object_name=meta.text("object"),
         says=meta.text("claim"),
+        cells=(),
         steps=tuple(_step_from_json(state.inner(META), index) for index, state in enumerate(states) if index),
         states=tuple(_state_from_json(state, names) for state in states) if meta.flag("full_states") else (),
         loop_from=loop_from,

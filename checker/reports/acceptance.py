@@ -88,8 +88,8 @@ def accepted_by(
     """
     drill = request.drill.accept if request.drill else ()
     found = [_parse(text, request.place("accept") or "--accept", known(), own) for text in request.accept]
-    for text in drill:
-        found.append(_parse(text, request.place("drill", "accept") or "--accept", evolve(known(), columns=()), own))
+    in_drill = request.place("drill", "accept") or "--accept"
+    found += [_parse(text, in_drill, evolve(known(), columns=()), own) for text in drill]
     names = [*map(name_of, written)] if found else []
     found = [evolve(each, about=about) for each in found for about in _full_names(each.about, names)]
     for each in written:
@@ -167,9 +167,7 @@ def accepted_lines(answers: Sequence[Answer]) -> Iterator[str]:
     alike: dict[tuple[str, str], dict[str, None]] = {}
     stuck = {(each.about, each.name) for each in answers if each.is_stuck and not each.note}
     for answer in (each for each in answers if each.note):
-        name = f"the outage in {answer.name}" if (answer.about, answer.name) in stuck else answer.name
-        alike.setdefault((answer.about, answer.note), {})[f"{name} after {answer.after}" if answer.after else name] = (
-            None
-        )
+        name = f"the outage in {answer.name}" if (answer.about, answer.name) in stuck else answer.question
+        alike.setdefault((answer.about, answer.note), {})[name] = None
     for (about, note), names in alike.items():
         yield f"{f'{about}: ' if about else ''}{', '.join(names)}, {note}"

@@ -14,7 +14,7 @@ from clusterproof.wording import series
 State = Literal["holds", "finding", "accepted", "known", "no answer", "not checked", "warning", "question"]
 """Only a `finding` fails a run. It is `accepted` if the user accepts it, and `known` if it is in the baseline."""
 
-AnswerKey = tuple[str, str, str, bool]
+AnswerKey = tuple[str, str, bool]
 
 
 @frozen(kw_only=True)
@@ -68,9 +68,14 @@ class Answer:
     """What the proof of a property leaves out."""
 
     @property
+    def question(self) -> str:
+        """Its name, with the event of its cell."""
+        return f"{self.name} after {self.after}" if self.after else self.name
+
+    @property
     def key(self) -> AnswerKey:
         """What identifies it across runs."""
-        return self.name, self.about, self.after, self.is_stuck
+        return self.question, self.about, self.is_stuck
 
     def __str__(self) -> str:
         name = f"{self.name}[{self.about}]" if self.about else self.name

@@ -204,7 +204,7 @@ def properties(number: int, which: str = "") -> str:
 def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     result, subject, evidence = outcome.result, outcome.subject, outcome.evidence
     yield "scope", [subject.scope]
-    yield "excused", [each for each in subject.excused if not (isinstance(each, DetailLine) and _has_table(outcome))]
+    yield "unchecked", [each for each in subject.excused if not (isinstance(each, DetailLine) and _has_table(outcome))]
     yield "together", subject.together[:MAX_GROUPS]
     yield "part", [subject.part.description] if subject.part else []
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
@@ -237,7 +237,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     hidden = [counted(more, "assumption")] if more else []
     hidden += [f"{counted(len(subject.warnings), 'field')} that the model ignores"] if subject.warnings else []
     yield "details", [", ".join(["-v shows every verdict", *hidden])]
-    if outcome.command == "explore" and subject.is_cluster and not subject.request.overlaps:
+    if outcome.command == "explore" and subject.is_cluster and not (subject.request.overlaps or result.cells):
         yield "", ["--overlaps tries rollouts, drains and faults, two at a time"]
     yield "accepted", accepted_lines(outcome.answers)
     yield "verified", [result.verified]

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, partial
 
 import attrs
 
 from clusterproof.assumption_kinds import BudgetAssumption
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.fixes import fix_rows
@@ -15,8 +17,10 @@ from clusterproof.checker.render.html.document import Card, Cell, Document, Fact
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.reports.acceptance import accepted_lines
+from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.change_diffs import snippet_of, with_diffs
-from clusterproof.checker.reports.findings import Finding, findings
+from clusterproof.checker.reports.event_table import meaning, qualifications, table_rows
+from clusterproof.checker.reports.findings import Finding, findings, shown_objects
 from clusterproof.checker.reports.first_screen import extent, properties
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
@@ -24,9 +28,10 @@ from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.trace_story import trace_story
 from clusterproof.checker.reports.version import day_of_report, installed_version
 from clusterproof.checker.reports.words import in_files
+from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, NOT_ASKED, CellKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
@@ -45,6 +50,11 @@ _GRADES: Mapping[Verdict, Grade] = {
     Verdict.PROVED: "good",
 }
 """Verdicts, the worst first."""
+_CELL_GRADES: Mapping[str, Grade] = {
+    **{verdict.value: grade for verdict, grade in _GRADES.items()},
+    LIMITED: "accepted",
+    MAY_WAIT: "accepted",
+}
 
 
 def html_text(report: Report) -> str:
@@ -63,21 +73,28 @@ def html_text(report: Report) -> str:
 def check_document(outcome: ReportData) -> Document:
     """The page of a check or an exploration."""
     compiled = cache(partial(_compiled, outcome.subject))
+    of_event = cache(partial(_compiled_for_event, outcome.subject))
 
     def story_of(trace: Trace) -> Story:
+        if outcome.result.cells:
+            story = trace_story(trace, outcome.replay_command(trace), of_event(json.dumps(trace.run["request"])))
+            return attrs.evolve(story, about=listed(shown_objects(trace), MAX_OBJECTS))
         group, drawn = trace.run.get("request", {}).get("group", ()), trace.run.get("drawn") or {}
         return trace_story(trace, outcome.replay_command(trace), compiled(tuple(group), tuple(drawn.items())))
 
     found = findings(outcome.result.properties)
     found += (Finding(trace.property_name, trace.says, (), (trace,)) for trace in outcome.result.error_traces)
     stories = {id(trace): story_of(trace) for finding in found for trace in _shown_traces(finding)}
-    worst = outcome.result.verdict
+    of_cells = _traces_of_cells(outcome)
+    stories |= {id(trace): story_of(trace) for trace in of_cells.values() if id(trace) not in stories}
+    has_table = any(each.word != NOT_ASKED for each in outcome.result.cells)
+    worst = combined(outcome.judgement.verdicts) if has_table else outcome.result.verdict
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",
         command=outcome.command_line(),
-        headline=_headline(outcome),
+        headline=_headline_of_cells(outcome) if has_table else _headline(outcome),
         grade="waiting" if worst is None else _GRADES[worst],
-        table=_table(outcome.result, stories),
+        table=_event_table(outcome, of_cells, stories) if has_table else _table(outcome.result, stories),
         heading="What can go wrong",
         cards=tuple(_card(finding, stories, outcome.subject) for finding in found),
         facts=tuple((heading, lines) for heading, lines in _facts(outcome) if lines),
@@ -86,7 +103,46 @@ def check_document(outcome: ReportData) -> Document:
 
 def _shown_traces(finding: Finding) -> Sequence[Trace]:
     """The traces to show for a finding: the first one of each object."""
-    return [first for first, *_ in grouped((each.object_name, each) for each in finding.traces).values()][:MAX_STORIES]
+    by_object = grouped((tuple(shown_objects(each)), each) for each in finding.traces)
+    return [first for first, *_ in by_object.values()][:MAX_STORIES]
+
+
+def _traces_of_cells(outcome: ReportData) -> dict[CellKey, Trace]:
+    """The trace that each refuted cell leads to: if possible, one that is neither accepted nor known."""
+    answered = sorted(outcome.judgement.answered, key=lambda each: is_expected(each.answer))
+    traces = grouped(((each.about, each.after), trace) for each, one in answered if each.after for trace in one.traces)
+    return {cell: own[0] for cell, own in traces.items()}
+
+
+def _headline_of_cells(outcome: ReportData) -> str:
+    for state, words in (("finding", "Refuted"), ("no answer", "No answer")):
+        found = (each for each in outcome.answers if each.state == state)
+        if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
+            return f"{words}: {listed(names, MAX_OBJECTS)}."
+    limits = ", within the limits below the table" if outcome.has_limits else ""
+    return f"{outcome.exit_reason[0].upper()}{outcome.exit_reason[1:]}{limits}."
+
+
+def _event_table(outcome: ReportData, traces: Mapping[CellKey, Trace], stories: Mapping[int, Story]) -> Table:
+    """The table of the terminal, with all its rows."""
+
+    def cell_of(key: CellKey, word: str) -> Cell:
+        grade = _CELL_GRADES.get(word, "accepted" if word.startswith(Verdict.REFUTED.value) else "")
+        return Cell(text=word, grade=grade, story=stories[id(traces[key])] if key in traces else None)
+
+    events, rows = table_rows(outcome)
+    undecided = (each for each in outcome.result.cells if each.word in ("UNDETERMINED", "ERROR"))
+    by_reason = grouped(dict.fromkeys(((each.word, each.reason), each.workload) for each in undecided).keys())
+    legend = [f"{word}: {listed(names, MAX_OBJECTS)}: {reason}" for (word, reason), names in by_reason.items()]
+    legend += (f"{heading}: {line}" for heading, lines in qualifications(outcome, is_whole=True) for line in lines)
+    return Table(
+        headings=("Workload", *events),
+        rows=tuple(
+            (Cell(text=name), *(cell_of((name, event), word) for event, word in zip(events, words, strict=True)))
+            for _, name, words in rows
+        ),
+        legend=(meaning(outcome), *legend),
+    )
 
 
 def _headline(outcome: ReportData) -> str:
@@ -158,14 +214,30 @@ def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     result, subject = outcome.result, outcome.subject
     yield "Accepted", tuple(accepted_lines(outcome.answers))
     yield "Scope", tuple(filter(None, [subject.scope]))
+    yield "Unchecked", subject.excused
     yield "Part", (subject.part.description,) if subject.part else ()
     yield "Searched", (extent(outcome), *in_files(result.disk_bytes))
     yield "Rests on", tuple(rests_on(result))
     yield "Audit", tuple(audit_lines(result))
     yield "Assumed", tuple(line for line in result.assumptions if not isinstance(line, BudgetAssumption))
-    yield "Warnings", tuple(outcome.warnings)
+    yield "Warnings", (*outcome.without_recovery, *outcome.warnings)
     reasons_of = grouped((one.reason, one.name) for one in result.not_checked)
     yield "Not checked", tuple(f"{', '.join(dict.fromkeys(names))}: {why}" for why, names in reasons_of.items())
+
+
+def _compiled_for_event(subject: Subject, recorded: str) -> Compiled:
+    """The system of one search or simulation of events. recorded: the request of its traces, as JSON."""
+    own = Request.from_json(json.loads(recorded))
+    scope = attrs.evolve(
+        subject.request,
+        events=(),
+        group=own.group,
+        faults=own.faults,
+        actions=own.actions,
+        settings=own.settings,
+        properties=own.properties,
+    )
+    return Compiled(resolve(scope, Preparation(bounds=REBUILD_BOUNDS, inputs=subject.inputs)).system)
 
 
 def _compiled(subject: Subject, group: tuple[str, ...], drawn: tuple[tuple[str, str], ...]) -> Compiled:

@@ -23,6 +23,8 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import UnsupportedStep
 from clusterproof.limits import Effect
 
+ALL_PROVED = "everything that was checked is PROVED"
+
 
 @frozen(kw_only=True)
 class ReportData:
@@ -134,9 +136,15 @@ class ReportData:
 
     def exit_line(self) -> str:
         """The exit code with its reason."""
+        limits = ", within the limits above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
+        return f"exit code {self.exit_code}: {self.exit_reason}{limits}"
+
+    @property
+    def exit_reason(self) -> str:
+        """Why the run passes or fails."""
         worst = combined(self.judgement.verdicts)
         reasons = {
-            0: "no counterexample was found" if self.result.coverage else "everything that was checked is PROVED",
+            0: "no counterexample was found" if self.result.coverage else ALL_PROVED,
             1: "something is REFUTED",
             2: "nothing was checked",
             3: "something is UNDETERMINED",
@@ -153,10 +161,8 @@ class ReportData:
             reason = "the time was over before the first random run"
         elif self.exit_code == 2 and self.evidence.has_failed:
             reason = "a file could not be written"
-        elif self.exit_code == 0 and self.has_limits:
-            reason += ", within the limits above"
         if self.exit_code == 3 and worst is Verdict.PROVED and self.strict:
             reason = f"there are {'warnings' if self.warnings else 'limits'}, and --strict was given"
         elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
             reason = "UNDETERMINED is allowed"
-        return f"exit code {self.exit_code}: {reason}"
+        return reason

@@ -228,7 +228,7 @@ def test_an_undetermined_cell_has_its_reason_beside_a_refuted_one(run):
     """The screen says why, although the same property is REFUTED for another workload."""
     found = run("check --event rollout", edge(1), postgres(1))
 
-    assert "UNDETERMINED replicas-converge reason an operator makes" in found["screen"]
+    assert "UNDETERMINED Cluster/db reason an operator makes" in found["screen"]
 
 
 def test_invented_zones_are_named(run):
@@ -273,7 +273,7 @@ def test_excused_workloads_are_named(run):
     found = run("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
 
     assert cells(found) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
-    assert "Deployment/web may wait until a lost worker returns (a volume claim)" in found["screen"]
+    assert "may wait Deployment/web: until the worker returns, because a volume is tied" in found["screen"]
     assert "Pod/alone: nothing replaces" in found["screen"]
 
 

@@ -26,6 +26,7 @@ from clusterproof.checker.render.state_graph import state_graph_dot
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.details import details
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
+from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.first_screen import first_screen
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
@@ -167,7 +168,14 @@ def test_a_check_with_hostile_names(tmp_path: Path) -> None:
     subject = Subject(
         title=system.name, request=Request(target="x:\x1b[31m"), system=system, facts=(("system", system.name),)
     )
-    outcome = ReportData(subject=subject, result=result, evidence=evidence, exit_code=1, terminal=Terminal())
+    outcome = ReportData(
+        subject=subject,
+        result=result,
+        evidence=evidence,
+        exit_code=1,
+        terminal=Terminal(),
+        judgement=ExpectedFindings(earlier={}).judge(result, subject),
+    )
 
     assert_printable(first_screen(outcome))
     assert_printable(details(outcome))

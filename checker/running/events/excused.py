@@ -55,7 +55,7 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         yield f"{listed(plan.of_operators)}: {MADE_BY_OPERATOR}"
     workloads = sorted({name for each in plan.groups for name in each.workloads})
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
-        yield DetailLine(f"{listed(jobs)}: a Job need not run again")
+        yield f"{listed(jobs)}: a Job need not run again"
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
         yield f"{listed(bare)}: nothing replaces a pod without a controller"
 

@@ -80,7 +80,7 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
     """The subject that checks a plan, and names its excused workloads."""
     excused = tuple(excused_lines(plan))
-    facts = [*(each for each in subject.facts if each[0] != "excused"), *(("excused", each) for each in excused)]
+    facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
     return EventSubject(**fields | {"plan": plan, "excused": excused, "facts": tuple(facts)})
 

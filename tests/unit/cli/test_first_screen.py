@@ -13,6 +13,7 @@ from clusterproof.assumption_kinds import BudgetAssumption, SpecificAssumption
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.evidence_files import Evidence
+from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.first_screen import first_screen
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
@@ -67,8 +68,14 @@ def screen(
         incomplete=incomplete,
     )
     code = result.exit_code()
+    judgement = ExpectedFindings(earlier={}).judge(result, subject)
     outcome = ReportData(
-        subject=subject, result=result, evidence=Evidence(), exit_code=code, terminal=Terminal(WIDTH, coloured=False)
+        subject=subject,
+        result=result,
+        evidence=Evidence(),
+        exit_code=code,
+        judgement=judgement,
+        terminal=Terminal(WIDTH, coloured=False),
     )
     return first_screen(outcome).splitlines()
 
