@@ -228,7 +228,7 @@ def test_an_undetermined_cell_has_its_reason_beside_a_refuted_one(run):
     """The screen says why, although the same property is REFUTED for another workload."""
     found = run("check --event rollout", edge(1), postgres(1))
 
-    assert "UNDETERMINED Cluster/db reason an operator makes" in found["screen"]
+    assert "UNDETERMINED replicas-converge reason an operator makes" in found["screen"]
 
 
 def test_invented_zones_are_named(run):
