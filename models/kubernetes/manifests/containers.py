@@ -11,6 +11,7 @@ from collections.abc import Callable
 
 from clusterproof.models.kubernetes.api import ConfigMapKeyRef, Container, ContainerPort
 from clusterproof.models.kubernetes.api.quantity import HUGE_PAGES, is_extended, resource_amount
+from clusterproof.models.kubernetes.decisions.admission import ledger
 from clusterproof.models.kubernetes.manifests.endless_commands import is_server, waits_for_ever
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields, did_you_mean
@@ -22,20 +23,6 @@ Amount = Callable[[str, str], int]
 """A function from a resource name and a quantity to the amount. It raises ValueError for an invalid quantity."""
 
 PROTOCOLS = ("TCP", "UDP", "SCTP")
-VALUE_SOURCES = ("configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef")
-NOT_MODELLED = (
-    "resizePolicy",
-    "restartPolicyRules",
-    "securityContext",
-    "stdin",
-    "stdinOnce",
-    "terminationMessagePath",
-    "terminationMessagePolicy",
-    "tty",
-    "volumeDevices",
-    "volumeMounts",
-    "workingDir",
-)
 RESTART_POLICIES = ("Always", "OnFailure", "Never")
 STANDARD_RESOURCES = ("cpu", "memory", "ephemeral-storage")
 
@@ -77,7 +64,7 @@ def read_container(fields: Fields, *, init: bool = False) -> Container:
         is_server=is_server(name, image, command, arguments),
         restart_policy=restart_policy,
     )
-    fields.close(NOT_MODELLED)
+    fields.close(ledger.CONTAINER)
     return container
 
 
@@ -130,7 +117,7 @@ def read_resources(container: Fields) -> tuple[dict[str, int], dict[str, int]]:
             resources.fail("requests", f"the {resource} request exceeds its limit; write at most the limit")
         if (is_extended(resource) or resource.startswith(HUGE_PAGES)) and limits.get(resource) != amount:
             resources.fail("requests", f"{resource} cannot be overcommitted; write the same amount under limits")
-    resources.close(("claims",))
+    resources.close(ledger.RESOURCES)
     return {**limits, **given}, limits
 
 
@@ -201,7 +188,7 @@ def _read_value_from(variable: Fields, name: str) -> ConfigMapKeyRef | None:
     value_from = variable.fields("valueFrom")
     if value_from is None:
         return None
-    one_of(value_from, VALUE_SOURCES)
+    one_of(value_from, sorted(ledger.VALUE_FROM))
     reference = None
     fields = value_from.fields("configMapKeyRef")
     if fields is not None:
@@ -212,7 +199,7 @@ def _read_value_from(variable: Fields, name: str) -> ConfigMapKeyRef | None:
             optional=fields.boolean("optional", default=False),
         )
         fields.close()
-    value_from.close(VALUE_SOURCES)
+    value_from.close(ledger.VALUE_FROM)
     return reference
 
 
@@ -226,5 +213,5 @@ def _read_env_from(container: Fields) -> tuple[str, ...]:
             if not config_map.boolean("optional", default=False):
                 names.append(name)
             config_map.close()
-        fields.close(("prefix", "secretRef"))
+        fields.close(ledger.fields_below(ledger.CONTAINER, "envFrom"))
     return tuple(names)

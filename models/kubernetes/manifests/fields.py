@@ -2,7 +2,7 @@
 
     fields = Fields.of(node, "spec", document)
     replicas = fields.integer("replicas", 1, minimum=0)
-    fields.close(not_modelled=("revisionHistoryLimit",))
+    fields.close(known=("revisionHistoryLimit",))
 
 A missing or null field gives the default, as in the API.
 """
@@ -279,12 +279,12 @@ class Fields:
         """Ignore fields without any effect, such as a description."""
         self._asked.update(names)
 
-    def close(self, not_modelled: Iterable[str] = (), under: str = "") -> None:
-        """Report the fields that are not modelled, and the unknown fields, which Kubernetes drops.
+    def close(self, known: Iterable[str] = (), under: str = "") -> None:
+        """Report the known fields that were not read as not modelled, and the unknown fields, which Kubernetes drops.
 
         under: the field under which an unknown field probably belongs, if no known name is similar.
         """
-        known = frozenset(not_modelled)
+        known = frozenset(known)
         self.document.read_names |= self._asked
         for name in self.names():
             if name in self._asked:

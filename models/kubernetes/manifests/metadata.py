@@ -7,12 +7,12 @@ from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import ObjectMeta
 from clusterproof.models.kubernetes.api.yaml_nodes import MapNode, Node, ScalarNode
+from clusterproof.models.kubernetes.decisions.admission import ledger
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import DNS_LABEL, DNS_SUBDOMAIN, Syntax, read_labels
 
 SERVER_FIELDS = ("generation", "managedFields", "ownerReferences", "resourceVersion", "selfLink", "uid")
 """The metadata that the API server writes. Source: staging/src/k8s.io/apimachinery/pkg/apis/meta/v1/types.go"""
-NOT_MODELLED = (*SERVER_FIELDS, "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp", "generateName")
 GENERATED = "xxxxx"
 """Stands for the random characters that the API server appends to a generateName."""
 
@@ -29,7 +29,7 @@ def read_metadata(top: Fields, *, syntax: Syntax = DNS_SUBDOMAIN, namespaced: bo
         annotations=metadata.text_map("annotations"),
         finalizers=metadata.texts("finalizers"),
     )
-    metadata.close(NOT_MODELLED)
+    metadata.close(ledger.POD_METADATA)  # all kinds have the same metadata
     return read
 
 
@@ -71,5 +71,5 @@ def read_template_metadata(template: Fields) -> tuple[dict[str, str], dict[str, 
     metadata = template.fields_or_empty("metadata")
     labels = read_labels(metadata, "labels")
     annotations = metadata.text_map("annotations")
-    metadata.close((*NOT_MODELLED, "name", "namespace", "finalizers"))
+    metadata.close(ledger.POD_METADATA)
     return labels, annotations

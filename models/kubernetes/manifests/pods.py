@@ -31,36 +31,6 @@ from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.manifests.scheduling import read_affinity, read_tolerations, read_topology_spread
 from clusterproof.models.kubernetes.manifests.volumes import with_volumes
 
-NOT_MODELLED = (
-    "activeDeadlineSeconds",
-    "automountServiceAccountToken",
-    "dnsConfig",
-    "dnsPolicy",
-    "enableServiceLinks",
-    "ephemeralContainers",
-    "evictionResponders",
-    "hostAliases",
-    "hostIPC",
-    "hostPID",
-    "hostUsers",
-    "hostname",
-    "hostnameOverride",
-    "imagePullSecrets",
-    "os",
-    "readinessGates",
-    "resourceClaims",
-    "runtimeClassName",
-    "schedulerName",
-    "schedulingGroup",  # from 1.36, instead of workloadRef
-    "securityContext",
-    "serviceAccount",
-    "serviceAccountName",
-    "setHostnameAsFQDN",
-    "shareProcessNamespace",
-    "subdomain",
-    "workloadRef",
-)
-
 
 def read_pod(top: Fields) -> Pod:
     """A pod without a controller."""
@@ -123,7 +93,7 @@ def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collec
     all_fields = (*spec.items("containers"), *spec.items("initContainers"))
     for fields, container in zip(all_fields, (*containers, *init_containers), strict=True):
         check_pre_stop_sleep(fields, container.pre_stop_sleep_seconds, read.termination_grace_period_seconds)
-    spec.close(NOT_MODELLED)
+    spec.close(POD_SPEC)
     written = plain(spec.node)
     written = written if isinstance(written, dict) else {}
     read = evolve(read, forbidden_root=verify_run_as_non_root(written), stated=_stated(spec, read, written))

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 
 from clusterproof.models.kubernetes.api import Probe, defaults
+from clusterproof.models.kubernetes.decisions.admission import ledger
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.names import PORT_NAME
@@ -37,7 +38,7 @@ def read_probe(container: Fields, name: str) -> Probe | None:
     )
     if name != "readinessProbe" and probe.success_threshold != 1:
         fields.fail("successThreshold", f"must be 1 in a {name}; write 1 or remove it")
-    fields.close(("terminationGracePeriodSeconds",))
+    fields.close(ledger.PROBE)
     return probe
 
 
@@ -50,13 +51,13 @@ def _read_handler(fields: Fields) -> tuple[str, int | str | None, str]:
     if name == "grpc":
         grpc_port = handler.required_integer("port", minimum=1, maximum=65535)
         service = handler.text("service", "")
-        handler.close(("mode",))
+        handler.close(ledger.fields_below(ledger.PROBE, name))
         return name, grpc_port, service
     port = read_port(handler, "port")
     if port is None:
         handler.fail("port", "is missing; write a number or the name of a container port")
     path = handler.text("path", "") or "/" if name == "httpGet" else ""
-    handler.close(("host", "httpHeaders", "protocol", "scheme") if name == "httpGet" else ("host",))
+    handler.close(ledger.fields_below(ledger.PROBE, name))
     return name, port, path
 
 
@@ -90,10 +91,10 @@ def read_pre_stop_sleep(container: Fields) -> tuple[int | None, bool]:
     seconds, is_action = None, False
     pre_stop = lifecycle.fields("preStop")
     if pre_stop is not None:
-        is_action = one_of(pre_stop, ("exec", "httpGet", "sleep", "tcpSocket")) == "sleep"
+        is_action = one_of(pre_stop, sorted(ledger.HOOK)) == "sleep"
         seconds = _read_sleep(pre_stop)
-        pre_stop.close(("exec", "httpGet", "tcpSocket"))
-    lifecycle.close(("postStart", "stopSignal"))
+        pre_stop.close(ledger.HOOK)
+    lifecycle.close(ledger.fields_below(ledger.CONTAINER, "lifecycle"))
     return seconds, is_action
 
 

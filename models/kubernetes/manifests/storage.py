@@ -93,7 +93,7 @@ def _read_claim_spec(top: Fields, metadata: ObjectMeta) -> PersistentVolumeClaim
         gates=gates_of_fields(plain(spec.node), CLAIM_SPEC),
         source=top.source,
     )
-    spec.close(("dataSource", "dataSourceRef", "volumeAttributesClassName", "volumeMode"))
+    spec.close(CLAIM_SPEC)
     return claim
 
 

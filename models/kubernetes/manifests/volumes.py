@@ -10,19 +10,15 @@ from collections.abc import Collection
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import PodSpec
-from clusterproof.models.kubernetes.manifests import storage
+from clusterproof.models.kubernetes.decisions.admission import ledger
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.rules import at_most_one_of, refuse_repeats
 
 ROOT_CERTIFICATE = "kube-root-ca.crt"
 """A ConfigMap that a controller creates in each namespace. Source: pkg/controller/certificates/rootcacertpublisher"""
 
-_ONLY_IN_PODS = ("downwardAPI", "emptyDir", "ephemeral", "gitRepo", "image", "secret")
-VOLUME_SOURCES = sorted({*storage.VOLUME_SOURCES, *_ONLY_IN_PODS} - {"local"})
-"""The sources that are not modelled. Only a PersistentVolume can be local."""
-
 # Versions that do not know image volumes drop them before they count the sources.
-_EXCLUSIVE = ("configMap", "persistentVolumeClaim", "projected", *(each for each in VOLUME_SOURCES if each != "image"))
+_EXCLUSIVE = sorted(ledger.VOLUME.keys() - {"name", "image"})
 
 
 def volumes_of(spec: Fields, made_claims: Collection[str]) -> list[Fields]:
@@ -43,14 +39,14 @@ def with_volumes(read: PodSpec, spec: Fields, made_claims: Collection[str]) -> P
         projected = volume.fields_or_empty("projected")
         for source in projected.items("sources"):
             config_maps += _read_config_map_source(source)
-            source.close(("clusterTrustBundle", "downwardAPI", "podCertificate", "secret", "serviceAccountToken"))
-        projected.close(("defaultMode", "defaultUser"))
+            source.close(ledger.PROJECTION)
+        projected.close(ledger.fields_below(ledger.VOLUME, "projected"))
         claim = volume.fields("persistentVolumeClaim")
         if claim is not None:
             claims.append(claim.required_text("claimName", "write the name of the PersistentVolumeClaim"))
             claim.ignore("readOnly")
             claim.close()
-        volume.close(VOLUME_SOURCES)
+        volume.close(ledger.VOLUME)
     return evolve(
         read,
         config_map_volumes=tuple(dict.fromkeys(config_maps)),
@@ -66,5 +62,5 @@ def _read_config_map_source(volume: Fields) -> list[str]:
         return []
     name = fields.required_text("name", "write the ConfigMap's name")
     optional = fields.boolean("optional", default=False)
-    fields.close(("defaultMode", "defaultUser", "items"))
+    fields.close(ledger.fields_below(ledger.VOLUME, "configMap"))
     return [] if optional or name == ROOT_CERTIFICATE else [name]

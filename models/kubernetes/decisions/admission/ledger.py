@@ -1,6 +1,7 @@
 """Says of each field of a pod or claim, and of each built-in kind, whether it can keep a pod from starting.
 
-A test walks Kubernetes' schema, and fails for a field or a kind without an entry.
+This is the only list of a pod's fields. The readers take the known names from it, and report those that they do not
+read. A test walks Kubernetes' schema, and fails for a field or a kind without an entry.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ class NoGate(Enum):
     """Why a field or a kind needs no gate."""
 
     MODELLED = auto()
+    """The model decides whether it stops a start. Its other effects may be left out, as for hostPID."""
     HARMLESS = auto()
     """It stops no start, if images can be pulled and their programs work as they are configured."""
 
@@ -70,7 +72,7 @@ _SPREAD = _fields(
     modelled="matchLabelKeys maxSkew minDomains nodeAffinityPolicy nodeTaintsPolicy topologyKey whenUnsatisfiable",
     labelSelector=_SELECTOR,
 )
-_RESOURCES = _fields(modelled="limits requests", claims=Gate.DEVICES)
+RESOURCES = _fields(modelled="limits requests", claims=Gate.DEVICES)
 
 # ---------------------------------------------------------------- security, where "modelled" mostly means Pod Security
 
@@ -107,34 +109,34 @@ _DOWNWARD = _fields(
     fieldRef=_fields(harmless="apiVersion fieldPath"),
     resourceFieldRef=_fields(harmless="containerName divisor resource"),
 )
-_VALUE_FROM = _DOWNWARD | _fields(configMapKeyRef=_KEY, secretKeyRef=_KEY, fileKeyRef=Gate.CONTAINER)
+VALUE_FROM = _DOWNWARD | _fields(configMapKeyRef=_KEY, secretKeyRef=_KEY, fileKeyRef=Gate.CONTAINER)
 _HANDLER = _fields(
     exec=_fields(harmless="command"),
     httpGet=_fields(modelled="port", harmless="host path protocol scheme", httpHeaders=_fields(harmless="name value")),
     tcpSocket=_fields(modelled="port", harmless="host"),
 )
-_HOOK = _HANDLER | _fields(sleep=_fields(harmless="seconds"))
-_PROBE = _HANDLER | _fields(
+HOOK = _HANDLER | _fields(sleep=_fields(harmless="seconds"))
+PROBE = _HANDLER | _fields(
     modelled="failureThreshold initialDelaySeconds periodSeconds successThreshold timeoutSeconds",
     harmless="terminationGracePeriodSeconds",
     grpc=_fields(modelled="port", harmless="mode service"),
 )
-_CONTAINER = _fields(
+CONTAINER = _fields(
     modelled="name",
     harmless="args command image stdin stdinOnce terminationMessagePath terminationMessagePolicy tty workingDir",
-    env=_fields(harmless="name value", valueFrom=_VALUE_FROM),
+    env=_fields(harmless="name value", valueFrom=VALUE_FROM),
     envFrom=_fields(harmless="prefix", configMapRef=_REFERENCE, secretRef=_REFERENCE),
     imagePullPolicy=_unless(Gate.IMAGE, "Always", "IfNotPresent"),
-    lifecycle=_fields(harmless="stopSignal", postStart=_HOOK, preStop=_HOOK),
-    livenessProbe=_PROBE,
+    lifecycle=_fields(harmless="stopSignal", postStart=HOOK, preStop=HOOK),
+    livenessProbe=PROBE,
     ports=_fields(modelled="containerPort hostIP hostPort name protocol"),
-    readinessProbe=_PROBE,
+    readinessProbe=PROBE,
     resizePolicy=_fields(harmless="resourceName restartPolicy"),
-    resources=_RESOURCES,
+    resources=RESOURCES,
     restartPolicy=_unless(Gate.LIFETIME, "Always"),
     restartPolicyRules=Gate.LIFETIME,
     securityContext=_CONTAINER_SECURITY,
-    startupProbe=_PROBE,
+    startupProbe=PROBE,
     volumeDevices=Gate.MOUNT,
     volumeMounts=_fields(
         modelled="name",
@@ -152,7 +154,7 @@ _FILE = _fields(harmless="mode path user")
 _FILE_DEFAULTS = _fields(harmless="defaultMode defaultUser")
 _FILES_OF_KEYS = _fields(items=_FILE | _fields(modelled="key"))
 _DOWNWARD_FILES = _fields(items=_FILE | _DOWNWARD)
-_PROJECTION = _fields(
+PROJECTION = _fields(
     clusterTrustBundle=Gate.MOUNT,
     configMap=_REFERENCE | _FILES_OF_KEYS,
     downwardAPI=_DOWNWARD_FILES,
@@ -164,7 +166,7 @@ _INLINE_STORAGE = """
     awsElasticBlockStore azureDisk azureFile cephfs cinder csi fc flexVolume flocker gcePersistentDisk gitRepo glusterfs
     image iscsi nfs photonPersistentDisk portworxVolume quobyte rbd scaleIO storageos vsphereVolume
 """
-_VOLUME = _each(_INLINE_STORAGE, Gate.MOUNT) | _fields(
+VOLUME = _each(_INLINE_STORAGE, Gate.MOUNT) | _fields(
     modelled="name",
     configMap=_FILE_DEFAULTS | _FILES_OF_KEYS | _REFERENCE,
     downwardAPI=_FILE_DEFAULTS | _DOWNWARD_FILES,
@@ -172,7 +174,7 @@ _VOLUME = _each(_INLINE_STORAGE, Gate.MOUNT) | _fields(
     ephemeral=Gate.EPHEMERAL_VOLUME,
     hostPath=_fields(harmless="path", type=_unless(Gate.MOUNT, "DirectoryOrCreate")),
     persistentVolumeClaim=_fields(modelled="claimName", harmless="readOnly"),
-    projected=_FILE_DEFAULTS | _fields(sources=_PROJECTION),
+    projected=_FILE_DEFAULTS | _fields(sources=PROJECTION),
     secret=_FILE_DEFAULTS | _FILES_OF_KEYS | _fields(modelled="optional secretName"),
 )
 CLAIM_SPEC = _fields(
@@ -202,18 +204,18 @@ POD_SPEC = _fields(
         shareProcessNamespace subdomain""",
     activeDeadlineSeconds=Gate.LIFETIME,
     affinity=_fields(nodeAffinity=_NODE_AFFINITY, podAffinity=_POD_AFFINITY, podAntiAffinity=_POD_AFFINITY),
-    containers=_CONTAINER,
+    containers=CONTAINER,
     dnsConfig=_fields(harmless="nameservers searches", options=_fields(harmless="name value")),
     ephemeralContainers=Gate.VALIDATION,
     evictionResponders=_fields(harmless="name priority"),
     hostAliases=_fields(harmless="hostnames ip"),
     hostUsers=GateIf(Gate.KUBELET, lambda value: not value),
     imagePullSecrets=_fields(harmless="name"),
-    initContainers=_CONTAINER,
+    initContainers=CONTAINER,
     os=_fields(name=_unless(Gate.KUBELET, "linux")),
     readinessGates=Gate.READINESS,
     resourceClaims=Gate.DEVICES,
-    resources=_RESOURCES,
+    resources=RESOURCES,
     runtimeClassName=Gate.RUNTIME,
     schedulerName=_unless(Gate.SCHEDULER, "default-scheduler"),
     schedulingGates=_fields(modelled="name"),
@@ -222,7 +224,7 @@ POD_SPEC = _fields(
     setHostnameAsFQDN=GateIf(Gate.CONTAINER, bool),
     tolerations=_fields(modelled="effect key operator tolerationSeconds value"),
     topologySpreadConstraints=_SPREAD,
-    volumes=_VOLUME,
+    volumes=VOLUME,
     workloadRef=Gate.POD_GROUP,
 )
 
@@ -256,6 +258,13 @@ KINDS = {
     "ResourceQuota": Gate.QUOTA,
     "ServiceAccount": Gate.SERVICE_ACCOUNT,
 }
+
+
+def fields_below(fields: Mapping[str, Entry], name: str) -> Mapping[str, Entry]:
+    """The entries inside a field."""
+    inner = fields[name]
+    assert isinstance(inner, Mapping), f"{name} has one entry for all that is below it"
+    return inner
 
 
 def gates_of_fields(written: object, fields: Mapping[str, Entry]) -> tuple[Unjudged, ...]:
