@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from importlib import import_module
+from collections.abc import Callable
+from typing import Any, ClassVar
 
 
 class Displayed:
-    """A record that Jupyter and other notebooks display as verdicts and pictures."""
+    """A record that Jupyter and other notebooks display as verdicts and pictures. They ask the object itself."""
 
     __slots__ = ()
 
+    to_html: ClassVar[Callable[[Any], str]]
+    """The package `checker` sets it, because renderers are a higher layer."""
+
     def _repr_html_(self) -> str:
-        # Notebooks ask the object itself. The renderer imports the records, so they know only its name.
-        return str(import_module("clusterproof.checker.render.notebook").notebook_html(self))
+        return Displayed.to_html(self)
