@@ -16,7 +16,7 @@ from clusterproof.runtime.compiled import Compiled
 
 Edge = tuple[Cluster, str, str, Cluster]
 
-VITAL = pod("priority: 10", name="vital")
+VITAL = pod("priorityClassName: high, priority: 10", name="vital")
 HOSTNAME = "topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: web}}"
 AVOIDING = (
     "affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: "

@@ -60,8 +60,8 @@ def pod_spec(chance: random.Random, app: str) -> dict[str, Any]:
         {"topologySpreadConstraints": [{**term, "maxSkew": 1, "whenUnsatisfiable": when}]},
         {"nodeSelector": {ZONE: "zone-1"}},
         {"tolerations": [{"operator": "Exists", "effect": "NoSchedule"}]},
-        {"priority": 10},
-        {"priority": 20},
+        {"priorityClassName": "high", "priority": 10},
+        {"priorityClassName": "higher", "priority": 20},
     ]
     requests = chance.choice(({}, {"cpu": "300m"}, {"cpu": "600m", "memory": "1Gi"}, {"cpu": "900m"}))
     ports = [{"containerPort": 80, **chance.choice(({}, {}, {}, {"hostPort": 80}))}]

@@ -38,7 +38,7 @@ NO_WAIT = (
 @cache
 def full_node() -> System[Any]:
     """Return a node with room for one pod, and two pods, one of which is more important."""
-    return small_system(pod(), pod("priority: 10", name="vital"), pods=1, start="apply")
+    return small_system(pod(), pod("priorityClassName: high, priority: 10", name="vital"), pods=1, start="apply")
 
 
 @cache

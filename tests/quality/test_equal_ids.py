@@ -92,7 +92,7 @@ def test_the_model_ignores_the_names_of_equal_ids(name, monkeypatch):
 
 def test_preemption_depends_on_names(monkeypatch):
     """The comparison notices that preemption takes the first victim, so the model calls nothing equal then."""
-    documents, second = [deployment(2)], [pod("priority: 10", name="vital", app="other")]
+    documents, second = [deployment(2)], [pod("priorityClassName: high, priority: 10", name="vital", app="other")]
     options = {"second": second, "actions": {"apply": 1}, "pods": 2, "properties": ()}
 
     assert telling_apart(small_system(*documents, **options)) == set()

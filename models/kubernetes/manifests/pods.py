@@ -56,6 +56,11 @@ def read_pod_template(
     if spec.restart_policy not in restart_policies:
         words = " or ".join(restart_policies)
         spec_fields.fail("restartPolicy", f"is {spec.restart_policy}; write {words}, no other is allowed here")
+    # Source: ValidatePodTemplateSpec, and ValidatePodTemplateSpecForReplicaSet with its like for the other kinds
+    if spec_fields.items("ephemeralContainers"):
+        spec_fields.fail("ephemeralContainers", "is not allowed in a template; remove it, and use kubectl debug")
+    if spec.restart_policy == "Always" and spec_fields.has("activeDeadlineSeconds"):
+        spec_fields.fail("activeDeadlineSeconds", "is allowed only for Jobs and single pods; remove it")
     template.close()
     if gates := gates_of_fields(plain(template.fields_or_empty("metadata").node), POD_METADATA):
         spec = evolve(spec, stated=evolve(spec.stated, gates=(*gates, *spec.stated.gates)))
@@ -94,6 +99,7 @@ def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collec
     for fields, container in zip(all_fields, (*containers, *init_containers), strict=True):
         check_pre_stop_sleep(fields, container.pre_stop_sleep_seconds, read.termination_grace_period_seconds)
     spec.close(POD_SPEC)
+    spec.fields_or_empty("os").choice("name", ("linux", "windows"), None)  # only validated, so it comes after `close`
     written = plain(spec.node)
     written = written if isinstance(written, dict) else {}
     read = evolve(read, forbidden_root=verify_run_as_non_root(written), stated=_stated(spec, read, written))

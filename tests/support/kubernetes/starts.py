@@ -40,6 +40,13 @@ REFUSED: dict[str, tuple[Callable[..., list[Object]], object, object]] = {
     "maxLimitRequestRatio": (_with_ratio, "151Mi", "150Mi"),
     "priority differs": (lambda value: _with_classes(priority=value), 0, 9),
     "preemptionPolicy differs": (lambda value: _with_classes(preemptionPolicy=value), "PreemptLowerPriority", "Never"),
+    "preemptionPolicy needs": (lambda value: [workload(pod={"preemptionPolicy": value})], "Never", None),
+    "priority needs": (lambda value: [workload(pod={"priority": value})], 5, 0),
+    "with the same value": (
+        lambda value: [workload(pod={"priorityClassName": "system-node-critical", "priority": value})],
+        5,
+        2_000_001_000,
+    ),
     "overhead differs": (lambda cpu: _with_classes(overhead={"cpu": cpu}), "1", "250m"),
     "no RuntimeClass": (lambda amounts: [workload(pod={"overhead": amounts})], {"cpu": "1"}, None),
     "nodeSelector": (lambda name: _with_classes(nodeSelector={"kubernetes.io/os": name}), "windows", "linux"),

@@ -227,7 +227,9 @@ SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
     "Deployment deleted alone, and applied again": _system(
         deployment(), second=(deployment(),), cascades=(ORPHAN,), actions={"delete-deployment": 1, "apply": 1}
     ),
-    "a pod that matters more": _system(pod(), pod("priority: 10", name="vital"), pods=1, start="apply"),
+    "a pod that matters more": _system(
+        pod(), pod("priorityClassName: high, priority: 10", name="vital"), pods=1, start="apply"
+    ),
     "load balancers lose a node": _system(
         deployment(), load_balancer(), ingress("gce"), delays=True, faults={"crash-node": 1}
     ),

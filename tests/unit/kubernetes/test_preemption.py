@@ -28,7 +28,10 @@ BUDGET = disruption_budget("maxUnavailable: 0")
 
 def full(*more: str, workers: int = 1, **spec: str) -> Cluster:
     """Return a cluster whose first worker is full with an unimportant pod, while a more important one waits."""
-    waits = pod(", ".join(["priority: 10", *(f"{key}: {value}" for key, value in spec.items())]), name="vital")
+    waits = pod(
+        ", ".join(["priorityClassName: high, priority: 10", *(f"{key}: {value}" for key, value in spec.items())]),
+        name="vital",
+    )
     system = small_system(pod(), waits, *more, workers=workers, pods=1, start="apply", properties=())
     (start,) = system.initial_states
     pods = {LOW: Pod(node=WORKER, phase=PodPhase.RUNNING), VITAL: Pod()}

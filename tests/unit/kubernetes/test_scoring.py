@@ -194,7 +194,7 @@ def test_who_was_put_together_stays_together() -> None:
 
 def preempting(*, nominated: str | None, b_node: str | None) -> Cluster:
     """Return a cluster with an important pod that has a nominated node, and two others, one of which waits."""
-    documents = pod(name="a"), pod(name="b"), pod("priority: 10", name="vital")
+    documents = pod(name="a"), pod(name="b"), pod("priorityClassName: high, priority: 10", name="vital")
     pods = {"a": Pod(node=WORKER), "b": Pod(node=b_node), "vital": Pod(nominated=nominated)}
     return cluster(*documents, pods=pods, targets={})
 
@@ -273,7 +273,10 @@ ORDERED = "the pods of a StatefulSet are created one after the other, before or 
             ),
             "",
         ),
-        ((pod("priority: 10"), pod(name="other")), "pods may be preempted before the check begins"),
+        (
+            (pod("priorityClassName: high, priority: 10"), pod(name="other")),
+            "pods may be preempted before the check begins",
+        ),
         (
             (deployment(3, container=requesting("200m")), autoscaler(1, 2)),
             "a controller may delete pods before the check begins",

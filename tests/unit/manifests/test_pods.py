@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.api import (
     TopologySpreadConstraint,
     WeightedPodAffinityTerm,
 )
+from clusterproof.models.kubernetes.manifests import ManifestError
 
 
 @pytest.fixture
@@ -273,3 +274,12 @@ def test_restart_policies_of_single_containers_are_noted(load, deployment):
 
     assert manifests.deployments[0].template.spec.containers[0].restart_policy is None
     assert "containers[0].restartPolicy is not modelled" in manifests.not_modelled[0]
+
+
+@pytest.mark.parametrize(
+    "field", ["activeDeadlineSeconds: 5", "ephemeralContainers: [{name: debug, image: debug}]", "os: {name: Linux}"]
+)
+def test_a_certain_refusal_is_no_assumption(field: str) -> None:
+    """Every API server refuses a Deployment with one of these fields, so no proof may assume that its pods start."""
+    with pytest.raises(ManifestError, match=field.partition(":")[0]):
+        load(deployment(pod=field))

@@ -126,6 +126,7 @@ def _room_for_hash(origin: PodOrigin) -> int:
 def _refusals(origin: PodOrigin, spec: PodSpec, around: Surroundings) -> Iterator[PodRefusal]:
     owner = origin.owner
     invalid = [*spec.stated.invalid, *runtime_class.conflicts(spec, around.runtime_classes)]
+    invalid += priority.conflicts(spec, around.priority_classes)
     if _room_for_hash(origin) < SHORT_HASH:
         advice = f"write at most {MAX_SET_NAME} characters"
         invalid.append(f"metadata.name is too long for the label controller-revision-hash; {advice}")

@@ -44,15 +44,30 @@ def _contradictions(spec: PodSpec, value: int, policy: str) -> Iterator[str]:
         yield "preemptionPolicy"
 
 
+def _without_class(spec: PodSpec, classes: Classes) -> Iterator[str]:
+    if _class_of(spec, classes) is None:
+        yield from _contradictions(spec, SYSTEM_PRIORITIES.get(spec.priority_class_name, 0), "PreemptLowerPriority")
+
+
+def _names_own_class(spec: PodSpec) -> bool:
+    return spec.priority_class_name not in ("", *SYSTEM_PRIORITIES)
+
+
 def refusals(spec: PodSpec, classes: Classes) -> Iterator[PodRefusal]:
-    """The fields in which a pod contradicts its class."""
+    """The fields in which a pod contradicts a class of the manifests."""
     if found := _class_of(spec, classes):
         for field in _contradictions(spec, found.value, found.preemption_policy):
             yield PodRefusal(Ref.to(found), f"its {field} differs from that of {Ref.to(found)}", found.source)
 
 
+def conflicts(spec: PodSpec, classes: Classes) -> Iterator[str]:
+    """How a pod contradicts a built-in class, or the values of a pod without a class."""
+    if not _names_own_class(spec):
+        for field in _without_class(spec, classes):
+            yield f"its {field} needs a PriorityClass with the same value; name one, or remove the field"
+
+
 def gates(spec: PodSpec, classes: Classes) -> Iterator[Unjudged]:
-    """The fields that are refused unless a class which was not read has the same values."""
-    if _class_of(spec, classes) is None:
-        fields = _contradictions(spec, SYSTEM_PRIORITIES.get(spec.priority_class_name, 0), "PreemptLowerPriority")
-        yield from (Unjudged(Gate.PRIORITY, each) for each in fields)
+    """The fields that are refused unless the class that it names, which was not read, has the same values."""
+    if _names_own_class(spec):
+        yield from (Unjudged(Gate.PRIORITY, each) for each in _without_class(spec, classes))
