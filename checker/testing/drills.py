@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -12,8 +13,10 @@ from clusterproof.checker.drill.outcomes.cluster_drill import with_scenes
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.html_report import drill_document
+from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.report.screen import Screen
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.rules.reading import idle_acceptance
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.traces import refuse_large, write_traces
@@ -29,7 +32,8 @@ from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.running.building import InOneLine, request_from
 from clusterproof.checker.search.replay.replay import ReplayError
-from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, folder_of_test, row
+from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, SpecWarning, folder_of_test, row
+from clusterproof.checker.testing.option_names import PAGE, with_python_arguments
 from clusterproof.data_classes import frozen
 from clusterproof.system import System
 
@@ -76,7 +80,7 @@ def drill(
     Args:
         manifests, settings, needs, namespace, nodes, cluster, beside: as for `system_from`.
         events: the only events, such as "rollout", "upgrade" and "worker-lost"; default: "all".
-        accept: the accepted outages, such as "worker-lost<=60s".
+        accept: the accepted outages, such as "worker-lost<=60s". One for an unknown object gives a SpecWarning.
         fixes: whether to search for the changes that help, which takes several times as long.
         allow_findings: whether to return all findings instead of failing. A missing answer still fails.
         out: the folder for the traces and pictures of a failure; default: one in pytest's cache.
@@ -115,11 +119,14 @@ def _findings(plan: DrillPlan, out: FilePath, *, fixes: bool, allow_findings: bo
         raise KeyboardInterrupt
     if (_without_findings(result) if allow_findings else result).exit_code:
         hint = "" if fixes else "Pass fixes=True to search for the changes that help."
-        report = Screen(result, hint).text(Terminal(WIDTH))
+        report = with_python_arguments(Screen(result, hint).text(Terminal(WIDTH)))
         raise PropertyFailed("\n".join(["", report, *_saved(plan, result, folder_of_test(out))]))
     answered = {each.name for each in result.answers if each.state != "not checked"}
     if idle := [name for name in plan.facts.choice.events if name not in answered]:
         raise PropertyFailed(f"nothing was checked for {idle[0]}: the event cannot happen in this cluster")
+    for note in result.notes:
+        if note.rule == idle_acceptance.name:
+            warnings.warn(says(note), SpecWarning, stacklevel=3)
     return [_finding(each) for each in all_findings(result.answers)]
 
 
@@ -137,7 +144,7 @@ def _finding(answer: Answer) -> Finding:
         seconds=answer.seconds,
         is_stuck=answer.is_stuck,
         is_accepted=answer.state == "accepted",
-        fix=answer.change,
+        fix=with_python_arguments(answer.change),
     )
 
 
@@ -147,8 +154,8 @@ def _saved(plan: DrillPlan, result: DrillResult, folder: Path) -> Iterator[str]:
     document = drill_document(attrs.evolve(result, drilled=[*rows.values()]))
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        write_atomically(folder / "drill.html", page(document))
-        yield row("pictures", from_here(folder / "drill.html"))
+        write_atomically(folder / PAGE, page(document))
+        yield row("pictures", from_here(folder / PAGE))
         refuse_large(plan.cluster)
         yield from (row("trace", line) for line in write_traces(plan, result, Path(from_here(folder))))
     except OSError as error:

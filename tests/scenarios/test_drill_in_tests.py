@@ -10,7 +10,8 @@ import pytest
 from support.kubernetes.builder import app, service, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.testing import Chart, PropertyFailed, UsageError, check, drill, system_from
+from clusterproof.checker.testing.option_names import with_python_arguments
+from clusterproof.testing import Chart, PropertyFailed, SpecWarning, UsageError, check, drill, system_from
 
 pytestmark = pytest.mark.slow
 
@@ -37,6 +38,25 @@ def test_findings_are_returned_if_they_do_not_fail():
     assert (accepted.event, accepted.object_name, accepted.code) == ("rollout", "Service/web", "stops-first")
     assert (accepted.is_accepted, accepted.fix, allowed.is_accepted) == (True, "", False)
     assert "start the new pod first" in allowed.fix
+
+
+def test_a_misspelt_acceptance_warns():
+    """A passing drill prints no report, so the unknown name needs a warning."""
+    with pytest.warns(SpecWarning, match="name wbe, and there is no such") as caught:
+        drill(app(replicas=2), events="rollout", accept=["wbe: rollout<=5m"])
+
+    assert caught[0].filename == __file__
+
+
+def test_a_failure_names_arguments_and_no_options(tmp_path):
+    """The advice can be followed in Python, and quoted lines of manifests keep their own options."""
+    with pytest.raises(PropertyFailed) as failure:
+        drill([workload(), service()], events="worker-lost", fixes=True, out=tmp_path)
+    quoted = "   12 - args: [--set a=b]\n      + args: [--nodes]\n"
+
+    assert re.findall(r"[ (](--\w+|-v\b)", str(failure.value)) == []
+    assert 'settings={"startup": ...}' in str(failure.value)
+    assert with_python_arguments(f"{quoted}--set a=b --set c=2") == quoted + 'settings={"a": "b", "c": "2"}'
 
 
 def test_all_events_can_be_named():

@@ -1,0 +1,29 @@
+"""Rewrites the options that a drill's report recommends as the arguments of `drill()`."""
+
+from __future__ import annotations
+
+import re
+
+PAGE = "drill.html"
+"""The saved page, which has what `-v` prints."""
+
+_ARGUMENTS = (
+    (r"--set\s+([\w./-]+)=(\w+|\.\.\.)", r'settings={"\1": "\2"}'),
+    (r"\}\s+settings=\{", ", "),
+    (r"--zones\s+(\d+)", r'settings={"zones": \1}'),
+    (r"--(startup|zones)(?![\w=-])", r'settings={"\1": ...}'),
+    (r"--nodes(?![\w=-])", "nodes=..."),
+    (r"--twice\s+([\w./-]+)", r'the annotation clusterproof/may-run-twice: "true" on \1'),
+    (r"(\bin\s+|\()-v\b", rf"\1{PAGE}"),
+    (r"with\s+--explain\s+NAME", f"in {PAGE}"),
+    (r"\s+\(--now\)", ""),
+)
+_DIFF_LINE = re.compile(r"(^ *\d+ [-+ ] .*$|^ {6}\+ .*$)", re.MULTILINE)
+
+
+def with_python_arguments(report: str) -> str:
+    """The report with arguments in place of options. The quoted lines of manifests stay as they are."""
+    parts = _DIFF_LINE.split(report)
+    for option, argument in _ARGUMENTS:
+        parts[::2] = [re.sub(option, argument, each) for each in parts[::2]]
+    return "".join(parts)
