@@ -114,7 +114,7 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
         Answer.LIMITED,
     ),
     FactKind.OTHER_OWNER: (DRAIN, [web(), service(), budget(), postgres(1)], Answer.LIMITED),
-    FactKind.TINY_LIMIT: (CRASH, [web({"resources": {"limits": {"memory": "512m"}}}), service()], Answer.LIMITED),
+    FactKind.TINY_LIMIT: (CRASH, [web({"resources": {"limits": {"memory": "512m"}}}), service()], Answer.NONE),
     FactKind.REGISTRY: (CRASH, [web({"image": "shop.example.com/web:1"}), service(), ingress()], Answer.LIMITED),
 }
 """For each kind, an event for which it matters, manifests, and the answer of `check`."""

@@ -279,7 +279,7 @@ def test_restart_policies_of_single_containers_are_noted(load, deployment):
 @pytest.mark.parametrize(
     "field", ["activeDeadlineSeconds: 5", "ephemeralContainers: [{name: debug, image: debug}]", "os: {name: Linux}"]
 )
-def test_a_certain_refusal_is_no_assumption(field: str) -> None:
+def test_a_certain_refusal_is_no_assumption(pod_of, field: str) -> None:
     """Every API server refuses a Deployment with one of these fields, so no proof may assume that its pods start."""
     with pytest.raises(ManifestError, match=field.partition(":")[0]):
-        load(deployment(pod=field))
+        pod_of(field)

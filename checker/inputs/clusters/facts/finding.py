@@ -169,7 +169,7 @@ def _of_templates(manifests: api.Manifests) -> Iterator[Fact]:
             yield Fact(FactKind.SIDECAR_PROBE, about, assumed, each.source, Stake.SERVICES)
         if limit := unusable_limit(spec):
             assumed = f"run, although its limit of {limit[0]} is {limit[1]} B"
-            yield Fact(FactKind.TINY_LIMIT, about, assumed, each.source)  # as for a gate, exit codes stay
+            yield Fact(FactKind.TINY_LIMIT, about, assumed, each.source, is_declared=True)
         if annotation := recreated_by(each):
             assumed = f"follow its strategy, although each release deletes it ({annotation})"
             yield Fact(FactKind.HOOK, about, assumed, each.source, Stake.SERVICES)
