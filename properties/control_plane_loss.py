@@ -12,7 +12,7 @@ from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import apiserver, etcd, kubelet, node_objects
 from clusterproof.models.kubernetes.components.container_runtime import runs
-from clusterproof.models.kubernetes.components.failing_pods import crash_loop
+from clusterproof.models.kubernetes.components.failing_pods import is_killed_after_each_start
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
@@ -106,8 +106,10 @@ def exited_containers_come_back(c: Cluster, p: PodId) -> Whenever:
     if pod is None or container is None or container.node is None:
         return Whenever(given=False, then=True)
     spec = c.scope.template(p, pod.owner).spec
-    restarts = spec.restart_policy != "Never" and crash_loop(c.scope, spec) is None
+    restarts = spec.restart_policy != "Never" and not is_killed_after_each_start(c, p, pod)
     exited = container.state is ContainerState.EXITED
+    if p in c.scope.sidecar_pods and spec.unmounted_sources and container.state is ContainerState.RUNNING:
+        exited = container.sidecars_exited
     gone = pod.deleting or pod.phase in ENDED
     machine = c.machines[container.node]
     lost = not machine.up or not machine.kubelet or not machine.synced

@@ -1,6 +1,6 @@
 """Groups values by a key, in the order in which they come."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import TypeVar
 
 Key = TypeVar("Key")
@@ -16,4 +16,18 @@ def grouped(pairs: Iterable[tuple[Key, Value]]) -> dict[Key, list[Value]]:
     found: dict[Key, list[Value]] = {}
     for key, value in pairs:
         found.setdefault(key, []).append(value)
+    return found
+
+
+def reachable(successors: Mapping[Key, Iterable[Key]], start: Key) -> set[Key]:
+    """A key, its values, their values, and so on.
+
+    >>> reachable(grouped([(1, 2), (2, 3), (4, 1)]), 1)
+    {1, 2, 3}
+    """
+    found, todo = {start}, [start]
+    while todo:
+        new = set(successors.get(todo.pop(), ())) - found
+        found |= new
+        todo += new
     return found

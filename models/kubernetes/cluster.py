@@ -45,7 +45,7 @@ from clusterproof.models.kubernetes.components import (
     volume_controllers,
 )
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
-from clusterproof.models.kubernetes.explain.assumptions import assumptions
+from clusterproof.models.kubernetes.explain.assumptions import assumptions, restarted_kubelets
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.limits import ClusterLimits, ObjectLimit
 from clusterproof.models.kubernetes.explain.narration import narration_for
@@ -194,6 +194,8 @@ def cluster_system(
     budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=constants.has_needs), **further}
     small = {} if found is None else {"also_small": found.has_small_pools, "few_nodes": found.has_few_nodes}
     common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, **small)
+    if kills_processes:
+        common["assumptions"] += tuple(restarted_kubelets(constants))
     exchanged = _exchanged(constants, initial, **small) if scope.start == "deployed" and found else {}
     if scope.asks_for_recovery and scope.start == "deployed" and found and found.complete and not found.endless:
         common["termination"] = recovery

@@ -23,8 +23,8 @@ from clusterproof.models.kubernetes.explain.diagnosis.services import service_un
 from clusterproof.models.kubernetes.explain.diagnosis.starting import (
     pods_never_ready,
     pods_never_started,
-    pods_without_dependencies,
 )
+from clusterproof.models.kubernetes.explain.diagnosis.waits import pods_without_dependencies
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
 from clusterproof.system import Diagnosis

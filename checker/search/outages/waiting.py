@@ -18,7 +18,7 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.decisions.percent import max_unavailable
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import workloads_held_up
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
-from clusterproof.models.kubernetes.explain.diagnosis.starting import pods_without_dependencies
+from clusterproof.models.kubernetes.explain.diagnosis.waits import pods_without_dependencies
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.wording import limited

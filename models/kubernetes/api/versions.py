@@ -27,6 +27,7 @@ Difference = Literal[
     "OrderedNamespaceDeletion",
     "PodLevelResources",
     "PodLifecycleSleepAction",
+    "ReadinessOutlastsKubelet",
     "ReplacementOfBrokenPods",
     "TimeZoneColumn",
 ]
@@ -41,6 +42,8 @@ CHANGED_IN: Mapping[Difference, tuple[str, ...]] = {
     "OrderedNamespaceDeletion": ("1.33",),
     "PodLevelResources": ("1.34",),
     "PodLifecycleSleepAction": ("1.30",),
+    # the gate ChangeContainerStatusOnKubeletRestart is off
+    "ReadinessOutlastsKubelet": ("1.35",),
     # an update of a Parallel StatefulSet begins with them: https://github.com/kubernetes/kubernetes/pull/139466
     "ReplacementOfBrokenPods": ("1.37",),
     # Complete and Failed wait until no pod terminates: pkg/controller/job/job_controller.go, delayTerminalCondition

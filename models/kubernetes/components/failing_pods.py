@@ -6,10 +6,12 @@ For the latter, nobody knows whether a replacement would work. So the pod that r
 from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.failing_starts import STARTUP_SECONDS, EarlyKill, early_kill
+from clusterproof.models.kubernetes.decisions.ports import refused_probes
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import PodId
-from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.state.scope import ClusterScope, config_maps_read
 
 
 def crash_loop(scope: ClusterScope, spec: PodSpec) -> EarlyKill | None:
@@ -20,6 +22,30 @@ def crash_loop(scope: ClusterScope, spec: PodSpec) -> EarlyKill | None:
     if not scope.starts_may_fail or spec.restart_policy != "Always":
         return None
     return early_kill(spec, None if scope.startup_seconds == STARTUP_SECONDS else scope.startup_seconds)
+
+
+def refusable_probes(scope: ClusterScope, namespace: str, spec: PodSpec) -> list[str]:
+    """The startup and liveness probes whose port is closed with some version of a ConfigMap."""
+    versions = ([v] for m in config_maps_read(spec, namespace) for v in scope.config_maps.get(m, ()))
+    found = (probe for read in ([], *versions) for each in long_running(spec) for probe in refused_probes(each, read))
+    return sorted(set(found))
+
+
+def probes_on_closed_ports(c: Cluster, p: PodId, pod: Pod) -> list[str]:
+    """The probes that would kill the containers of a pod if they started now."""
+    spec = c.scope.template(p, pod.owner).spec
+    if not c.scope.starts_may_fail or spec.restart_policy != "Always":
+        return []
+    if not refusable_probes(c.scope, c.scope.namespace(p, pod.owner), spec):  # so most pods read no ConfigMap here
+        return []
+    versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
+    contents = c.scope.contents(p, pod.owner, versions) if all(versions) else ()
+    return [probe for each in long_running(spec) for probe in refused_probes(each, contents)]
+
+
+def is_killed_after_each_start(c: Cluster, p: PodId, pod: Pod) -> bool:
+    """Whether a probe comes too early for the containers of a pod, or asks a closed port."""
+    return bool(crash_loop(c.scope, c.scope.template(p, pod.owner).spec) or probes_on_closed_ports(c, p, pod))
 
 
 def never_starts(c: Cluster, p: PodId, pod: Pod) -> bool:

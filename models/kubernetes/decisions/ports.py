@@ -66,6 +66,17 @@ def succeeds(container: Container, probe: Probe, own: int | None) -> bool:
     return port is not None and listens_on(container, port, own)
 
 
+def refused_probes(container: Container, config_maps: Iterable[ConfigMap]) -> list[str]:
+    """The fields of the startup and liveness probes that kill a container, because their port is closed.
+
+    An unknown name of a port kills nothing. Source: pkg/kubelet/prober/worker.go (doProbe)
+    """
+    own = listening_port(container, config_maps)
+    probes = {"startupProbe": container.startup_probe, "livenessProbe": container.liveness_probe}
+    ports = {field: probe_port(container, probe) for field, probe in probes.items() if probe is not None}
+    return [field for field, port in ports.items() if port is not None and not listens_on(container, port, own)]
+
+
 def _port_number(text: str | None) -> int | None:
     stripped = (text or "").strip()
     if not (stripped.isascii() and stripped.isdigit() and len(stripped) <= 5):

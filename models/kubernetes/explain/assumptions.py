@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes.api.admission import Webhook, WebhookConfigu
 from clusterproof.models.kubernetes.api.jobs import CronJob
 from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
-from clusterproof.models.kubernetes.components.failing_pods import crash_loop
+from clusterproof.models.kubernetes.components.failing_pods import crash_loop, refusable_probes
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, long_running
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
@@ -208,7 +208,7 @@ def _initialization(spec: PodSpec) -> str:
 def _probes(scope: ClusterScope, applied: Sequence[Manifests]) -> Iterator[str]:
     """The assumptions about the ports and the patience of probes."""
     for name, namespace, spec in (each for manifests in applied for each in _pods_of(manifests)):
-        for probe in _probes_on_closed_ports(scope, namespace, spec):
+        for probe in refusable_probes(scope, namespace, spec) if spec.restart_policy != "Always" else ():
             yield f"{name}: its {probe} is assumed to succeed, although nothing may listen on its port"
         if (kill := early_kill(spec, scope.startup_seconds)) and not crash_loop(scope, spec):
             yield f"{name}: it is assumed to answer its {kill.probe} within {kill.allowed_seconds} seconds of its start"
@@ -233,19 +233,6 @@ def undeclared_ports(spec: PodSpec) -> list[int]:
         if probe is not None
     }
     return sorted(port for port in asked - declared if port is not None) if declared else []
-
-
-def _probes_on_closed_ports(scope: ClusterScope, namespace: str, spec: PodSpec) -> list[str]:
-    """The startup and liveness probes whose port is closed with some version of a ConfigMap."""
-    versions = [v for m in scope.config_maps.values() for v in m if v.metadata.namespace == namespace]
-    found = []
-    for container in long_running(spec):
-        listens = {listening_port(container, [version]) for version in versions} | {listening_port(container, [])}
-        for name, probe in (("startupProbe", container.startup_probe), ("livenessProbe", container.liveness_probe)):
-            asked = None if probe is None else probe_port(container, probe)
-            if asked is not None and listens - {asked, None}:
-                found.append(name)
-    return found
 
 
 def _policies_of_jobs(manifests: Manifests) -> list[str]:
@@ -389,3 +376,11 @@ def _traffic_assumptions(traffic: TrafficScope) -> Iterator[str]:
     for group in traffic.groups.values():
         if group.gate == "unknown":
             yield f"the Namespace of Service/{group.service} is in no manifest, so its pods may have a readiness gate"
+
+
+def restarted_kubelets(scope: ClusterScope) -> Iterator[str]:
+    """The assumption of a check in which kubelets may be killed."""
+    if scope.probes.get("readiness") and not scope.has("ReadinessOutlastsKubelet"):
+        yield SpecificAssumption(
+            "pods stay ready when their kubelet restarts; before Kubernetes 1.35, they are unready for a moment"
+        )

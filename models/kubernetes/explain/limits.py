@@ -12,7 +12,7 @@ from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref, qualified
 from clusterproof.models.kubernetes.check_scope import Scope
-from clusterproof.models.kubernetes.components.failing_pods import crash_loop
+from clusterproof.models.kubernetes.components.failing_pods import crash_loop, refusable_probes
 from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
 from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
@@ -182,8 +182,12 @@ class ClusterLimits:
             is_never_ready = probes_of(spec, "readiness") or probes_of(spec, "startup")
             if (kill := modelled or early_kill(spec, seconds)) and not (modelled and is_never_ready):
                 detail = f"the restarts of its pods, which the {kill.probe} kills before they listen"
-                limit = Limit(LimitKind.UNMODELLED_INPUT, str(Ref.to(workload)), detail)
-                yield _Reach(limit, pods_of(self.constants, workload))
+            elif "livenessProbe" in refusable_probes(self.constants, workload.metadata.namespace, spec):
+                detail = "the restarts of its pods, which are ready until the livenessProbe finds its port closed"
+            else:
+                continue
+            limit = Limit(LimitKind.UNMODELLED_INPUT, str(Ref.to(workload)), detail)
+            yield _Reach(limit, pods_of(self.constants, workload))
 
     def _of_objects(self) -> Iterator[_Reach]:
         for each in self.further():

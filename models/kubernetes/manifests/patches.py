@@ -8,6 +8,8 @@ from typing import Any
 MERGE_KEYS = {
     "containers": ("name",),
     "initContainers": ("name",),
+    "volumes": ("name",),
+    "volumeMounts": ("mountPath",),
     "webhooks": ("name",),
     "topologySpreadConstraints": ("topologyKey", "whenUnsatisfiable"),
 }
@@ -31,5 +33,8 @@ def merged(old: Any, patch: Any, field: str = "", keys: Mapping[str, Sequence[st
     items = {tuple(map(each.get, keys[field])): each for each in old}
     for each in patch:
         key = tuple(map(each.get, keys[field]))
-        items[key] = merged(items.get(key), each)
+        if each.get("$patch") == "delete" and key in items and "$patch" not in items[key]:
+            del items[key]
+        else:
+            items[key] = merged(items.get(key), each)
     return [*items.values()]

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
+import attrs
+
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import WebhookConfiguration
+from clusterproof.models.kubernetes.api.pods import VariableSource
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import NAMESPACE_NAME_LABEL
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of, object_fix, pod_fix, spec_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector
 from clusterproof.models.kubernetes.setup.workloads import template_of
+from clusterproof.wording import series
 
 
 def start_in_parallel(target: Target) -> Fix | None:
@@ -42,6 +48,21 @@ def pull_if_not_present(target: Target) -> Fix | None:
         "start from the image that the node has",
         "every release gets a new tag, so that a node never has an outdated image",
     )
+
+
+def mount_sources(target: Target, sources: Sequence[VariableSource]) -> Fix:
+    """Mount the sources of variables, so that the kubelet keeps them. No container gets another one's Secret."""
+    inits = {each.name for each in template_of(target.workload).spec.init_containers}
+    spec: dict[str, list[Any]] = {"volumes": []}
+    for container, own in grouped((each.container, each) for each in sources).items():
+        name = f"variables-{len(spec['volumes']) + 1}"
+        files = [{"secret" if e.kind == "Secret" else "configMap": {"name": e.name, "optional": True}} for e in own]
+        spec["volumes"].append({"name": name, "projected": {"sources": files}})
+        mounting = {"name": container, "volumeMounts": [{"name": name, "mountPath": f"/run/{name}", "readOnly": True}]}
+        spec.setdefault("initContainers" if container in inits else "containers", []).append(mounting)
+    objects = series(dict.fromkeys(f"{each.kind}/{each.name}" for each in sources))
+    fix = attrs.evolve(pod_fix(target.workload, spec), shown={})
+    return fix.saying(f"also mount {objects} as a volume, or set immutable: true there")
 
 
 def leave_out_own_namespace(target: Target) -> Fix | None:

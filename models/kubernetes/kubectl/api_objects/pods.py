@@ -8,7 +8,7 @@ from typing import Any
 from clusterproof.models.kubernetes.api import Labels, PodSpec
 from clusterproof.models.kubernetes.components import apiserver, initialization
 from clusterproof.models.kubernetes.components.container_runtime import runs
-from clusterproof.models.kubernetes.components.failing_pods import crash_loop
+from clusterproof.models.kubernetes.components.failing_pods import is_killed_after_each_start
 from clusterproof.models.kubernetes.kubectl.api_objects.addresses import node_ip, pod_ip
 from clusterproof.models.kubernetes.kubectl.api_objects.container_statuses import (
     FAILED,
@@ -184,7 +184,7 @@ def waits_for(c: Cluster, p: PodId, pod: Pod) -> str:
     missing = not all(versions) or bool(missing_keys(c.scope, p, pod.owner, versions))
     container = c.containers.get(p)
     spec = c.scope.template(p, pod.owner).spec
-    if container is not None and container.state is ContainerState.EXITED and crash_loop(c.scope, spec):
+    if container is not None and container.state is ContainerState.EXITED and is_killed_after_each_start(c, p, pod):
         return "CrashLoopBackOff"
     if pod.phase is PodPhase.PENDING:
         return "CreateContainerConfigError" if missing or spec.forbidden_root else "ContainerCreating"

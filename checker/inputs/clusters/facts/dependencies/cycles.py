@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache, partial
 
 from attrs import evolve
@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import eff
 from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.data_classes import frozen
-from clusterproof.groups import grouped
+from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Need
 from clusterproof.models.kubernetes.api.operators import QUORUM
@@ -56,18 +56,9 @@ def cycles_in(applied: Sequence[api.Manifests], dependencies: Dependencies) -> C
     waits = [(name, need.target) for name, need in needs]
     waits += ((each.workload, each.service) for one in applied for each in needs_of_webhooks(one))
     behind = ((service, name) for name, own in dependencies.services_of.items() for service in own)
-    reached = cache(partial(_reachable, grouped((*waits, *behind))))
+    reached = cache(partial(reachable, grouped((*waits, *behind))))
     circular = grouped((name, need) for name, need in needs if name in reached(need.target))
     return Cycles(
         workloads=frozenset(name for name, target in waits if name in reached(target)),
         needs={name: tuple(own) for name, own in circular.items()},
     )
-
-
-def _reachable(graph: Mapping[str, Iterable[str]], start: str) -> set[str]:
-    found, todo = {start}, [start]
-    while todo:
-        new = set(graph.get(todo.pop(), ())) - found
-        found |= new
-        todo += new
-    return found

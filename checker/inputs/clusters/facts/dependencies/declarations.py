@@ -11,9 +11,9 @@ from clusterproof.checker.inputs.targets.object_names import objects_called, the
 from clusterproof.checker.inputs.targets.request import DeclaredNeed, Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
+from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.written import WrittenObject, at
 
-ANNOTATION = "clusterproof/needs"
 NOTHING = "nothing"
 """The purpose that rejects a dependency."""
 QUORUM = "quorum"

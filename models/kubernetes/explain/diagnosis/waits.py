@@ -1,0 +1,138 @@
+"""Pods that wait for something that they need: a Service, a quorum, the API server or a lock."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from clusterproof.groups import reachable
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import API_SERVER, Effect, Need
+from clusterproof.models.kubernetes.components import locks
+from clusterproof.models.kubernetes.components.needs import unavailable
+from clusterproof.models.kubernetes.decisions.probes import PROBE_KINDS
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.starts import start_in_parallel
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets, no_targets
+from clusterproof.models.kubernetes.explain.catalogue.waits import do_without, list_unready_pods, release_lock_first
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, advice, pods_text, workload_of
+from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState
+from clusterproof.models.kubernetes.state.names import NeededId, PodId, WorkloadId
+from clusterproof.system import Diagnosis
+
+_SYMPTOMS: Mapping[Effect, str] = {
+    "startup": "fails its startup probe",
+    "liveness": "fails its liveness probe",
+    "readiness": "fails its readiness probe",
+    "init-waits": "waits in an init container",
+    "init-fails": "fails in an init container",
+    "exits": "exits at its start",
+    "requests": "answers no requests",
+}
+_IN_ORDER = "OrderedReady creates the next pod only when this one is ready"
+
+
+def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
+    """A diagnosis for every standby that a controller waits for. Other standbys are as they should be."""
+    reported: set[str | None] = set()
+    for p, pod in c.pods.items():
+        holder = locks.holder(c, p)
+        if holder is None or holder not in c.pods or not locks.is_standby(c, p, pod) or pod.owner in reported:
+            continue
+        target, waits = _target_of(c, p, targets), f"is not ready while {pods_text(c, [holder])} has the lock"
+        if _holds_up_its_set(c, p):
+            fixes = (start_in_parallel(target), release_lock_first(target)) if target else ()
+            yield about_pod(c, p, f"{waits}, and {_IN_ORDER}", advice(*fixes))
+        elif _is_rolling_out(c, p):
+            happened = f"{waits}, and the rollout goes on only when more pods are ready"
+            yield about_pod(c, p, happened, advice(target and release_lock_first(target)))
+        reported.add(pod.owner)
+
+
+def _is_rolling_out(c: Cluster, p: PodId) -> bool:
+    """Whether the workload of a standby has two templates. An ordered StatefulSet does not even begin beside one."""
+    own = [p, *c.scope.lock_rivals[p]]
+    wanted = (each.template for s, each in c.stateful_sets.items() if p in c.scope.stateful_sets[s].all_pods)
+    return len({*wanted, *(c.pods[each].owner for each in own if each in c.pods)}) > 1
+
+
+def pods_without_dependencies(
+    c: Cluster, pods: Iterable[PodId] | None = None, targets: Targets = no_targets
+) -> Iterator[Diagnosis]:
+    """A diagnosis for every workload that an unavailable dependency affects. pods: None for all pods."""
+    reported: set[tuple[str | None, Need]] = set()
+    for p in c.pods if pods is None else pods:
+        for need in _unmet_needs(c, p):
+            if (c.pods[p].owner, need) not in reported:
+                reported.add((c.pods[p].owner, need))
+                circle, fixes = _circle(c, p, need, targets)
+                happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}{circle}"
+                yield about_pod(c, p, happened, advice(*fixes) or _change(need))
+
+
+def _unmet_needs(c: Cluster, p: PodId) -> list[Need]:
+    pod, container = c.pods.get(p), c.containers.get(p)
+    if pod is None or container is None or pod.deleting:
+        return []
+    spec = c.scope.template(p, pod.owner).spec
+    affecting = (need for need in spec.needs if need.effect != "lock" and _is_affected(container, need))
+    return [need for need in affecting if need.target in unavailable(c, p, spec, need.effect, need.container)]
+
+
+def _circle(c: Cluster, p: PodId, need: Need, targets: Targets) -> tuple[str, list[Fix | None]]:
+    """The words for how a need leads back to its pod, and the fixes to make together; none without a circle."""
+    needed = c.scope.needed.get(NeededId(need.target))
+    if needed is None:
+        return "", []
+    words, fixes, target = "", list[Fix | None](), _target_of(c, p, targets)
+    if p in needed.pods and need.effect in PROBE_KINDS:
+        if needed.service:
+            words += ", which lists only ready pods"
+            fixes.append(list_unready_pods(c.scope.services[needed.service]))
+        if needed.least > 1 and _holds_up_its_set(c, p):
+            words += f", and {_IN_ORDER}"
+            fixes.append(target and start_in_parallel(target))
+        return words, fixes
+    awaited = {each: _awaited_pods(c, each) for each in c.pods}
+    circle = [each for each in sorted(reachable(awaited, p)) if p in reachable(awaited, each)]
+    if waiting := [each for each in circle if each in needed.pods]:
+        words = f", which answers only when {pods_text(c, waiting[:1])} is ready"
+        if c.pods[circle[0]].owner == c.pods[p].owner:  # one change breaks a circle
+            fixes.append(target and do_without(target, need))
+    return words, fixes
+
+
+def _awaited_pods(c: Cluster, p: PodId) -> list[PodId]:
+    needed = (c.scope.needed.get(NeededId(need.target)) for need in _unmet_needs(c, p))
+    return [other for each in needed if each for other in each.pods]
+
+
+def _holds_up_its_set(c: Cluster, p: PodId) -> bool:
+    """Whether an unready pod is of a StatefulSet that lacks pods, and creates them in order."""
+    workload = workload_of(c.scope, p, c.pods[p].owner)
+    if workload is None or not isinstance(manifest := workload.manifest, api.StatefulSet):
+        return False
+    existing = sum(each in c.pods for each in c.scope.pods_of_workload(WorkloadId(workload.name)))
+    return manifest.pod_management_policy == "OrderedReady" and existing < manifest.replicas
+
+
+def _target_of(c: Cluster, p: PodId, targets: Targets) -> Target | None:
+    workload = workload_of(c.scope, p, c.pods[p].owner)
+    return targets(workload.name) if workload else None
+
+
+def _is_affected(container: Container, need: Need) -> bool:
+    return container.state is not ContainerState.RUNNING or need.effect in (*container.silent, "requests")
+
+
+def _what(need: Need) -> str:
+    if need.target == API_SERVER:
+        return "the API server"
+    return need.target if need.target.startswith("Service/") else f"{need.pods} running pods"
+
+
+def _change(need: Need) -> str:
+    if need.effect == "requests":
+        return "let the application answer from a cache while the API server is away"
+    if need.effect == "liveness" or (need.target == API_SERVER and need.effect in PROBE_KINDS):
+        return f"let {need.effect}Probe ask only the container, not {_what(need)}"
+    return ""
