@@ -105,6 +105,7 @@ class Simulator(Generic[S]):
         ids_of(first, type(first), self._ids)
         self._ids |= {hint: tuple(values) for hint, values in system.domains.items()}
         self._actions = [action for component in system.components for action in component.actions]
+        eager, by_hand = set(eager), set(by_hand)
         for number, action in enumerate(self._actions):
             if (action.urgent or action.within_seconds is not None or action in eager) and action not in by_hand:
                 self._add(action, number)
