@@ -23,9 +23,11 @@ from clusterproof.checker.inputs.clusters.inputs import (
     with_enough_workers,
 )
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
+from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.request import NODES_FOR, RECOVERY, SPARE_WORKERS, Request
+from clusterproof.checker.inputs.targets.object_names import objects_called
+from clusterproof.checker.inputs.targets.request import RECOVERY, SPARE_WORKERS, Request
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
@@ -95,7 +97,7 @@ class WholeCluster:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
         if missing := set(request.group) - self.names:
             raise unknown("object", min(missing), sorted(self.names))
-        key = request.group, _has_own_nodes(request), fixed_size(request), request.settings.get(SPARE_WORKERS)
+        key = request.group, self._has_own_nodes(request), fixed_size(request), request.settings.get(SPARE_WORKERS)
         if key not in self._parts:
             self._parts[key] = self._part(request)
         inputs = self._parts[key]
@@ -104,7 +106,7 @@ class WholeCluster:
         return attrs.evolve(inputs, applied=tuple(with_needs(m, self.facts.cycles.needs) for m in inputs.applied))
 
     def _part(self, request: Request) -> Inputs:
-        if request.group and not _has_own_nodes(request):
+        if request.group and not self._has_own_nodes(request):
             return _restricted(self.inputs_for(attrs.evolve(request, group=(), faults={})), request.group)
         if not request.is_on(RECOVERY):
             return self.inputs
@@ -118,15 +120,20 @@ class WholeCluster:
     def scope_for(self, request: Request) -> Scope:
         """The faults and the actions of a request, as far as they are about its group. Raises UsageError."""
         inputs = self.inputs_for(request)
-        known = inputs if _has_own_nodes(request) else self.inputs
+        known = inputs if self._has_own_nodes(request) else self.inputs
         scope = with_own_actions(cluster_scope(with_manifests(request), known), self.own)
         if not request.group:
             return scope
         return attrs.evolve(scope, user_actions=restricted_actions(scope.user_actions, inputs.applied))
 
-
-def _has_own_nodes(request: Request) -> bool:
-    return request.choice(NODES_FOR, "all", "group") == "group" and request.is_on(RECOVERY)
+    def _has_own_nodes(self, request: Request) -> bool:
+        """Whether the nodes fit only the group. The user may have described them, or named one or another object."""
+        is_sized = not request.settings.keys().isdisjoint(("workers", *SIZES))
+        is_described = self.request.nodes or self.request.cluster or is_sized
+        if request.has_first_model or is_described or not request.is_on(RECOVERY):
+            return False
+        actions = with_manifests(request).actions
+        return all(each.action == "rollout" and objects_called(each.object_name, request.group) for each in actions)
 
 
 def _restricted(inputs: Inputs, objects: Collection[str]) -> Inputs:

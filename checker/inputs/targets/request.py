@@ -37,8 +37,8 @@ DRAIN = "--drain"
 """The option that drains a node, which is also the place of the action in messages."""
 RECOVERY, UPGRADES, STORAGE_CLASSES = "recovery", "upgrades", "storage_classes"
 """The settings with which an event becomes an ordinary request, and so the request of a trace."""
-NODES_FOR = "nodes_for"
-"""The setting that says whether the assumed nodes fit `all` workloads, as in traces of 0.4, or only the `group`."""
+MODEL, MODELS = "model", ("0.4", "0.5")
+"""The setting that names the release by whose rules a cluster is built. Stored traces without it need the first."""
 AUTOSCALED, SPARE_WORKERS = "autoscaled", "spare_workers"
 """The settings for the size of autoscaled workloads under events, and for the spares of the assumed cluster."""
 ALL_EVENTS = "all"
@@ -203,6 +203,11 @@ class Request:
         if self.settings.get(key) in ("true", "false"):
             return self.settings[key] == "true"
         return self.choice(key, "on", "off") == "on" if key in self.settings else default
+
+    @property
+    def has_first_model(self) -> bool:
+        """Whether all groups share their assumed nodes, and no unused webhook or equal placement is left out."""
+        return bool(self.choice(MODEL, *MODELS) == MODELS[0])
 
     @property
     def names_a_question(self) -> bool:

@@ -11,7 +11,6 @@ from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND, fixed_siz
 from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
-from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects
 from clusterproof.checker.inputs.clusters.subjects import CheckedCluster, chosen_properties, with_together_lines
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
@@ -19,7 +18,6 @@ from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
-    NODES_FOR,
     Request,
 )
 from clusterproof.checker.inputs.targets.resolving import named_cluster
@@ -117,8 +115,6 @@ def _plan(
     if len(groups) > 1 and not any(each.is_crowded or each.shares for each in groups):
         by_size = sorted(groups, key=lambda each: len(each.objects) + each.pods)
         divided = [tuple(sorted(each.objects)) for each in by_size]
-        if _assumes_all_nodes(cluster.whole.request):
-            request = attrs.evolve(request, settings={NODES_FOR: "group", **request.settings})
     planned = (_group(cluster.whole, attrs.evolve(request, group=objects), questions) for objects in divided)
     return EventPlan(
         title=cluster.title,
@@ -127,12 +123,6 @@ def _plan(
         groups=tuple(each for each in planned if each.questions),
         of_operators=_of_operators(cluster.inputs.applied[0], request),
     )
-
-
-def _assumes_all_nodes(request: Request) -> bool:
-    """Whether each group may get nodes of its own. An action of the user may name a node, or another group's object."""
-    is_sized = not request.settings.keys().isdisjoint(("workers", *SIZES))
-    return not (request.nodes or request.cluster or request.actions or is_sized)
 
 
 def _group(whole: WholeCluster, request: Request, questions: Sequence[Question]) -> WorkloadGroup:

@@ -12,6 +12,8 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import (
     ALL_EVENTS,
     AUTOSCALED,
+    MODEL,
+    MODELS,
     RECOVERY,
     STORAGE_CLASSES,
     UPGRADES,
@@ -86,6 +88,7 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
     times: how often each fault and drain may happen.
     """
     faults, actions, settings = {**request.faults}, [*request.actions], {**request.settings, RECOVERY: "on"}
+    settings.setdefault(MODEL, MODELS[-1])
     for question in questions:
         if question.start == ROLLOUT:
             actions.append(ActionChoice(action=ROLLOUT, object_name=question.workload))
