@@ -24,7 +24,7 @@ class UnmodelledObject(str):
     __slots__ = ()
 
 
-class DetailLine(str):
-    """A line that the first screen leaves out, because its table says the same or nobody can act on it."""
+class DetailLine(SpecificAssumption):
+    """A line that needs `-v` beside a table of events, because the table says the same or nobody can act on it."""
 
     __slots__ = ()

@@ -32,6 +32,13 @@ class LimitKind(Enum):
     UNMODELLED_INPUT = Effect.VOIDS, "{about}: the model leaves out {detail}"
     DECLARED_FACT = Effect.VOIDS, "{about} is assumed to {detail}. clusterproof drill takes that into account"
     UNMODELLED_PROGRAM = Effect.IS_NAMED, "{about} is assumed to {detail}"
+    LIKELY_LEADER = (
+        Effect.IS_NAMED,
+        (
+            "{about} may write Leases, so it probably elects a leader, which may exit without the API server. "
+            'If it does, declare clusterproof/needs: "kubernetes: requests"; if not, "kubernetes: nothing"'
+        ),
+    )
     UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
     SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved on {detail}. Write your number with --workers N"
     LARGEST_SIZE = (

@@ -60,6 +60,10 @@ class Accepted:
         is_named = bool(answer.event) if self.name == ANY else self.name == name
         return is_named and (not self.about or self.about in _names(answer.objects)) and answer.seconds <= self.seconds
 
+    def lacks_duration_for(self, answer: Answer) -> bool:
+        """Whether it names the event and the object of an outage, but is written for a check."""
+        return self.is_for_cells and evolve(self, is_for_cells=False).covers(answer)
+
     def __str__(self) -> str:
         """The note that reports show beside the finding."""
         until = f" until {self.until}" if self.until else ""
@@ -78,7 +82,12 @@ def unknown_objects(accepted: Iterable[Accepted], objects: Collection[str]) -> l
 
 
 def accepted_by(
-    request: Request, written: Sequence[Any], known: Callable[[], DrillNames], own: Collection[str] = ()
+    request: Request,
+    written: Sequence[Any],
+    known: Callable[[], DrillNames],
+    own: Collection[str] = (),
+    *,
+    is_check: bool = False,
 ) -> list[Accepted]:
     """Everything that the user accepts. Raises UsageError with the place of an invalid entry.
 
@@ -87,9 +96,10 @@ def accepted_by(
     own: the properties of the user's own system.
     """
     drill = request.drill.accept if request.drill else ()
-    found = [_parse(text, request.place("accept") or "--accept", known(), own) for text in request.accept]
-    in_drill = request.place("drill", "accept") or "--accept"
-    found += [_parse(text, in_drill, evolve(known(), columns=()), own) for text in drill]
+    in_file, in_drill = request.place("accept"), request.place("drill", "accept")
+    # Drills and checks share annotations and files. What is written only for a drill needs a duration.
+    found = [_parse(text, in_file or "--accept", known(), own, is_check or bool(in_file)) for text in request.accept]
+    found += [_parse(text, in_drill or "--accept", known(), own, may_be_cell=False) for text in drill]
     names = [*map(name_of, written)] if found else []
     found = [evolve(each, about=about) for each in found for about in _full_names(each.about, names)]
     for each in written:
@@ -106,7 +116,7 @@ def _full_names(about: str, names: Sequence[str]) -> Sequence[str]:
     return (objects_called(about, names) if "/" in about else []) or [about]
 
 
-def _parse(text: str, place: str, known: DrillNames, own: Collection[str]) -> Accepted:
+def _parse(text: str, place: str, known: DrillNames, own: Collection[str], may_be_cell: bool = True) -> Accepted:
     what, _, reason = text.partition(" because ")
     what, _, until = what.partition(" until ")
     before, sign, length = what.partition("<=")
@@ -115,7 +125,7 @@ def _parse(text: str, place: str, known: DrillNames, own: Collection[str]) -> Ac
     events = (*known.events, OVERLAP, ANY)
     if name not in events and name not in own and name not in _properties() and name not in known.rules:
         raise unknown("event or property", name, (*events, *own, *_properties(), *known.rules), place)
-    is_for_cells = name in known.columns and not sign
+    is_for_cells = may_be_cell and name in known.columns and not sign
     if (name in events and not length.strip() and not is_for_cells) or (colon and not about):
         raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
     if sign and name not in events:
@@ -153,6 +163,8 @@ def with_accepted(answers: Iterable[Answer], accepted: Sequence[Accepted]) -> It
             yield evolve(answer, state="accepted", note=str(valid))
         elif found:
             yield evolve(answer, note=f"was {found[0]}")
+        elif answer.state == "finding" and any(each.lacks_duration_for(answer) for each in accepted):
+            yield evolve(answer, note=f"accepted only for check; for a drill, write for example {answer.name}<=60s")
         else:
             yield answer
 

@@ -105,4 +105,4 @@ def expected_findings(
 def accepted_of(subject: Subject, known: Callable[[], DrillNames]) -> list[Accepted]:
     """The findings that the user accepts. Raises UsageError."""
     own = [prop.name for prop in subject.system.properties]
-    return accepted_by(subject.request, objects_of(subject), known, own)
+    return accepted_by(subject.request, objects_of(subject), known, own, is_check=True)

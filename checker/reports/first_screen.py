@@ -204,7 +204,7 @@ def properties(number: int, which: str = "") -> str:
 def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     result, subject, evidence = outcome.result, outcome.subject, outcome.evidence
     yield "scope", [subject.scope]
-    yield "unchecked", [each for each in subject.excused if not (isinstance(each, DetailLine) and _has_table(outcome))]
+    yield "unchecked", _without_details(subject.excused, outcome)
     yield "together", subject.together[:MAX_GROUPS]
     yield "part", [subject.part.description] if subject.part else []
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
@@ -219,7 +219,9 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "untested", [", ".join(untested)] if result.verdict else []
     yield "note", notes_on_names(result) if subject.is_cluster else []
     assumed = [line for line in outcome.assumed if line not in subject.warnings]
-    specific = [line for line in assumed if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
+    specific = [line for line in _without_details(assumed, outcome) if isinstance(line, SpecificAssumption)][
+        :MAX_ASSUMED
+    ]
     yield "assumed", specific
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
     limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names) and not result.cells}
@@ -243,6 +245,10 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "verified", [result.verified]
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
     yield "", [evidence.message]
+
+
+def _without_details(lines: Sequence[str], outcome: ReportData) -> Sequence[str]:
+    return [each for each in lines if not isinstance(each, DetailLine)] if _has_table(outcome) else lines
 
 
 def _first_lines(lines: Sequence[str]) -> list[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from clusterproof.assumption_kinds import SpecificAssumption, UnmodelledObject
+from clusterproof.assumption_kinds import DetailLine, SpecificAssumption, UnmodelledObject
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookConfiguration
 from clusterproof.models.kubernetes.api.jobs import CronJob
@@ -263,7 +263,7 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
         lines += [f"{who}: {resource} is assumed to be within the quota" for resource in quota.other_resources]
     for manifests in applied:
         for configuration in manifests.webhook_configurations:
-            lines += [_webhook_assumption(scope, configuration, webhook) for webhook in configuration.webhooks]
+            lines += [DetailLine(_webhook_assumption(scope, configuration, each)) for each in configuration.webhooks]
         for limit_range in manifests.limit_ranges:
             who = _placed(limit_range)
             lines.append(f"{who}: exists from the beginning")
@@ -271,7 +271,8 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
         for namespace in manifests.namespaces:
             lines.append(f"{_placed(namespace)}: exists from the beginning")
     order = "kubectl apply creates webhooks last; with --start apply in the order of the files"
-    return [*([order] if scope.webhooks_come_last and scope.webhooks else []), *map(SpecificAssumption, lines)]
+    specific = (each if isinstance(each, SpecificAssumption) else SpecificAssumption(each) for each in lines)
+    return [*([order] if scope.webhooks_come_last and scope.webhooks else []), *specific]
 
 
 def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:

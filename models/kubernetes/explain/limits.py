@@ -206,8 +206,11 @@ class ClusterLimits:
                 yield reach(self._pods_of(each.about))
 
     def _programs(self) -> Iterator[_Reach]:
+        keeps_api_server = self.scope.asks_for_recovery and not self.scope.fault_budgets()["stop-control-plane"].budget
         for owner, spec in (each for manifests in self.applied for each in _specs(manifests)):
             for role, name in other_programs(spec):
+                if role == "leader-election" and keeps_api_server:
+                    continue
                 detail = ASSUMED_TO[role].format(name=name)
                 yield _Reach(Limit(LimitKind.UNMODELLED_PROGRAM, str(owner), detail), self._pods_of(owner))
 

@@ -22,7 +22,8 @@ ASSUMED_TO: dict[Role, str] = {
 
 _GATES_OF_LOAD_BALANCERS = ("target-health.", "cloud.google.com/load-balancer-neg-ready")
 _ELECTION = r"(?:enable[-_]?)?leader[-_]?elect(?:ion)?(?:[-_.]?enabled?)?"
-_FLAG = re.compile(rf"(?<![\w-])(--?{_ELECTION})(?![\w.-])(?![= ][\"']?(?:false|0)\b)", re.IGNORECASE)
+_ANY_FLAG = re.compile(rf"(?<![\w-])(--?{_ELECTION})(?![\w.-])", re.IGNORECASE)
+_FLAG = re.compile(rf"{_ANY_FLAG.pattern}(?![= ][\"']?(?:false|0)\b)", re.IGNORECASE)
 _VARIABLE = re.compile(_ELECTION, re.IGNORECASE)
 
 
@@ -46,6 +47,17 @@ def other_programs(spec: PodSpec) -> Iterator[OtherProgram]:
         return  # the model already takes its pods down with the API server
     if switch := next(filter(None, map(_election_switch, (*spec.containers, *spec.init_containers))), ""):
         yield OtherProgram("leader-election", switch)
+
+
+def has_election_switch(spec: PodSpec) -> bool:
+    """Whether a flag or a variable turns the election of a leader on or off."""
+    return any(
+        _ANY_FLAG.search(each.command_line)
+        or any(
+            _VARIABLE.fullmatch(name) and value.lower() in ("true", "false") for name, value in each.environment.items()
+        )
+        for each in (*spec.containers, *spec.init_containers)
+    )
 
 
 def _election_switch(container: Container) -> str:

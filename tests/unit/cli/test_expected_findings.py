@@ -127,11 +127,21 @@ def test_an_annotation_stays_in_its_namespace(here: Path, command: Callable[...,
     assert found == {"Deployment/test/cart": ("accepted", False), "Deployment/shop/cart": (None, True)}
 
 
+def test_an_event_without_a_duration_accepts_no_outage(here: Path, command: Callable[..., Any]) -> None:
+    """The annotation is one for `check`, so a drill fails and says what to write; its own option is refused."""
+    write("clusterproof/accept: container-crash")
+    ran = command(*CRASH)
+
+    assert ran.code == 1
+    assert "write for example container-crash<=60s" in " ".join(ran.out.split())
+    assert command(*CRASH, "--accept", "container-crash").code == 2
+
+
 @pytest.mark.parametrize(
     ("annotation", "says"),
     [
         ("container-crsh<=1s", "cart.yaml:5: clusterproof/accept: there is no event or property 'container-crsh'"),
-        ("container-crash", "write for example worker-lost<=60s"),
+        ("zone-lost", "write for example worker-lost<=60s"),
         ("container-crash<=", "write for example worker-lost<=60s"),
         ("container-crash<=1s until May", "'May' is not a date; write for example until 2030-12-31"),
         ("replicas-converge<=1s", "a property has no duration; write replicas-converge"),
