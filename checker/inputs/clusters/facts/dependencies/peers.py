@@ -1,0 +1,87 @@
+"""Guesses which workloads are ready only beside their peers, in a way that Kubernetes may never let them reach."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
+from clusterproof.checker.inputs.clusters.facts.dependencies.declarations import QUORUM
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
+from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import Need
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.components.prober import probes_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, template_of, workloads_of
+
+
+@frozen(kw_only=True)
+class GuessedWait:
+    """A workload whose readiness probe may need its peers. Nobody has declared or rejected that."""
+
+    workload: Workload
+    service: api.Service | None
+    """The Service through which it finds them, if that lists only ready pods."""
+    is_ordered: bool
+    """Whether OrderedReady creates them only after the first pod is ready."""
+
+    @property
+    def targets(self) -> str:
+        """What a declaration names before its colon."""
+        names = [self.service.metadata.name] if self.service else []
+        return ", ".join([*names, QUORUM] if self.is_ordered else names)
+
+    def needs(self) -> Iterator[Need]:
+        """The needs that it would have with that declaration."""
+        if self.service:
+            yield Need(target=service_name(self.service), effect="readiness")
+        if self.is_ordered:
+            majority = (replicas_of(self.workload) or 0) // 2 + 1
+            yield Need(target=full_name(self.workload), effect="readiness", pods=majority)
+
+
+def guessed_waits(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[GuessedWait]:
+    """A workload has peers if its settings name its own headless or governing Service, or if its program votes."""
+    configurations, written = Configurations(manifests.written), {Ref.to(each): each for each in manifests.written}
+    services = {service_name(each): each for each in manifests.services}
+    for workload in workloads_of(manifests):
+        name, text = full_name(workload), written.get(Ref.to(workload))
+        if not probes_of(template_of(workload).spec, "readiness"):
+            continue
+        own = (services[each] for each in dependencies.services_of.get(name, ()) if each in services)
+        named = [each for each in own if text and _is_for_peers(each, workload) and _names(text, each, configurations)]
+        service = next(iter(named), None)
+        if any(e.publish_not_ready_addresses or (name, service_name(e)) in dependencies.declared for e in named):
+            service = None
+        has_peers = bool(named) or quorum_of(workload, manifests.pod_disruption_budgets) > 1
+        is_ordered = has_peers and _may_need_later_pods(workload, dependencies)
+        if service or is_ordered:
+            yield GuessedWait(workload=workload, service=service, is_ordered=is_ordered)
+
+
+def _is_for_peers(service: api.Service, workload: Workload) -> bool:
+    is_governing = isinstance(workload, api.StatefulSet) and workload.service_name == service.metadata.name
+    return is_governing or service.cluster_ip == "None"
+
+
+def _names(workload: WrittenObject, service: api.Service, configurations: Configurations) -> bool:
+    """A Service with the name of its workload counts only as part of a host name, because that word is everywhere."""
+    name = re.escape(service.metadata.name)
+    pattern = rf"(?<![\w-]){name}(?![\w-])"
+    if service.metadata.name == workload.metadata.name:
+        pattern = rf"[\d)}}]\.{name}(?![\w-])|(?<![\w-]){name}(?::\d+(?![\w.])|\.[^\s.]{{1,80}}\.svc)"
+    settings = (one for each in configurations.of(workload) for one in (*each.variables, *each.files, each.command))
+    return any(re.search(pattern, each.text) for each in settings)
+
+
+def _may_need_later_pods(workload: Workload, dependencies: Dependencies) -> bool:
+    if not isinstance(workload, api.StatefulSet) or workload.replicas < 2:
+        return False
+    asks = any(probe.handler != "tcpSocket" for probe in probes_of(workload.template.spec, "readiness"))
+    is_known = readiness_needs_quorum(workload, dependencies) or full_name(workload) in dependencies.needs_quorum
+    return asks and not is_known and workload.pod_management_policy == "OrderedReady"
