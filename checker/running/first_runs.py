@@ -1,6 +1,7 @@
-"""Refutes before it proves: a few runs at the real size, for a cluster whose placements are not found at once.
+"""Refutes before it proves: a few runs at the real size, for a cluster whose search may take long.
 
-Each fault and command of the scope is played alone, and then all of them together.
+Each fault and command of the scope is played alone, and then all of them together. Last, each strikes the other
+workloads, as an event does.
 """
 
 from __future__ import annotations
@@ -45,3 +46,5 @@ def _scenarios(simulation: Simulation) -> Iterator[Scenario]:
     yield from (Scenario((Move(each),)) for each in actions)
     for order, some in enumerate((actions, actions[::-1]) if actions else (), start=1):
         yield Scenario(tuple(Move(each, target=order, instants=1, is_repaired=False) for each in some), order)
+    for each in actions:
+        yield from (Scenario((move,)) for move in simulation.player().moves_of(each) if move.target)

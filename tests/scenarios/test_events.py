@@ -59,6 +59,11 @@ PAIRS = {
         [workload(pod=mounts("data"), strategy={"type": "Recreate"}), disk()],
     ),
     "webhook": ("worker-lost", [app(), webhook()], [app(), webhook(failurePolicy="Ignore")]),
+    "webhook after the worker returns": (  # a StatefulSet may wait while it is away
+        "worker-lost",
+        [app(kind="StatefulSet"), webhook()],
+        [app(kind="StatefulSet"), webhook(failurePolicy="Ignore")],
+    ),
     "budget": ("upgrade", [workload(), budget(minAvailable=1)], [workload(), budget(maxUnavailable=1)]),
     "toleration": ("worker-lost", [workload(pod=TOLERATES_ALL)], [workload()]),
     "anti-affinity": ("rollout --workers 1", [workload(pod=apart())], [workload()]),

@@ -57,6 +57,9 @@ MAX_NAMES = 3
 MAX_PLACEMENT_STATES = 3_000
 """If the search for all placements needs more states, a few runs come first, and random walks begin in a sample."""
 
+MAX_PODS_TIMES_NODES = 30
+"""Above this size, a few runs also come before the search of named faults, even with a single placement."""
+
 MAX_INSTANCES = 1_000
 """With more instances of actions, as with ten replicas on six workers, they take the sample at once."""
 
@@ -219,7 +222,12 @@ class CheckedCluster:
             return self._started(preparation)
         at_once = attrs.evolve(preparation, bounds=attrs.evolve(preparation.bounds, states=MAX_PLACEMENT_STATES))
         subject = self._started(at_once)
-        return subject if at_once.cut is None else self._after_first_runs(self._started, preparation)
+        if at_once.cut is not None:
+            return self._after_first_runs(self._started, preparation)
+        is_large = any(len(c.pods) * len(c.nodes) > MAX_PODS_TIMES_NODES for c in subject.system.initial_states)
+        if is_large and any(self.request.faults.values()):
+            return self._after_first_runs(lambda _: subject, preparation)
+        return subject
 
     def _after_first_runs(self, prepare: Callable[[Preparation], Subject], preparation: Preparation) -> Subject:
         """Play a few runs from one placement, and prepare the subject unless they refute everything."""

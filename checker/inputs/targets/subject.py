@@ -57,7 +57,7 @@ class Subject:
     unstarted: bool = False
     """Whether nothing is searched, because no initial state is known or Ctrl-C ended the search for them."""
     first_runs: CheckResult | None = None
-    """The result of a few simulated runs, if its placements were not found at once."""
+    """The result of a few simulated runs, if its search may take long."""
     file_warnings: tuple[str, ...] = ()
     """Warnings about the user's files."""
     warnings: tuple[str, ...] = ()

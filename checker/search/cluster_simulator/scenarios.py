@@ -26,6 +26,7 @@ from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
 from clusterproof.equal_names import is_all_built_in
 from clusterproof.models.kubernetes.components import scheduler
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.runtime.compiled import Compiled
@@ -100,6 +101,18 @@ class ScenarioPlayer(Simulator[Cluster]):
             return [(p,) for p in pods]
         used = [pod.node for pod in pods.values() if pod.node and hint is NodeId]
         return [(each,) for each in (*used, *self._domains(action)[0])]
+
+    def moves_of(self, action: Action[Any]) -> list[Move]:
+        """The first moves that strike the first and the last pod of each workload, or their nodes."""
+        self.rewind()
+        c, targets = self.state, self.targets(action)
+        wanted: list[tuple[Any, ...]] = []
+        for workload in pod_pools(c.scope):
+            pods = [p for p in workload.pods if p in c.pods]
+            for p in (*pods[:1], *pods[-1:]):
+                wanted += [(p,), (c.pods[p].node,)]
+        moves = [Move(action, targets.index(each)) for each in dict.fromkeys(wanted) if each in targets]
+        return moves or [Move(action)]
 
     def rewind(self) -> None:
         """Return to the initial state."""
