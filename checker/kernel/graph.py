@@ -117,7 +117,9 @@ class Graph:
                     order = order_of_timers(state)
                     others = (each for each in state.fields if not isinstance(each.value, Timer))
                     facts = {(order, each.path, exact(each.value)) for each in others}
-                    is_related = order != order_of_timers(node.state) or is_awaited(node.state, edge.step.call)
+                    is_related = order != order_of_timers(node.state) or is_awaited(
+                        self.semantics.system, node.state, edge.step.call
+                    )
                     heapq.heappush(queue, (facts <= known, unrelated + (not is_related), len(seen), edge.target))
                     known |= facts
 
@@ -186,7 +188,11 @@ class Graph:
             prop = each.prop if each.prop.kind == "step" else each.prop.kept_by
             for made in () if prop is None else self._value(Obligation(prop, each.arguments), node.state, step):
                 false |= {} if made.holds else {each: made.says}
-        is_early = node.state.is_quiet and step.call.action is not None and not is_awaited(node.state, step.call)
+        is_early = (
+            node.state.is_quiet
+            and step.call.action is not None
+            and not is_awaited(self.semantics.system, node.state, step.call)
+        )
         return Edge(step, node if step.is_idle else self._node(step.after), is_early, false)
 
 

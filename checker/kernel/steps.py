@@ -219,7 +219,7 @@ class Semantics:
         if not self.timed:
             return steps + [self._run_out(state, each.path) for each in _running(state.fields)], without_id
         possible = [step.call for step in steps if not step.is_idle] + without_id
-        awaited = [call.action for call in possible if call.action and is_awaited(state, call)]
+        awaited = [call.action for call in possible if call.action and is_awaited(self.system, state, call)]
         if any(not action.last for action in awaited):
             steps = [step for step in steps if not (step.call.action and step.call.action.last)]
             without_id = [call for call in without_id if not (call.action and call.action.last)]
@@ -267,9 +267,10 @@ class Semantics:
         return Step(Call(None, (path,)), "", state._replace(copy=copy, fields=all_fields(copy.root)))
 
 
-def is_awaited(state: State, call: Call) -> bool:
+def is_awaited(system: System[Any], state: State, call: Call) -> bool:
     """Whether the clock waits for a call while it is possible."""
-    return call.action is not None and (call.action.urgent or state.deadlines.get(call) == 0)
+    is_urgent = call.action is not None and call.action.urgent and call.action not in system.delayed
+    return is_urgent or state.deadlines.get(call) == 0
 
 
 def is_waiting(state: State) -> bool:

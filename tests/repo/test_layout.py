@@ -61,7 +61,7 @@ LAYERS = {
         components
         setup
         couplings
-        check_scope kubectl late_termination recovery
+        check_scope kubectl late_termination recovery webhook_outages
         moments explain
         cluster
         custom

@@ -178,7 +178,7 @@ class CheckedCluster:
             properties = [each for each in properties if workload_of(each) in ("", *request.group)]
         return cls(title=title, request=request, inputs=inputs, whole=whole, scope=scope, properties=properties)
 
-    def groups(self, *, for_proofs: bool) -> Sequence[ObjectGroup]:
+    def groups(self, *, for_proofs: bool, one_way: bool = False) -> Sequence[ObjectGroup]:
         """The independent groups. Random walks leave a property that sees several groups to the whole cluster."""
         scope = self.scope
         wide = [each.name for each in self.properties if not _sees_one_group(each)]
@@ -199,6 +199,7 @@ class CheckedCluster:
                 pods_stay=scope.pods_stay(),
                 nodes_away=scope.nodes_away(),
                 for_proofs=for_proofs,
+                one_way=one_way,
             )
             return [each for each in groups if not each.only_services or self._asks_about_services()]
         return [ObjectGroup(objects=names_in(self.inputs.applied), joined_by=reason)]

@@ -31,6 +31,7 @@ from clusterproof.checker.running.events.cells import (
     with_one_trace_for_each_cell,
 )
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.events.planning import with_its_guards
 from clusterproof.checker.running.events.questions import Question
 from clusterproof.checker.running.events.variants import Variants
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
@@ -66,6 +67,7 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
         raise UsageError("explore plays events with a clock; leave --timing untimed out, or use check")
     if not plan.groups:
         return CheckResult(engine="explore", timing=subject.system.timing)
+    plan = attrs.evolve(plan, groups=tuple(with_its_guards(plan, each) for each in plan.groups))
     with deferred_interrupts() as interrupted:
         scenarios = _Scenarios(plan, search, work_clock.now(), interrupted)
         results = [*map(scenarios.alone, plan.groups)]

@@ -17,12 +17,13 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_relative_paths
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, quoting, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import owners_in, with_cells
 from clusterproof.checker.running.events.excused import shared_control_planes
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.events.planning import with_its_guards
 from clusterproof.checker.running.events.questions import LOSS, REBOOT, Question
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.joined_properties import joined
@@ -31,11 +32,16 @@ from clusterproof.checker.running.separate_groups import check_groups
 from clusterproof.checker.search.engines.searches import CONTRADICTION
 from clusterproof.checker.search.shared.machines import ShowProgress
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
+from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import frozen
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.webhook_outages import with_delayed_creations
 from clusterproof.properties.own import workload_of
 from clusterproof.system import Bounds
+
+TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
+"""The last is also the reason if not even the placements were found."""
 
 
 @frozen(kw_only=True)
@@ -74,12 +80,31 @@ class EventSearch:
         """Build its system and search it. The audit is divided among all searches of the plan."""
         if self.is_decided:
             return self._without_system(())
+        if self.question not in self.group.delayed:
+            return self._searched(check, bounds, progress)
+        limit = TimeLeft(bounds.seconds, more_seconds=0.0)
+        delayed = self._searched(check, bounds, progress, is_delayed=True)
+        if not delayed.refuted:
+            return delayed
+        # No trace may rest on a delay, which the real webhook need not cause.
+        check = attrs.evolve(check, checkpoints=None)
+        alone = self._searched(check, attrs.evolve(bounds, seconds=limit.left()), progress)
+        if _proved(alone) <= _proved(delayed):
+            return alone
+        together = attrs.evolve(self, group=with_its_guards(self.plan, self.group), within_reach=frozenset())
+        return together.run(check, attrs.evolve(bounds, seconds=limit.left()), progress)
+
+    def _searched(
+        self, check: OneCheck, bounds: Bounds, progress: ShowProgress, *, is_delayed: bool = False
+    ) -> EventResult:
         request = self.request
         preparation = Preparation(bounds=bounds, separate_groups=request.reductions and request.sliced is not False)
         with deferred_interrupts() as preparation.interrupted:
             subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         if preparation.interrupted:
             return self.skipped(INTERRUPTED)
+        if is_delayed:
+            subject = attrs.evolve(subject, system=with_delayed_creations(subject.system))
         check = attrs.evolve(check, audit=False)
         if subject.groups:  # they share the resources of nodes
             touched = with_only_groups_of(subject, self.question.workload) if self.question.workload else subject
@@ -132,7 +157,9 @@ class EventSearch:
         for one in result.properties:
             if one.key not in simulated:
                 traces = (_with_event(each, self.question) for each in one.traces)
-                properties.append(limited(attrs.evolve(one, traces=tuple(traces)), limits))
+                properties.append(
+                    limited(attrs.evolve(one, traces=tuple(traces), reason=self._reason(one, result)), limits)
+                )
         properties, cells = with_cells(self.group, self.question, properties, owners_in(constants))
         return EventResult(
             result=attrs.evolve(result, properties=tuple(properties), assumptions=(*self.assumed, *result.assumptions)),
@@ -141,6 +168,14 @@ class EventSearch:
             independence_property="",
             cells=(*cells, *self.limits),
         )
+
+    def _reason(self, one: PropertyResult, result: CheckResult) -> str:
+        """A search that is too large names what has joined its workloads."""
+        is_too_large = any(stopped_by(each.cut) in TOO_LARGE for each in result.explorations)
+        if one.verdict is not Verdict.UNDETERMINED or not (is_too_large and self.group.joined_by):
+            return one.reason
+        why = f", in one search of several workloads, because {self.group.joined_by}"
+        return quoting("", one.reason, why, by=stopped_by(one.reason) or StoppedBy.OTHER)
 
     def _compared(self, result: CheckResult) -> tuple[CheckResult, list[PropertyResult]]:
         """The verdicts of the search and of the simulator. A contradiction is an ERROR, and no other proof stands.
@@ -155,6 +190,10 @@ class EventSearch:
             for one in self.refuted
         ]
         return without_proofs(result, CONTRADICTED) if wrong else result, simulated
+
+
+def _proved(found: EventResult) -> set[PropertyKey]:
+    return {one.key for one in found.result.properties if one.verdict is Verdict.PROVED}
 
 
 def _with_event(trace: Trace, question: Question) -> Trace:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 
 import attrs
@@ -18,12 +18,13 @@ from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
+    UPGRADES,
     Request,
 )
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.running.events.excused import excused_lines
-from clusterproof.checker.running.events.plan import EventPlan, EventSubject, WorkloadGroup
+from clusterproof.checker.running.events.plan import EventPlan, EventSubject, Guard, WorkloadGroup
 from clusterproof.checker.running.events.questions import (
     JOB_KINDS,
     Question,
@@ -40,9 +41,10 @@ from clusterproof.models.kubernetes.cluster import constants_of
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.setup.initial.groups import Group
+from clusterproof.models.kubernetes.webhook_outages import guards_deletions
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
-from clusterproof.wording import dashed
+from clusterproof.wording import dashed, listed
 
 
 def events_subject(title: str, request: Request, preparation: Preparation) -> EventSubject:
@@ -61,7 +63,7 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
     cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
     may_divide = request.reductions and request.sliced is not False and not request.group
-    groups = cluster.groups(for_proofs=True) if may_divide else ()
+    groups = cluster.groups(for_proofs=True, one_way=_has_single_events(request)) if may_divide else ()
     plan = _plan(cluster, request, questions, groups)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
@@ -120,9 +122,43 @@ def _plan(
         title=cluster.title,
         request=request,
         whole=cluster.whole,
-        groups=tuple(each for each in planned if each.questions),
+        groups=tuple(each for each in _with_guards([*planned], groups) if each.questions),
         of_operators=_of_operators(cluster.inputs.applied[0], request),
     )
+
+
+def _has_single_events(request: Request) -> bool:
+    """Whether each search asks for the recovery of a deployed cluster from one event, as `guards.py` requires."""
+    is_plain = not (request.properties or request.faults or request.actions or UPGRADES in request.settings)
+    return is_plain and request.settings.get("start", "deployed") == "deployed"
+
+
+def _with_guards(planned: Sequence[WorkloadGroup], groups: Sequence[Group]) -> Iterator[WorkloadGroup]:
+    """Add what joins the workloads of each group, and the webhooks on which it depends."""
+    by_objects = {tuple(sorted(each.objects)) if len(groups) > 1 else (): each for each in groups}
+    servers = {s: each for each in planned for s in each.constants.services}
+    for group in planned:
+        if group.objects not in by_objects:
+            yield group
+            continue
+        guards, clients = [], [group.objects]
+        for client in clients:
+            for webhook in by_objects[client].guards:
+                server = servers[webhook.service]
+                guards.append(Guard(webhook=webhook, server=server, client=client))
+                if server.objects not in clients:
+                    clients.append(server.objects)
+        is_idle = group.is_idle and not any(guards_deletions(each.webhook) for each in guards)
+        yield attrs.evolve(group, guards=tuple(guards), is_idle=is_idle, joined_by=by_objects[group.objects].joined_by)
+
+
+def with_its_guards(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
+    """The group with the same cells, whose model also has its webhooks and their pods."""
+    if not group.guards:
+        return group
+    joined = _group(plan.whole, attrs.evolve(plan.request, group=group.with_guarding_objects), group.questions)
+    names = listed(dict.fromkeys(each.webhook.configuration for each in group.guards))
+    return attrs.evolve(joined, workloads=group.workloads, joined_by=f"{names} may refuse their requests")
 
 
 def _group(whole: WholeCluster, request: Request, questions: Sequence[Question]) -> WorkloadGroup:
@@ -163,7 +199,7 @@ def _changed_subject(
         return subject
 
     def is_changed(group: WorkloadGroup, _: Question) -> bool:
-        return not group.objects or group.objects not in before or not changed.isdisjoint(group.objects)
+        return not group.objects or group.objects not in before or not changed.isdisjoint(group.with_guarding_objects)
 
     return with_plan(subject, subject.plan.only(is_changed))
 

@@ -32,6 +32,7 @@ from clusterproof.wording import dashed
 
 ROLLOUT, DRAIN, LOSS, REBOOT, OUTAGE = "rollout", "drain", "crash-node", "reboot-node", "stop-control-plane"
 """The faults and commands among `Event.starts` that need more than a budget."""
+CRASH = "crash-container"
 JOB_KINDS = ("Job", "CronJob")
 UNASKED_KINDS = ("Pod", *JOB_KINDS)
 """The default question does not ask that these run again, so they get no proof."""

@@ -15,7 +15,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.alone import played_alone, simulation_of
 from clusterproof.checker.running.events.cells import owners_in, workloads_behind
 from clusterproof.checker.running.events.plan import EventPlan
-from clusterproof.checker.running.events.planning import events_subject
+from clusterproof.checker.running.events.planning import events_subject, with_its_guards
 from clusterproof.checker.running.events.variants import MAX_INSTANCES
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.limits import Limit, LimitKind
@@ -67,12 +67,12 @@ def _unrecovered(subject: Subject, request: Request) -> Iterator[tuple[str, Prop
     def may_go_on() -> bool:
         return sum(each.steps for each in simulations) < MAX_STEPS
 
-    for group in plan.searched:
+    for group in (with_its_guards(plan, each) for each in plan.searched):
         if not may_go_on():
             return
         preparation = Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)
         simulations.append(simulation_of(plan, group, preparation))
         for question, one in played_alone(plan, group, simulations[-1], may_go_on):
-            if question is not None:
+            if question is not None and one.object_name not in plan.whole.names.difference(group.workloads):
                 workloads = workloads_behind(one, owners_in(group.constants))
                 yield question.event, one, sorted(workloads or group.workloads)

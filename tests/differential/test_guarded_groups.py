@@ -1,0 +1,142 @@
+"""Clients that are searched apart from their webhook get the cells of the joined search."""
+
+from __future__ import annotations
+
+import json
+
+import attrs
+import pytest
+from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, webhook, with_metadata, workload
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import event_search, planning
+from clusterproof.models.kubernetes import webhook_outages
+
+pytestmark = pytest.mark.slow
+
+PINNED = {"nodeSelector": {HOSTNAME: "worker-1"}}
+DELETIONS = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["DELETE"], "resources": ["pods"]}]
+
+
+def guard(server: str = "gate", client: str = "web", **fields):
+    """Return a webhook on the pods of one workload."""
+    return with_metadata(webhook(server, objectSelector={"matchLabels": {"app": client}}, **fields), name=server)
+
+
+TWO_WITH_BUDGET = workload(replicas=2), budget()
+CIRCLE = guard(), guard("web", "gate")
+INPUTS = {
+    "one pod": ("upgrade", [app("gate"), workload(), guard()], "PROVED", "delayed"),
+    "one pod is lost": ("worker-lost", [app("gate"), workload(), guard()], "PROVED", "delayed"),
+    "two pods apart": ("upgrade", [app("gate", replicas=2, pod=apart("gate")), workload(), guard()], "PROVED", "alone"),
+    "two pods anywhere": ("upgrade", [app("gate", replicas=2), workload(), guard()], "PROVED", "delayed"),
+    "needs the uncordon": ("upgrade", [app("gate", pod=PINNED), *TWO_WITH_BUDGET, guard()], "REFUTED", "joined"),
+    "needs no uncordon": ("upgrade", [app("gate"), *TWO_WITH_BUDGET, guard()], "PROVED", "delayed"),
+    "gets the uncordon": ("upgrade", [app("gate", pod=PINNED), workload(), guard()], "PROVED", "joined"),
+    "deletions": ("upgrade", [app("gate"), workload(), guard(rules=DELETIONS)], "PROVED", "joined"),
+    "held deletions": ("upgrade", [app("gate", pod=PINNED), workload(), guard(rules=DELETIONS)], "REFUTED", "joined"),
+    "own flaw": ("upgrade", [app("gate"), workload(), budget(minAvailable=1), guard()], "REFUTED", "delayed"),
+    "guards itself": ("worker-lost", [app("gate"), workload(), webhook("gate")], "REFUTED", "joined"),
+    "may wait": ("worker-lost", [app("gate", kind="StatefulSet"), workload(), guard()], "PROVED", "delayed joined"),
+    "circle": ("upgrade", [app("gate"), app(), *CIRCLE], "REFUTED", "joined"),
+    "open circle": ("upgrade", [app("gate"), app(replicas=2, pod=apart()), *CIRCLE], "PROVED", "delayed"),
+    "chain": ("upgrade", [app("top"), app("gate"), workload(), guard(), guard("top", "gate")], "PROVED", "delayed"),
+    "rollout": ("rollout", [app("gate"), workload(), guard()], "PROVED", "alone"),
+    "wrong port": (
+        "rollout",
+        [app("gate", service={"ports": [{"port": 1}]}), workload(), guard()],
+        "REFUTED",
+        "joined",
+    ),
+    "crash": ("container-crash", [app("gate"), workload(), guard()], "PROVED", "alone"),
+    "outage": ("control-plane-away", [app("gate"), workload(), guard()], "PROVED", "alone"),
+}
+"""The event, the objects, the verdict of Deployment/web, and how it is searched."""
+
+
+@pytest.fixture
+def cells(tmp_path, monkeypatch):
+    """Return a function that gives the cells of an input, without the simulator, which would hide a false proof."""
+    monkeypatch.setattr("clusterproof.checker.running.events.proving.played_alone", lambda *_: ())
+
+    def checked(name: str, *options: str):
+        event, objects, *_ = INPUTS[name]
+        file, out = tmp_path / "app.yaml", tmp_path / "out.json"
+        file.write_text(as_text(*objects))
+        words = f"--event {event} --cores 1 --try-fixes off".split()
+        main(["check", "-f", str(file), "--json", str(out), *words, *options])
+        return {each["workload"]: each for each in json.loads(out.read_text())["cells"]}
+
+    return checked
+
+
+@pytest.fixture
+def ways(monkeypatch):
+    """Return the set that gets the ways in which Deployment/web is searched."""
+    found, run = set(), event_search.EventSearch.run
+
+    def noting(self, *arguments):
+        if "Deployment/web" in self.group.rows(self.question):
+            apart_from_webhook = "delayed" if self.question in self.group.delayed else "alone"
+            found.add(apart_from_webhook if self.group.guards else "joined")
+        return run(self, *arguments)
+
+    monkeypatch.setattr(event_search.EventSearch, "run", noting)
+    return found
+
+
+@pytest.mark.parametrize("name", INPUTS)
+def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
+    """The client is searched in the cheapest sound way, and each cell that the joined search decides is the same."""
+    *_, verdict, way = INPUTS[name]
+    divided = cells(name)
+    assert (divided["Deployment/web"]["verdict"], " ".join(sorted(ways))) == (verdict, way)
+
+    monkeypatch.setattr(planning, "_has_single_events", lambda _: False)
+    joined = {row: each for row, each in cells(name).items() if each["verdict"] != "UNDETERMINED"}
+
+    assert "Deployment/web" in joined
+    for row, each in joined.items():
+        assert (divided[row]["verdict"], divided[row]["excuse"]) == (each["verdict"], each["excuse"])
+
+
+@pytest.mark.parametrize(
+    ("rule", "mistake", "name"),
+    [
+        ("without_uncordon", lambda system: system, "needs the uncordon"),
+        ("outlasts_any_worker", lambda *_: True, "circle"),
+    ],
+)
+def test_a_mistake_in_a_guarantee_turns_a_verdict(cells, monkeypatch, rule, mistake, name):
+    """The flawed inputs above depend on these rules."""
+    monkeypatch.setattr(webhook_outages, rule, mistake)
+
+    assert cells(name)["Deployment/web"]["verdict"] == "PROVED"
+
+
+def test_a_single_row_still_proves_its_webhook(cells):
+    """`--workload` leaves out the cells of the webhook, but not its guarantee."""
+    found = cells("needs the uncordon", "--workload", "web")
+
+    assert {row: each["verdict"] for row, each in found.items()} == {"Deployment/web": "REFUTED"}
+
+
+def test_a_failure_that_needs_a_delay_is_no_finding(cells, ways, monkeypatch):
+    """If only the abstraction fails, the search with the real webhook decides."""
+
+    def never_creating(system):
+        return attrs.evolve(system, budgets={**system.budgets, **dict.fromkeys(webhook_outages.CREATIONS, 0)})
+
+    monkeypatch.setattr(event_search, "with_delayed_creations", never_creating)
+
+    assert cells("one pod")["Deployment/web"]["verdict"] == "PROVED"
+    assert ways == {"delayed", "joined"}
+
+
+def test_a_search_that_is_too_large_names_the_webhook(cells):
+    """The webhook's own group keeps its proof."""
+    found = cells("deletions", "--bound", "states=200")
+
+    assert found["Deployment/gate"]["verdict"] == "PROVED"
+    assert found["Deployment/web"]["verdict"] == "UNDETERMINED"
+    assert "ValidatingWebhookConfiguration/gate may refuse" in found["Deployment/web"]["reason"]
