@@ -39,7 +39,8 @@ def _spellings(full: str) -> set[str]:
 
 def objects_called(written: str, known: Collection[str]) -> list[str]:
     """The known objects that a name may mean. Without a namespace, `default` comes before all others."""
-    found = [each for each in known if written.lower() in _spellings(each)]
+    name = written.lower().rpartition("/")[2]  # a quick test first: a plan asks this for each of its rollouts
+    found = [each for each in known if each.lower().endswith(name) and written.lower() in _spellings(each)]
     in_default = {each.partition("/")[0] for each in found if each.count("/") == 1}
     return [each for each in found if each.count("/") == 1 or each.partition("/")[0] not in in_default]
 
