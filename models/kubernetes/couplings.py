@@ -14,7 +14,6 @@ def couplings(scope: ClusterScope, *, evicts: bool = True) -> Iterator[str]:
     found = {
         "a pod names its node": any(each.node_name for each in possible_specs(scope)),
         "a quota or a webhook may refuse requests": scope.quotas or scope.webhooks,
-        "pods compete for a lock": scope.lock_rivals,
         "a pod may keep a drain from beginning": evicts and scope.user.missing_flags,
         # It expects fewer pods while one of the workloads has none, and then allows another eviction.
         "a budget selects pods of several workloads": evicts

@@ -162,6 +162,7 @@ def _obstacles_in(scope: ClusterScope) -> Iterator[str]:
         "a pod belongs to no Deployment": scope.bare_pods or not all(r.deployment for r in scope.replica_sets.values()),
         "a Deployment waits until its old pods are gone": any(each.strategy != "RollingUpdate" for each in manifests),
         "the place of a pod depends on other pods": scope.neighbours or scope.claims,
+        "pods compete for a lock": scope.lock_rivals,
         "a node has a NoExecute taint": any(get_no_execute_taints(node.taints) for node in scope.nodes.values()),
     }
     yield from (why for why, applies in found.items() if applies)

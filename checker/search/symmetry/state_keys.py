@@ -70,6 +70,8 @@ class StateKeys:
         self._objects = [*owners[equal.object_type], *owners[None]]
         self._places, self._regions = owners[equal.place_type], owners[equal.region_type]
         owned = {each.slot for own in cells.values() for each in own}
+        # Such slots say which place is which, also if no object lies there.
+        self._may_forget = all(each.place is None for own in cells.values() for each in own)
         self._rest = itemgetter(*(n for n in range(len(schema.slots)) if n not in owned and n not in unread))
 
     def class_of(self, hint: Any, name: Any) -> Hashable:
@@ -85,7 +87,7 @@ class StateKeys:
         }
         if self._regions:
             places = self._with_regions(row, places, objects)
-        names = places if forgets_places else _distinct_names(places, objects)
+        names = places if forgets_places and self._may_forget else _distinct_names(places, objects)
         placed = [
             self._number((own, *sorted([(kind, names[at]) for kind, at in links]))) if links else own
             for own, links in objects

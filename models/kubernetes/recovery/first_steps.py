@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.components import (
     kubelet,
     needs,
     node_lifecycle,
+    prober,
     replicaset_controller,
     scheduler,
     statefulset_controller,
@@ -25,6 +26,7 @@ from clusterproof.models.kubernetes.recovery.equal_states import has_twin_for_ea
 from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import NodeId, Ordinal, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.needs import Presence
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.termination import FirstSteps
 
@@ -117,6 +119,12 @@ def _after_a_lost_node(when: Conditions) -> Iterator[FirstSteps]:
     )
 
 
+def ordered_pods(scope: ClusterScope) -> set[PodId]:
+    """The pods of StatefulSets that create one ordinal after the other."""
+    sets = (each for each in scope.stateful_sets.values() if each.manifests[0].pod_management_policy != "Parallel")
+    return {p for each in sets if len(each.pods) > 1 for p in each.all_pods}
+
+
 class Conditions:
     """When the reasons hold, for one cluster and one event."""
 
@@ -124,8 +132,11 @@ class Conditions:
         self.scope, self.event = scope, event
         self.sharing = sharing_pods(scope)
         self.spreads = any(map(hard_constraints, possible_specs(scope)))
-        sets = (each for each in scope.stateful_sets.values() if each.manifests[0].pod_management_policy != "Parallel")
-        self.ordered = {p for each in sets for p in each.all_pods}
+        self.ordered = ordered_pods(scope)
+        effects = {need.effect for spec in possible_specs(scope) for need in spec.needs if need.target in scope.needed}
+        are_quorums = all(each.service is None for each in scope.needed.values())
+        self.needs_only_come = are_quorums and effects <= {"readiness", "init-waits"}
+        """A quorum counts running pods, and these effects stop none."""
 
     def is_back(self, c: Cluster, n: NodeId) -> bool:
         """A node that is still away may return between any two steps."""
@@ -146,7 +157,7 @@ class Conditions:
     def moves_alone(self, c: Cluster, p: PodId) -> bool:
         """Whether the next steps of a pod are independent of all others."""
         pod = c.pods.get(p)
-        if p in self.sharing:  # it may take a disk that another pod waits for
+        if self.may_take_disk(p) or self.may_take_lock(c, p) or self.races_with_needs(c, p):
             return False
         if pod is None or pod.deleting:
             return True
@@ -155,6 +166,23 @@ class Conditions:
         if pod.awaited or pod.eviction.due():
             return not self.asks_budget(p, pod) and self.is_deleted_alone(p, pod)
         return not self.is_counted_next(c, p, pod)
+
+    def may_take_disk(self, p: PodId) -> bool:
+        """The first pod that starts attaches a shared disk to its node."""
+        return p in self.sharing
+
+    def may_take_lock(self, c: Cluster, p: PodId) -> bool:
+        """The first pod that becomes ready makes the others standbys."""
+        container = c.containers.get(p) if p in c.scope.lock_rivals else None
+        return container is not None and not container.ready and prober.is_result_due(container)
+
+    def races_with_needs(self, c: Cluster, p: PodId) -> bool:
+        """A container may or may not notice that something is away. Its start asks for nothing, unless it may exit."""
+        return not self.needs_only_come or (p in c.containers and not self.are_needs_met(c))
+
+    def are_needs_met(self, c: Cluster) -> bool:
+        """Whether all that pods need is there."""
+        return all(c.needed[each] is Presence.THERE for each in c.scope.needed)
 
     def asks_budget(self, p: PodId, pod: Pod) -> bool:
         """The pods on a drained node compete for the evictions that their budget allows."""
@@ -172,10 +200,10 @@ class Conditions:
         return not (self.scope.neighbours or self.sharing) and (not may_return or has_twin_for_each_node(self.scope))
 
     def stays_wanted(self, c: Cluster, s: StatefulSetId, ordinal: Ordinal) -> bool:
-        """Whether no pod that this ordinal waits for may be deleted in this instant."""
+        """Whether no pod that this ordinal waits for may be deleted, or fail its probe, in this instant."""
         pools = (pool for lower, pool in c.scope.stateful_sets[s].pods.items() if lower < ordinal)
         pods = (c.pods[p] for pool in pools for p in pool if p in self.ordered and p in c.pods)
-        return not any(pod.awaited or pod.eviction.due() for pod in pods)
+        return not any(pod.awaited or pod.eviction.due() or c.scope.needed for pod in pods)
 
 
 def _is_on_running_node(c: Cluster, pod: Pod) -> bool:

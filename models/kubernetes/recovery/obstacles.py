@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.decisions import taint_eviction
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
 from clusterproof.models.kubernetes.decisions.scheduler import hard_constraints, may_run_on
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
+from clusterproof.models.kubernetes.recovery.first_steps import ordered_pods
 from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
 from clusterproof.models.kubernetes.state import Cluster, PodPhase
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -24,7 +25,8 @@ def obstacles(states: Sequence[Cluster], event: Action[Any]) -> Iterator[str]:
     scope, specs = states[0].scope, possible_specs(states[0].scope)
     loses_node = event in (faults.crash_node, faults.reboot_node)
     found = {
-        "a pod needs others": scope.needed,
+        "a pod needs others": scope.needed and event is not faults.lose_all_pods,
+        "a standby holds up the next ordinal": not ordered_pods(scope).isdisjoint(scope.lock_rivals),
         "each pod changes the scheduler's scores": scope.scheduler != "any-feasible-node",
         "a pod must run beside another": any(each.required_pod_affinity for each in specs),
         "a spread leaves out tainted nodes": (loses_node or event is kubectl.drain)

@@ -1,0 +1,162 @@
+"""Small clusters with the features that the arguments for proofs of recovery depend on: written, or drawn."""
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from attrs import Factory, frozen
+from hypothesis import strategies as st
+from support.kubernetes import builder
+from support.kubernetes.builder import HOSTNAME, ZONE, Object
+
+EVERYONE = {"part": "all"}
+KINDS = ("deployment", "ordered", "parallel", "daemon")
+_PROBE = {"tcpSocket": {"port": 80}}
+_SHORT = {"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 10}
+
+
+def _rolling(**limits: int) -> Object:
+    return {"type": "RollingUpdate", "rollingUpdate": limits}
+
+
+def _of_everyone(fields: Any) -> Any:
+    """Return a rule of the builder that counts the pods of all workloads."""
+    if isinstance(fields, list):
+        return [*map(_of_everyone, fields)]
+    if not isinstance(fields, dict):
+        return fields
+    return {key: EVERYONE if key == "matchLabels" else _of_everyone(value) for key, value in fields.items()}
+
+
+OF_CONTAINERS = {
+    "no-probe": builder.NO_PROBE,
+    "pause": builder.pause(5),
+    "startup": {"startupProbe": _PROBE | {"failureThreshold": 30}},
+    "port": builder.ports(80, hostPort=80),
+    "large": builder.requests(cpu="900m"),
+}
+OF_PODS = {
+    "init": builder.init("true"),
+    "sidecar": builder.init("serve", restartPolicy="Always"),
+    "no-grace": {"terminationGracePeriodSeconds": 0},
+    "impatient": {"tolerations": [_SHORT]},
+    "sudden": {"tolerations": [_SHORT | {"tolerationSeconds": 0}]},
+    "tolerant": {"tolerations": [{"operator": "Exists"}]},
+    "returning": {"tolerations": [{"operator": "Exists", "effect": "NoSchedule"}]},
+    "apart": _of_everyone(builder.apart()),
+    "zones-apart": _of_everyone(builder.apart(key=ZONE)),
+    "spread": _of_everyone(builder.spread()),
+    "zone-spread": _of_everyone(builder.spread(key=ZONE)),
+    "honouring": _of_everyone(builder.spread(nodeTaintsPolicy="Honor")),
+    "pinned": {"nodeSelector": {HOSTNAME: "worker-1"}},
+    "common-disk": builder.mounts("common"),
+}
+_OF_SETS = {
+    "disk": {"volumeClaimTemplates": [builder.disk("own")]},
+    "partition": {"updateStrategy": _rolling(partition=1)},
+    "two-at-once": {"updateStrategy": _rolling(maxUnavailable=2)},
+}
+_OF_ALL = {"min-ready": {"minReadySeconds": 7}, "no-history": {"revisionHistoryLimit": 0}}
+OF_SPECS = {
+    "deployment": _OF_ALL
+    | {
+        "recreate": {"strategy": builder.RECREATE},
+        "no-surge": {"strategy": _rolling(maxSurge=0, maxUnavailable=1)},
+        "both": {"strategy": _rolling(maxSurge=1, maxUnavailable=1)},
+        "surge": {"strategy": _rolling(maxSurge=2, maxUnavailable=0)},
+        "deadline": {"progressDeadlineSeconds": 20},
+    },
+    "ordered": _OF_ALL | _OF_SETS,
+    "parallel": _OF_ALL | _OF_SETS,
+    "daemon": _OF_ALL
+    | {
+        "surge": {"updateStrategy": _rolling(maxSurge=1, maxUnavailable=0)},
+        "two-at-once": {"updateStrategy": _rolling(maxUnavailable=2)},
+    },
+}
+BUDGETS = {
+    "budget": {"maxUnavailable": 1},
+    "half": {"minAvailable": "50%"},
+    "lenient": {"minAvailable": 1, "unhealthyPodEvictionPolicy": "AlwaysAllow"},
+}
+NEEDS = {
+    "lock": "lock: readiness",
+    "quorum": "quorum: readiness",
+    "peers": "{name}: readiness",
+    "api": "kubernetes: readiness",
+}
+OTHERS = ("common-budget", "published", "headless")
+
+
+@frozen
+class SmallCluster:
+    """Workloads that each read like `ordered 2 disk apart`, and the settings of a check."""
+
+    workloads: tuple[str, ...]
+    settings: Mapping[str, object] = Factory(dict)
+    more: tuple[Object, ...] = ()
+
+    def text(self) -> str:
+        """Return the manifests."""
+        found = [
+            one for name, each in zip(("one", "two"), self.workloads, strict=False) for one in _objects(name, each)
+        ]
+        words = " ".join(self.workloads).split()
+        if "common-disk" in words:
+            found.append(builder.disk("common"))
+        if "common-budget" in words:
+            found.append(builder.budget("all", EVERYONE))
+        return builder.as_text(*found, *self.more)
+
+
+def small(*workloads: str, more: tuple[Object, ...] = (), **settings: object) -> SmallCluster:
+    """Return a cluster with the workloads `one` and perhaps `two`."""
+    return SmallCluster(workloads, settings, more)
+
+
+def _features(kind: str) -> list[str]:
+    return [*OF_CONTAINERS, *OF_PODS, *OF_SPECS[kind], *BUDGETS, *NEEDS, *OTHERS]
+
+
+def _objects(name: str, description: str) -> Iterator[Object]:
+    kind, replicas, *words = description.split()
+    assert set(words) <= set(_features(kind))
+
+    def merged(table: Mapping[str, Object]) -> Object:
+        return {key: value for word in words for key, value in table.get(word, {}).items()}
+
+    spec = merged(OF_SPECS[kind]) | ({"kind": "DaemonSet"} if kind == "daemon" else {"replicas": int(replicas)})
+    if kind in ("ordered", "parallel"):
+        policy = "Parallel" if kind == "parallel" else "OrderedReady"
+        spec |= {"kind": "StatefulSet", "serviceName": name, "podManagementPolicy": policy}
+    if needs := [NEEDS[word].format(name=name) for word in words if word in NEEDS and "no-probe" not in words]:
+        spec["marks"] = builder.said(needs=needs[0])
+    yield builder.workload(name, merged(OF_CONTAINERS), labels=EVERYONE, pod=merged(OF_PODS), **spec)
+    address = {"clusterIP": "None"} if "headless" in words else {}
+    yield builder.service(name, publishNotReadyAddresses="published" in words, **address)
+    if rules := [BUDGETS[word] for word in words if word in BUDGETS]:
+        yield builder.budget(name, **rules[0])
+
+
+_SIZES = ([2], [2], [1, 1], [1, 1], [1], [2, 1], [3])
+_NODES = ({}, {"workers": 2}, {"workers": 3}, {"workers": 1}, *({"workers": n, "zones": 2} for n in (2, 3, 4)))
+_LINKS = ("apart", "spread", "zone-spread", "port", "large", "common-disk", "common-budget", "init")
+
+
+@st.composite
+def small_clusters(draw: st.DrawFn) -> SmallCluster:
+    """Draw up to three pods. Two workloads have a feature in common, which mostly lets them influence each other."""
+    chance = draw(st.randoms(use_true_random=True))  # Hypothesis' own examples resemble each other too much
+    sizes = chance.choice(_SIZES)
+    link = [chance.choice(_LINKS)] if len(sizes) > 1 else []
+    workloads = []
+    for size in sizes:
+        kind = chance.choice(("deployment", *KINDS))
+        likely = [word for word in ("no-probe", "budget", *OF_SPECS[kind]) if chance.random() < 0.2]
+        words = [*likely, *chance.sample(_features(kind), chance.randrange(4)), *link]
+        if "peers" in words:
+            words += chance.sample(("published", "headless"), chance.randint(1, 2))
+        workloads.append(" ".join([kind, str(size), *dict.fromkeys(words)]))
+    settings = chance.choice(_NODES) | {"storage_classes": f"default={chance.choice(('network', 'zonal', 'local'))}"}
+    if "large" in " ".join(workloads):
+        settings["node_cpu"] = 2
+    return SmallCluster(tuple(workloads), settings)
