@@ -8,7 +8,7 @@ from typing import Any, NoReturn
 
 from clusterproof.checker.cli import help_texts
 from clusterproof.checker.cli.drill_options import add_drill_options, drill_help
-from clusterproof.checker.cli.input_options import add_input_options, input_fields
+from clusterproof.checker.cli.input_options import add_consent_options, add_input_options, input_fields
 from clusterproof.checker.cli.ray_option import add_ray_option
 from clusterproof.checker.cli.shared_options import add_cores_option, add_finding_options, add_list
 from clusterproof.checker.inputs.targets import request as requests
@@ -195,6 +195,7 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
         "--kubeconfig", metavar="FILE", default="", help="the file to write for kubectl; default: a temporary one"
     )
     _add_python(serve)
+    add_consent_options(serve)
     footprint = commands.add_parser("footprint", help="show what each component reads and writes")
     _add_target(footprint)
     commands.add_parser("list", help="list built-in systems, properties, faults and actions")
@@ -208,10 +209,12 @@ def _add_trace_commands(commands: argparse._SubParsersAction[Parser]) -> None:
         "--confirm", action="store_true", help="repeat an operator's trace with a real API server on 127.0.0.1"
     )
     _add_python(replay)
+    add_consent_options(replay)
     pin = commands.add_parser("pin", help="turn a trace into a regression test")
     pin.add_argument("trace", metavar="TRACE", help="a file that check --out or pytest has written")
     pin.add_argument("directory", metavar="DIR", help="the folder of your tests")
     _add_python(pin)
+    add_consent_options(pin)
 
 
 def _add_editor_commands(commands: argparse._SubParsersAction[Parser]) -> None:

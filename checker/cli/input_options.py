@@ -37,12 +37,7 @@ def add_input_options(parser: argparse._ActionsContainer) -> None:
         default="",
         help="which environment or cluster of a folder; default: the first in clusterproof.yaml, else production",
     )
-    what.add_argument("--fetch", action="store_true", help="download remote charts and bases")
-    what.add_argument(
-        "--run-commands",
-        action="store_true",
-        help="run the commands in clusterproof.yaml; never for pull requests of strangers",
-    )
+    add_consent_options(what)
     what.add_argument("--live", action="store_true", help="read your running cluster, with kubectl get only")
     what.add_argument("--context", metavar="NAME", default="", help="the kubeconfig context for --live")
     what.add_argument("-n", "--namespace", metavar="NAME", default="", help="check only this namespace")
@@ -50,6 +45,16 @@ def add_input_options(parser: argparse._ActionsContainer) -> None:
     what.add_argument("--cluster", metavar="KIND_YAML", default="", help="your nodes: a kind configuration")
     what.add_argument("--workers", metavar="N", help="number of workers, unless a file describes the nodes")
     what.add_argument("--zones", metavar="N", help="number of zones over which the workers are spread")
+
+
+def add_consent_options(parser: argparse._ActionsContainer) -> None:
+    """Add the options for what neither a repository nor a trace may do by itself."""
+    parser.add_argument("--fetch", action="store_true", help="download remote charts and bases")
+    parser.add_argument(
+        "--run-commands",
+        action="store_true",
+        help="run the commands in clusterproof.yaml; never for pull requests of strangers",
+    )
 
 
 def input_fields(options: argparse.Namespace) -> dict[str, Any]:

@@ -22,7 +22,7 @@ from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import TraceFileError, write_trace
-from clusterproof.checker.reports.shared_traces import as_file, with_relative_paths
+from clusterproof.checker.reports.shared_traces import as_file, embedding_warning, with_relative_paths
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.search.replay.building import build_run, shown_steps
 from clusterproof.checker.search.replay.replay import ReplayError, require_same_states, step_text, steps_named
@@ -66,6 +66,8 @@ def write_traces(plan: DrillPlan, result: DrillResult, directory: Path) -> Itera
         fields = {**trace.run, "request": request, PRESENT: _choice_to_json(plan)}
         write_trace(as_file(attrs.evolve(trace, run=fields), directory), path)
         yield printable(f"wrote {path}: {some_names(who)}")
+    if runs and (warning := embedding_warning([request])):
+        yield warning
 
 
 def played_again(recorded: Trace, request: Request) -> tuple[Trace, Run]:
@@ -167,7 +169,14 @@ def _as_then(request: Request, choice: Any) -> Request:
     node = tuple(map(str, listed if isinstance(listed, list) else filter(None, [choice.get("node")])))
     return attrs.evolve(
         request,
-        drill=DrillChoice(healthy=choice.get("healthy") is True, now=now, node=node, zone=zone, storage_classes=kinds),
+        drill=DrillChoice(
+            kinds=request.sources.kinds,
+            healthy=choice.get("healthy") is True,
+            now=now,
+            node=node,
+            zone=zone,
+            storage_classes=kinds,
+        ),
     )
 
 

@@ -11,7 +11,7 @@ from attrs import Factory
 from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.render.escape import file_stem, numbered
 from clusterproof.checker.reports.output import not_written
-from clusterproof.checker.reports.shared_traces import as_file
+from clusterproof.checker.reports.shared_traces import as_file, embedding_warning
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
 
@@ -25,6 +25,8 @@ class Evidence:
     files: tuple[Path, ...] = ()
     message: str = ""
     """Why some files are missing; empty if none is."""
+    warning: str = ""
+    """What to know before sharing them; empty for nothing."""
     has_failed: bool = False
     """Whether a file could not be written."""
 
@@ -37,7 +39,7 @@ def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Pat
     taken = [each.stem for each in others if os.path.realpath(each.parent) == os.path.realpath(directory)]
     traces: dict[int, Path] = {}
     files: list[Path] = []
-    message = ""
+    message, warning = "", embedding_warning(each.run.get("request", {}) for each in found)
     try:
         traces = _trace_files(found, directory, taken)
         for trace in found:
@@ -50,8 +52,8 @@ def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Pat
             files += drawn
             message = message or problem
     except OSError as error:  # the verdict is printed anyway
-        return Evidence(traces=traces, files=tuple(files), message=not_written(error), has_failed=True)
-    return Evidence(traces=traces, files=tuple(files), message=message)
+        return Evidence(traces=traces, files=tuple(files), message=not_written(error), warning=warning, has_failed=True)
+    return Evidence(traces=traces, files=tuple(files), message=message, warning=warning)
 
 
 def _trace_files(traces: Iterable[Trace], directory: Path, taken: Iterable[str] = ()) -> dict[int, Path]:

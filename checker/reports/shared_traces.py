@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -15,6 +16,9 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.paths import relative_path
+
+WITHOUT_TEXTS = "without_texts"
+"""The key of a run whose request lacks the texts of its manifests."""
 
 
 def with_origin(result: CheckResult, request: Request, subject: Subject) -> CheckResult:
@@ -63,6 +67,24 @@ def as_file(trace: Trace, directory: Path) -> Trace:
     here = f"{Path.cwd()}{os.sep}"
     run = {**trace.run, "request": asked.to_json(), "typed": typed, "system": _without(here, trace.run.get("system"))}
     return attrs.evolve(trace, run=run, why=_without(here, trace.why))
+
+
+def without_manifests(trace: Trace) -> Trace:
+    """The trace for `--json`, which CI uploads and compares: without the texts and the fields of manifests."""
+    run = {key: {} if key == "manifests" else value for key, value in trace.run.items()}
+    if run.get("request", {}).get("texts"):
+        run |= {"request": {**run["request"], "texts": {}}, WITHOUT_TEXTS: True}
+    return attrs.evolve(trace, run=run)
+
+
+def embedding_warning(requests: Iterable[Mapping[str, Any]]) -> str:
+    """The warning for trace files with these requests, as JSON; empty if they only name their manifests."""
+    if not any(each.get("texts") for each in requests):
+        return ""
+    return (
+        "The traces contain the manifests that are in no file. Secrets are masked, but passwords in variables, "
+        "arguments and ConfigMaps are not; read them before you share them."
+    )
 
 
 def _from(directory: Path, path: str) -> str:

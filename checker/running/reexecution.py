@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import argparse
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -10,12 +11,14 @@ import attrs
 
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.manifest_changes import changes_since
+from clusterproof.checker.inputs.targets.named_sources import NamedSources
 from clusterproof.checker.inputs.targets.request import Request, paths_in, with_paths
 from clusterproof.checker.inputs.targets.resolving import is_python, python_refusal, resolve, with_startup
 from clusterproof.checker.inputs.targets.startup import WHEN_READY
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.itf import TraceFileError
 from clusterproof.checker.render.phrases import RUN_KIND
+from clusterproof.checker.reports.shared_traces import WITHOUT_TEXTS
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Trace, Why
 from clusterproof.checker.search.replay.building import RUN, as_run, build_trace
@@ -55,17 +58,33 @@ class Reexecuted:
     """How the manifests have changed since, in one line; empty if they have not."""
 
 
-def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
-    """Execute the trace in a file again and compare every state.
+@frozen(kw_only=True)
+class Consent:
+    """What the user allows on the command line. A trace by itself runs no code, and downloads nothing."""
 
-    target: the system to use, as it was typed; default: that of the trace, unless it is Python.
+    python: str = ""
+    """The system to use, as it was typed; default: that of the trace, unless it is Python."""
+    fetch: bool = False
+    commands: bool = False
+
+    @classmethod
+    def of(cls, options: argparse.Namespace) -> Consent:
+        """That of a command that takes a trace."""
+        return cls(python=options.python, fetch=options.fetch, commands=options.run_commands)
+
+
+NO_CONSENT = Consent()
+
+
+def execute_again(recorded: Trace, path: Path, consent: Consent = NO_CONSENT) -> Reexecuted:
+    """Execute the trace in a file again and compare every state.
 
     Raises UsageError, TraceFileError or ReplayError if the file is damaged, does not replay, or breaks nothing now.
     """
     run = recorded.run
     if DRILL in run:
         raise UsageError(f"{path}: is a trace of a drill, which only replay, kubectl and serve can run again")
-    request = with_startup(request_of(recorded, path, target), WHEN_READY)
+    request = with_startup(request_of(recorded, path, consent), WHEN_READY)
     subject = _subject_of(request, is_drawn=START_SEED in run)
     whole = Compiled(subject.system)
     changed = changes_since(run.get("manifests"), subject.applied)
@@ -88,8 +107,8 @@ def execute_again(recorded: Trace, path: Path, target: str = "") -> Reexecuted:
     )
 
 
-def request_of(recorded: Trace, path: Path, target: str = "") -> Request:
-    """The request of a trace, with paths from the current directory. Raises UsageError and TraceFileError."""
+def request_of(recorded: Trace, path: Path, consent: Consent) -> Request:
+    """The request of a trace, rendered from the current directory. Raises UsageError and TraceFileError."""
     run = recorded.run
     if "request" not in run or "steps" not in run:
         raise UsageError(f"{path}: does not say what was checked; write it with clusterproof check --out DIR")
@@ -97,11 +116,18 @@ def request_of(recorded: Trace, path: Path, target: str = "") -> Request:
         request = Request.from_json(run["request"])
     except TraceFileError as error:
         raise TraceFileError(f"{path}: {error}") from None
-    if target:
-        request = attrs.evolve(request, target=target)
+    if run.get(WITHOUT_TEXTS):
+        raise UsageError(f"{path}: --json leaves out manifests that are in no file; write the trace with --out DIR")
+    if consent.python:
+        request = attrs.evolve(request, target=consent.python)
     elif is_python(request.target):
         raise UsageError(f"{path}: {python_refusal('a trace', request.target)}")
-    return _with_files(request, run, path.parent)
+    request = _with_files(request, run, path.parent)
+    if request.sources == NamedSources():
+        return request
+    from clusterproof.checker.inputs.targets.reading_sources import rendered_for_trace  # loads the model
+
+    return rendered_for_trace(request, fetch=consent.fetch, commands=consent.commands)
 
 
 def _subject_of(request: Request, *, is_drawn: bool) -> Subject:
@@ -167,7 +193,7 @@ def _with_files(request: Request, run: Mapping[str, Any], beside: Path) -> Reque
         found = of(beside, {}), of(Path(), names)
     else:
         found = of(Path(), {}), of(Path(str(run.get("directory", ""))), {})
-    return next((each for each in found if all(Path(name).exists() for name in paths_in(each))), found[0])
+    return next((each for each in found if all(map(each.sources.exists, paths_in(each)))), found[0])
 
 
 def _parts_of_property(recorded: Trace, whole: Compiled) -> list[PropertyInstance]:

@@ -23,8 +23,8 @@ from clusterproof.checker.drill.traces import refuse_large, write_traces
 from clusterproof.checker.inputs.targets.argument_types import FilePath, ManifestsArgument
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.python_arguments import one_or_several
+from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test
 from clusterproof.checker.inputs.targets.request import ALL_EVENTS
-from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.reports.answers import Answer, all_findings
 from clusterproof.checker.reports.output import not_written
@@ -107,7 +107,7 @@ def drill(
     }
     asked = request_from(keys, str(beside))
     with InOneLine():
-        plan = planned_drill(expanded(asked))
+        plan = planned_drill(rendered_for_test(asked))
     return _findings(plan, out, fixes=fixes, allow_findings=allow_findings)
 
 

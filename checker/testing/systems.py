@@ -21,6 +21,11 @@ def system_from(
     target: str = "",
     *,
     manifests: ManifestsArgument | None = None,
+    environment: str = "",
+    values: FilePath | Sequence[FilePath] | None = None,
+    kinds: Sequence[FilePath] = (),
+    fetch: bool = False,
+    run_commands: bool = False,
     group: Iterable[str] = (),
     namespace: str = "",
     nodes: FilePath = "",
@@ -43,6 +48,9 @@ def system_from(
     Args:
         target: a built-in system, a check file, `FILE.py:system` or `module:system`.
         manifests: one or several of: a file, a folder, a text of YAML, an object as a dict, a `Chart`.
+            A kustomization.yaml is rendered. A clusterproof.yaml gives its sources, nodes, scope and needs.
+        environment, values, kinds, fetch, run_commands: as the options with these names. Without the first two, the
+            folder of a chart gets its default values.
         group: the only objects of the manifests to use, such as `["Deployment/web", "Service/web"]`.
         namespace, nodes, cluster, needs: as in a check file; see docs/check-files.md.
         events: `"all"`, or some such as `["rollout"]`, from which everything must recover; for `check` and `explore`.
@@ -66,6 +74,11 @@ def system_from(
     keys = {
         "target": target,
         "manifests": manifests,
+        "environment": environment,
+        "values": values,
+        "drill": {"kinds": kinds} if kinds else None,
+        "fetch": fetch,
+        "run_commands": run_commands,
         "namespace": namespace,
         "nodes": nodes,
         "cluster": cluster,

@@ -41,6 +41,7 @@ ABOUT_CLUSTERS = (
     "checker/inputs/targets/check_file.py",
     "checker/inputs/targets/check_file_sources.py",
     "checker/inputs/targets/python_arguments.py",
+    "checker/inputs/targets/reading_sources.py",
     "checker/cli/clusters/",
     "checker/cli/commands/init.py",
     "checker/cli/commands/listing.py",

@@ -16,7 +16,7 @@ from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json
 from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.reports.cluster_run import ClusterRun
 from clusterproof.checker.results.trace import DRILL, Trace
-from clusterproof.checker.running.reexecution import execute_again, request_of
+from clusterproof.checker.running.reexecution import Consent, execute_again, request_of
 from clusterproof.checker.search.replay.whole_run import run_of
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
@@ -82,8 +82,8 @@ def read_one_trace(path: Path) -> Trace:
         raise TraceFileError(f"{path}: {error}") from None
 
 
-def run_of_trace(path: Path, target: str) -> tuple[Trace, ClusterRun]:
-    """The steps of a trace in the whole cluster. target: as for `replay`.
+def run_of_trace(path: Path, consent: Consent) -> tuple[Trace, ClusterRun]:
+    """The steps of a trace in the whole cluster.
 
     Raises UsageError, TraceFileError or ReplayError with one line.
     """
@@ -91,9 +91,9 @@ def run_of_trace(path: Path, target: str) -> tuple[Trace, ClusterRun]:
     if DRILL in recorded.run:
         from clusterproof.checker.overlaps.replaying import played_again
 
-        trace, run = played_again(recorded, request_of(recorded, path))
+        trace, run = played_again(recorded, request_of(recorded, path, consent))
         return trace, ClusterRun(run)
-    done = execute_again(recorded, path, target)
+    done = execute_again(recorded, path, consent)
     require_cluster(str(path), done.subject.system.initial_states[0])
     return done.trace, ClusterRun(run_of(done.compiled, done.recorded.run))
 

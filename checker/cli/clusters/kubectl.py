@@ -14,6 +14,7 @@ from clusterproof.checker.cli.clusters.instants import instant_of_target, run_of
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.running.reexecution import Consent
 from clusterproof.models.kubernetes.kubectl.api_objects.instant import Instant
 from clusterproof.models.kubernetes.kubectl.client.client import KubectlOutput
 from clusterproof.models.kubernetes.kubectl.client.get import get
@@ -74,7 +75,7 @@ def _rollout(asked: argparse.Namespace) -> Callable[[Instant], KubectlOutput]:
 def _instant(options: argparse.Namespace, target: str) -> Instant:
     """The moment after a step of a trace, or after the deployment of a cluster."""
     if target and (found := trace_at(target)):
-        trace, whole = run_of_trace(found[0], options.python)
+        trace, whole = run_of_trace(found[0], Consent.of(options))
         return whole.instant(step_number(*found, len(trace.steps)))
     options.target = target
     return instant_of_target(request_of(options), target)

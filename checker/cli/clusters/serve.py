@@ -26,6 +26,7 @@ from clusterproof.checker.cli.local_server import HOST, LocalHandler, LocalServe
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.running.reexecution import Consent
 from clusterproof.models.kubernetes.api.rest.errors import (
     StatusError,
     bad_request,
@@ -49,7 +50,7 @@ def run(options: argparse.Namespace) -> int:
     """Serve until Ctrl-C."""
     port = port_of(options.port)
     path, step = _trace(options.trace)
-    trace, found = run_of_trace(path, options.python)
+    trace, found = run_of_trace(path, Consent.of(options))
     last = len(trace.steps)
     current = step_number(path, step, last)
     with TraceServer(ApiServer(RunStore(last=last, instant_after=found.instant)), port) as server:

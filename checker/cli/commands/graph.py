@@ -25,7 +25,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.preparing import prepare_subject
-from clusterproof.checker.running.reexecution import execute_again
+from clusterproof.checker.running.reexecution import Consent, execute_again
 from clusterproof.checker.search.replay.neighbourhood import state_graph
 from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.replay.whole_run import counterexample_of
@@ -50,7 +50,7 @@ def run(options: argparse.Namespace) -> int:
         graph, note = drilled_map(options)
         _report(write_graph(graph, directory, "map"), note)
     elif path.is_file() and path.suffix == ".json":
-        _draw_trace(path, options.python, directory)
+        _draw_trace(path, Consent.of(options), directory)
     else:
         _draw_system(options, directory)
     return 0
@@ -61,14 +61,14 @@ def _report(pictures: Pictures, *notes: str) -> None:
         print(printable(line))
 
 
-def _draw_trace(path: Path, target: str, directory: Path) -> None:
+def _draw_trace(path: Path, consent: Consent, directory: Path) -> None:
     """Draw the picture of a trace and, unless pods explain it, the states around it."""
     trace = read_trace(path)
     _report(write_picture(trace, directory, path.stem))
     if trace.outage or trace.dead_end:
         return
     try:
-        done = execute_again(trace, path, target)
+        done = execute_again(trace, path, consent)
     except (UsageError, ReplayError) as error:
         print(printable(f"without the steps that were not taken: {one_line(error)}"))
         return
@@ -98,7 +98,7 @@ def _draw_system(options: argparse.Namespace, directory: Path) -> None:
     compiled = Compiled(subject.system)
     if trace is not None and request.events:  # each event has a system of its own, which is built as for a file
         stored = attrs.evolve(trace, run=json.loads(json.dumps(trace.run)))
-        compiled = execute_again(stored, Path(), options.python).compiled
+        compiled = execute_again(stored, Path(), Consent.of(options)).compiled
     graph, size = _states(compiled, trace, subject.title, bounds.depth)
     notes = [size]
     if trace is not None:

@@ -18,7 +18,7 @@ from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import file_command
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND
-from clusterproof.checker.running.reexecution import Reexecuted, execute_again, request_of
+from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again, request_of
 from clusterproof.wording import counted
 
 _ONLY_OPERATORS = "--confirm: this is no trace of an operator_system; leave the option out"
@@ -33,11 +33,11 @@ def run(options: argparse.Namespace) -> int:
             raise UsageError(_ONLY_OPERATORS)
         from clusterproof.checker.overlaps.replaying import played_again
 
-        trace, _ = played_again(recorded, request_of(recorded, path))
+        trace, _ = played_again(recorded, request_of(recorded, path, Consent.of(options)))
         sys.stdout.write(trace_text(trace, command, terminal.width))
         print(f"\nreplayed: {counted(len(trace.steps), 'step')} repeated")
         return 0
-    done = execute_again(recorded, path, options.python)
+    done = execute_again(recorded, path, Consent.of(options))
     sys.stdout.write(trace_text(done.trace, command, terminal.width))
     steps, states = len(done.rows) - 1, len(done.recorded.states)
     shows = {

@@ -20,7 +20,7 @@ from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of, file_command
 from clusterproof.checker.running.preparing import prepare_for_walks
-from clusterproof.checker.running.reexecution import Reexecuted, execute_again
+from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again
 from clusterproof.checker.search.replay.replay import ReplayError, clock_steps
 from clusterproof.checker.search.replay.whole_run import Run, run_of
 from clusterproof.data_classes import frozen
@@ -64,7 +64,7 @@ def start_of(options: argparse.Namespace) -> Start:
     """The system or the trace that the arguments name. Raises the errors of `check` and `replay`."""
     trace = trace_at(options.target)
     if trace is not None:
-        return _of_trace(trace[0], options.python)
+        return _of_trace(trace[0], Consent.of(options))
     asked = request_of(options)
     request = with_choices(attrs.evolve(expanded(asked), events=()))
     refuse_ranges(request)
@@ -77,16 +77,16 @@ def start_of(options: argparse.Namespace) -> Start:
     return Start(subject=subject, command=command_of(asked, "explorer"))
 
 
-def _of_trace(path: Path, target: str) -> Start:
+def _of_trace(path: Path, consent: Consent) -> Start:
     """The system of a trace, where the same and other faults may follow."""
-    done: Reexecuted = execute_again(read_one_trace(path), path, target)
+    done: Reexecuted = execute_again(read_one_trace(path), path, consent)
     request = done.subject.request
     if is_cluster(request):
         again = {name: attrs.evolve(choice, budget="unbounded") for name, choice in request.faults.items()}
         request = attrs.evolve(request, faults={**with_choices(attrs.evolve(request, faults={})).faults, **again})
     subject = resolve(request, Preparation(bounds=request.all_bounds()), title=str(path))
     run = run_of(done.compiled, done.recorded.run)
-    return Start(subject=subject, command=file_command("explorer", path, target), run=run)
+    return Start(subject=subject, command=file_command("explorer", path, consent.python), run=run)
 
 
 def with_choices(request: Request) -> Request:

@@ -19,7 +19,6 @@ from clusterproof.checker.inputs.repository.kustomizations import NAMES, kustomi
 from clusterproof.checker.inputs.repository.plain_files import is_check_file
 from clusterproof.checker.inputs.repository.revisions import MAX_FILE_BYTES
 from clusterproof.checker.inputs.repository.units import COMMAND, Rendered, Skipped, Unit
-from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
 from clusterproof.checker.inputs.targets.request import Request, paths_in
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
@@ -132,7 +131,7 @@ class Footprint:
 def footprint_of(request: Request, inputs: Inputs) -> Footprint:
     """What was read for a request. The current folder has to be the one in which it was read."""
     found = Footprint()
-    named = [each.removeprefix(KUSTOMIZE) for each in paths_in(request) if each]
+    named = [each for each in paths_in(request) if each not in request.rendered and each not in request.sources.values]
     found.add(_resolved(named), Claim(Use.READ))
     for folder in inputs.folders:
         has_command = any(each.unit.kind == COMMAND for each in folder.units)

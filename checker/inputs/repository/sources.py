@@ -45,3 +45,10 @@ class Declaration:
     environment: str = ""
     environments: Sequence[str] = ()
     """The names of all environments in the file."""
+    is_argument: bool = False
+    """Whether it stands for the `Chart` of a test. Then `file` is only a name in the right folder."""
+
+    @property
+    def has_values_in_memory(self) -> bool:
+        """Whether files alone cannot give its manifests again."""
+        return self.is_argument and any(each.inline_values and each.inline_values.value() for each in self.sources)

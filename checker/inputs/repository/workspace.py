@@ -43,6 +43,10 @@ _QUOTED_YAML = re.compile(r"(anchor(?= ')|cannot (?:unmarshal|decode) !!\w+|inva
 """The errors of Go's YAML parsers that quote their input, which may be a password."""
 
 
+def _say_nothing(_: str) -> None:
+    """Not a lambda, because the settings are pickled for other processes."""
+
+
 @frozen(kw_only=True)
 class Settings:
     """The user's options for reading a repository."""
@@ -64,7 +68,7 @@ class Settings:
     """The components to add to kustomizations, by the folder of the kustomization."""
     tried_values: Mapping[Unit, Mapping[str, object]] = Factory(dict)
     """The values to add to the charts of units."""
-    progress: Callable[[str], None] = lambda _: None
+    progress: Callable[[str], None] = _say_nothing
     """Called with the name of each unit before it is rendered."""
     custom_kinds: Mapping[ReleaseName, Sequence[str]] = Factory(dict)
     """The further `--api-versions` of releases."""

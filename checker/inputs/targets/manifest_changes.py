@@ -11,6 +11,10 @@ MAX_LISTED = 4
 """How many changes are listed."""
 
 _AMOUNT = re.compile(r"\d[\d.]*(%|m|s|[KMGT]i?)?")
+_FREE_TEXT = re.compile(r"(?:^|\.)(?:annotations|args|binaryData|command|data|env|httpHeaders|stringData)\b")
+"""The fields in which a number may be a password."""
+HASH_DIGITS = 3
+"""Enough to notice almost every change, and too few to confirm a guessed password."""
 
 Recorded = Mapping[str, Mapping[str, object]]
 """By object, the values of its fields; for text that may be secret, its hash."""
@@ -21,6 +25,21 @@ def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
 
     applied: as in `Subject`.
     """
+    from clusterproof.models.kubernetes.api.refs import Ref
+
+    unknown = {str(Ref.to(each)) for manifests in applied for each in (*manifests.others, *manifests.custom_resources)}
+    return {
+        name: {
+            path: value
+            if _is_amount(path, value) and name.split()[0] not in unknown
+            else _hash(value)[: 1 + HASH_DIGITS]
+            for path, value in fields.items()
+        }
+        for name, fields in _masked_fields(applied).items()
+    }
+
+
+def _masked_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
     from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
 
     secrets = SecretValues({value for manifests in applied for value in manifests.secret_values})
@@ -36,16 +55,15 @@ def _fields(applied: Sequence[Any], masked: Callable[[Any], Any]) -> dict[str, d
     for number, manifests in enumerate(applied):
         for each in manifests.written:
             name = str(Ref.to(each)) + " (applied later)" * (number > 0)
-            leaves = _leaves("", masked(plain(each.node)))
-            found[name] = {path: _recorded_value(value) for path, value in leaves}
+            found[name] = dict(_leaves("", masked(plain(each.node))))
     return found
 
 
 def changes_since(recorded: object, applied: Sequence[Any]) -> str:
     """Describe the changes in one line; empty if nothing has, or if the trace does not contain the old values."""
-    if not isinstance(recorded, Mapping) or not all(isinstance(fields, Mapping) for fields in recorded.values()):
+    if not (recorded and isinstance(recorded, Mapping) and all(isinstance(e, Mapping) for e in recorded.values())):
         return ""
-    versions = (recorded_fields(applied), _fields(applied, lambda value: value))  # earlier releases masked nothing
+    versions = (_masked_fields(applied), _fields(applied, lambda value: value))  # earlier releases masked nothing
     lines = min(([*_changes(recorded, each)] for each in versions), key=len)
     more = [f"and {len(lines) - MAX_LISTED} more"] if len(lines) > MAX_LISTED else []
     return "; ".join([*lines[:MAX_LISTED], *more])
@@ -60,14 +78,14 @@ def _changes(then: Recorded, now: Recorded) -> Iterator[str]:
         else:
             for path in dict.fromkeys((*then[name], *now[name])):
                 before, after = then[name].get(path), now[name].get(path)
-                if before != after:
-                    yield f"{name}: {path} {_describe(before, after)}"
+                if before != after and not (_is_hash(before) and _hash(after).startswith(str(before))):
+                    yield f"{name}: {path} {_describe(path, before, after)}"
 
 
-def _describe(before: object, after: object) -> str:
+def _describe(path: str, before: object, after: object) -> str:
     if before is None or after is None:
         return "is new" if before is None else "is gone"
-    if _is_hash(before) or _is_hash(after):
+    if _is_hash(before) or not _is_amount(path, after):
         return "has changed"
     return f"was {before}, is now {after}"
 
@@ -84,11 +102,13 @@ def _leaves(path: str, value: object) -> Iterator[tuple[str, object]]:
         yield path, value
 
 
-def _recorded_value(value: object) -> object:
-    """Numbers and amounts unchanged, text as its hash: traces are shared, and manifests may contain secrets."""
-    if isinstance(value, str) and not _AMOUNT.fullmatch(value):
-        return f"#{hashlib.sha256(value.encode(errors='replace')).hexdigest()[:12]}"
-    return value
+def _is_amount(path: str, value: object) -> bool:
+    """Whether a value may stand in a trace as it is. Traces are shared, and manifests may contain passwords."""
+    return not _FREE_TEXT.search(path) and (not isinstance(value, str) or bool(_AMOUNT.fullmatch(value)))
+
+
+def _hash(value: object) -> str:
+    return f"#{hashlib.sha256(str(value).encode(errors='replace')).hexdigest()}"
 
 
 def _is_hash(value: object) -> bool:

@@ -1,7 +1,7 @@
 """Manifests that are not in files: from standard input, from Helm and kustomize, or from a running cluster.
 
-A request names them as the user typed them: `-`, `.`, `-k overlays/prod` or `--live`. It also contains their texts. So
-traces contain them, too, and can be replayed without any program.
+A request names them as the user typed them: `-`, `.`, `-k overlays/prod` or `--live`. It contains the texts of those
+that cannot be read again, and so do its traces.
 """
 
 from __future__ import annotations
@@ -112,14 +112,12 @@ def refuse_unused_options(
         raise unknown("environment", settings.environment, known, "--environment")
 
 
-def texts_of(rendered: Mapping[str, Deployed], settings: Settings) -> dict[str, str]:
+def texts_of(rendered: Mapping[str, Deployed]) -> dict[str, str]:
     """The objects as text, for each input that cannot be read again from its files alone."""
     return {
         name: "".join(f"---\n{json.dumps(one.value(), ensure_ascii=False)}\n" for one in each.resources)
         for name, each in rendered.items()
-        if each.ran_programs
-        or settings.environment
-        or (Path(name).is_file() and (each.declaration or len(each.units) > 1))
+        if each.declaration and each.declaration.has_values_in_memory
     }
 
 

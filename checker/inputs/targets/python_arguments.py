@@ -15,9 +15,10 @@ from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.sources import Declaration
+from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.argument_types import Chart
 from clusterproof.checker.inputs.targets.check_file import read_keys
-from clusterproof.checker.inputs.targets.check_file_sources import read_sources, refuse_unknown
+from clusterproof.checker.inputs.targets.check_file_sources import one_or_more, read_sources, refuse_unknown
 from clusterproof.checker.inputs.targets.errors import Place, unknown
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.components import unbounded
@@ -29,9 +30,13 @@ from clusterproof.models.kubernetes.components.user_commands import COMMANDS, PA
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
+from clusterproof.models.kubernetes.manifests.files import read_text
 from clusterproof.models.kubernetes.manifests.resources import value_of
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_text
 from clusterproof.paths import relative_path
+
+_RENDERING = ("environment", "values", "fetch", "run_commands")
+"""The arguments that are options of the command line, and no keys of a check file."""
 
 
 def read_arguments(arguments: Mapping[str, Any], call: Place, directory: Path) -> Request:
@@ -43,7 +48,10 @@ def read_arguments(arguments: Mapping[str, Any], call: Place, directory: Path) -
     """
     reader = _Arguments(call, directory)
     keys = {name: value for name, value in arguments.items() if value not in (None, "")}
-    manifests = [reader.as_chart(each) or each for each in one_or_several(keys.get("manifests", ()))]
+    options = {name: keys.pop(name) for name in _RENDERING if name in keys}
+    manifests = one_or_several(keys.get("manifests", ()))
+    if options.keys().isdisjoint(("environment", "values")):
+        manifests = [reader.as_chart(each) or each for each in manifests]
     charts = [each for each in manifests if isinstance(each, Chart)]
     others = {f"manifests[{n}]": each for n, each in enumerate(manifests) if not isinstance(each, Chart)}
     if charts and not others:
@@ -55,7 +63,8 @@ def read_arguments(arguments: Mapping[str, Any], call: Place, directory: Path) -
     if isinstance(settings := keys.get("settings"), Mapping):
         keys["settings"] = {key: each if isinstance(each, bool) else str(each) for key, each in settings.items()}
     request = read_keys(reader.fields(keys))
-    return evolve(request, texts=reader.texts, declarations=tuple(reader.declarations(charts)))
+    declarations = tuple(reader.declarations(charts))
+    return evolve(request, texts=reader.texts, declarations=declarations, rendering=reader.rendering(options))
 
 
 def one_or_several(given: Any) -> list[Any]:
@@ -75,6 +84,20 @@ class _Arguments:
     def fields(self, mapping: object, place: str = "") -> Fields:
         """A mapping, as if it were read from YAML."""
         return Fields.of(self._node(mapping, place), place, Document(self.call.file, "check"))
+
+    def rendering(self, options: Mapping[str, Any]) -> Settings:
+        """The settings for the arguments in _RENDERING."""
+        fields = self.fields(options)
+        values = tuple(relative_path(self.directory / each) for each in one_or_more(fields, "values"))
+        for file in values:
+            read_text(Path(file))
+        return Settings(
+            programs=True,
+            environment=fields.text("environment", ""),
+            values=values,
+            fetch=options.get("fetch") is True,
+            commands=options.get("run_commands") is True,
+        )
 
     def as_chart(self, manifest: object) -> Chart | None:
         """The chart with its default values, if a manifest is the path of one."""
@@ -129,7 +152,7 @@ class _Arguments:
                 raise ManifestError(self.call.file, self.call.line, "Chart", message)
             sources = read_sources(self.fields({"sources": [self._source(each, folder) for each in releases]}))
             name = "-".join(("chart", *path.resolve().relative_to(folder.resolve()).parts))
-            yield Declaration(file=folder / name, sources=sources, excluded={})
+            yield Declaration(file=folder / name, sources=sources, excluded={}, is_argument=True)
 
     def _source(self, chart: Chart, folder: Path) -> dict[str, Any]:
         def path(written: str | os.PathLike[str]) -> str:

@@ -14,6 +14,8 @@ from attrs import Factory, field
 
 from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.named_sources import NamedSources
+from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.search.shared.memory import parse_bytes
 from clusterproof.claims import Property
@@ -138,6 +140,8 @@ class Request:
     """The file with the nodes, from kubectl."""
     texts: Mapping[str, str] = Factory(dict)
     """Manifests and nodes that are not in files, by name."""
+    sources: NamedSources = Factory(NamedSources)
+    """How to get `rendered` again."""
     rendered: Mapping[str, Deployed] = field(factory=dict, eq=False, repr=False)
     """The rendered folders among the manifests. Unlike `texts`, they keep files and lines."""
     rendering: Settings | None = field(default=None, eq=False, repr=False)
@@ -244,6 +248,10 @@ class Request:
         del data["overlaps"], data["events"]
         if not self.needs:
             del data["needs"]
+        if self.drill is not None and self.drill.kinds:
+            data["sources"]["kinds"] = self.drill.kinds
+        elif self.sources == NamedSources():
+            del data["sources"]
         if self.texts:
             from clusterproof.checker.inputs.repository.isolation.masked_texts import masked_texts
             from clusterproof.models.kubernetes.manifests.secret_values import SecretValues
@@ -268,6 +276,7 @@ class Request:
             namespace="" if top.get("namespace") is None else top.text("namespace"),
             nodes="" if top.get("nodes") is None else top.text("nodes"),
             texts={name: texts.text(name) for name in texts},
+            sources=NamedSources() if top.get("sources") is None else NamedSources.from_json(top.inner("sources")),
             cluster=top.text("cluster"),
             faults={name: _fault_from_json(faults.inner(name)) for name in faults},
             actions=tuple(map(_action_from_json, top.inners("actions"))),
@@ -360,21 +369,31 @@ def _is_overridden(name: str, over: Request) -> bool:
 
 
 def paths_in(request: Request) -> list[str]:
-    """Every path to a manifest or to a description of the nodes."""
+    """Every path to a manifest, to values or to a description of the nodes."""
     later = (choice.object_name for choice in request.actions if choice.action == "apply")
-    paths = (*request.manifests, request.nodes, request.cluster, *later)
-    return [path for path in paths if path and path not in request.texts]
+    paths = (
+        *request.manifests,
+        request.nodes,
+        request.cluster,
+        *later,
+        *request.sources.values,
+        *request.sources.kinds,
+    )
+    return [path.removeprefix(KUSTOMIZE) for path in paths if path and path not in request.texts]
 
 
 def with_paths(request: Request, path: Callable[[str], str]) -> Request:
     """The request with these paths replaced."""
 
     def replaced(text: str) -> str:
-        return path(text) if text and text not in request.texts else text
+        if not text or text in request.texts:
+            return text
+        return KUSTOMIZE + path(text.removeprefix(KUSTOMIZE)) if text.startswith(KUSTOMIZE) else path(text)
 
     return attrs.evolve(
         request,
         manifests=tuple(map(replaced, request.manifests)),
+        sources=request.sources.with_paths(replaced),
         nodes=replaced(request.nodes),
         cluster=replaced(request.cluster),
         drill=request.drill and attrs.evolve(request.drill, kinds=tuple(map(replaced, request.drill.kinds))),

@@ -16,7 +16,8 @@ import attrs
 from clusterproof.checker.inputs.targets import builtins, startup
 from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, refuse_unused_options, render, texts_of
+from clusterproof.checker.inputs.targets.named_sources import NamedSources
+from clusterproof.checker.inputs.targets.programs import refuse_unused_options, render, texts_of
 from clusterproof.checker.inputs.targets.python_targets import loaded_subject, python_subject
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
 from clusterproof.checker.inputs.targets.request import Request, merged, paths_in
@@ -33,27 +34,27 @@ def expanded(request: Request) -> Request:
     if request.is_rendered:
         return request
     if request.rendering is None:
-        return _rendered(_with_target(request), ())
-    _refuse_links(request)
+        return with_rendered(with_target(request), ())
+    refuse_links(request)
     request = _with_folder_as_manifests(request)
-    typed, request = [*request.manifests], _with_target(request)
+    typed, request = [*request.manifests], with_target(request)
     for name in tuple(typed):
-        if found := _own_request(name, request):
+        if found := own_request(name, request):
             if found.declarations or found.manifests:  # otherwise the file has only answers
                 typed.remove(name)
                 request = attrs.evolve(request, manifests=tuple(each for each in request.manifests if each != name))
             request = merged(found, request)
-    return _rendered(request, typed)
+    return with_rendered(request, typed)
 
 
-def _refuse_links(request: Request) -> None:
+def refuse_links(request: Request) -> None:
     """Raise ManifestError if a repository has turned a typed path into a link to another place."""
     from clusterproof.checker.inputs.repository.isolation.border import refuse_links_out
 
     assert request.rendering is not None
     kinds = request.drill.kinds if request.drill else ()
     for name in (request.target, *paths_in(request), *request.rendering.values, *kinds):
-        refuse_links_out(Path(name.removeprefix(KUSTOMIZE)))
+        refuse_links_out(Path(name))
 
 
 def _with_folder_as_manifests(request: Request) -> Request:
@@ -65,15 +66,15 @@ def _with_folder_as_manifests(request: Request) -> Request:
         here = Path.cwd()
         folders = (each for each in (here, *here.parents) if each.is_relative_to(repository_of(here) or here))
         names = (relative_path(each) for each in folders)
-        target = next((each for each in names if _own_request(each, request)), "")
-    elif Path(target).name in OWN_FILES and not request.check_file and _own_request(target, request):
+        target = next((each for each in names if own_request(each, request)), "")
+    elif Path(target).name in OWN_FILES and not request.check_file and own_request(target, request):
         target = str(Path(target).parent)
     if request.check_file or dashed(target) in builtins.names() or not os.path.isdir(target):  # noqa: PTH112 (never raises)
         return request
     return attrs.evolve(request, target="", manifests=tuple(dict.fromkeys((target, *request.manifests))))
 
 
-def _own_request(name: str, request: Request) -> Request | None:
+def own_request(name: str, request: Request) -> Request | None:
     """The request in the clusterproof.yaml that a path names, or that is in this folder; None if it has a target."""
     files = [Path(name)] if Path(name).name in OWN_FILES else [Path(name, each) for each in OWN_FILES]
     file = next(filter(os.path.isfile, files), None)
@@ -87,7 +88,7 @@ def _read(check_file: Path, request: Request) -> Request | None:
     return read_check_file(check_file, request.rendering.environment if request.rendering else "")
 
 
-def _rendered(request: Request, typed: Sequence[str]) -> Request:
+def with_rendered(request: Request, typed: Sequence[str]) -> Request:
     """Render the declared sources, and the manifests that were typed. Those of check files start no program."""
     if request.rendering is None and not request.declarations:
         return request
@@ -102,15 +103,16 @@ def _rendered(request: Request, typed: Sequence[str]) -> Request:
     refuse_unused_options(rendered, request.declarations, settings)
     return attrs.evolve(
         request,
-        manifests=(*(str(each.file) for each in declared), *request.manifests),
+        manifests=(*(str(e.file) for e in declared if str(e.file) not in request.manifests), *request.manifests),
         rendered=rendered,
         rendering=settings,
-        texts={**request.texts, **texts_of(rendered, settings)},
+        texts={**request.texts, **texts_of(rendered)},
+        sources=NamedSources.of(rendered, settings),
         is_rendered=True,
     )
 
 
-def _with_target(request: Request) -> Request:
+def with_target(request: Request) -> Request:
     """The request, including the check file, folder or manifest that its target names."""
     target = request.target
     if request.check_file:
@@ -148,7 +150,7 @@ def _merged(found: Request, over: Request) -> Request:
             raise UsageError.at(
                 found.place("target"), "a check file cannot be the target of another one; name a system"
             )
-    return _with_target(merged(found, over))
+    return with_target(merged(found, over))
 
 
 def is_python(target: str) -> bool:

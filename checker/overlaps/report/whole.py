@@ -91,7 +91,7 @@ def _last_rows(answers: Sequence[Answer], gaps: Sequence[Gap], how: Presentation
         yield "wrote", [f"{counted(len(files), 'file')} to {files[0].parent}"]
     elif how.command and findings(answers):
         yield "next", ["add --out DIR or --html FILE for a picture, or -v for every step"]
-    yield "", [how.evidence.message]
+    yield "", [how.evidence.message, how.evidence.warning]
 
 
 def joined_reports(own: Report, other: Report) -> Report:
