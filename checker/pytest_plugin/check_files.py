@@ -98,6 +98,8 @@ class CheckFile(pytest.File):
             if (self.request.drill is not None or self.request.overlaps) and not is_checked:
                 return
             subject = self.subject
+            if subject.inputs is not None:
+                subject.inputs.refuse_errors()
             self.accepted = accepted_of(subject, drill_names)
             properties = selected(subject.system, subject.named or None)
             property_instances = instances_of(Compiled(subject.system), properties)

@@ -37,7 +37,10 @@ def details(outcome: ReportData) -> str:
     counts = _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
     if result.coverage is not None and outcome.subject.request.events:
         counts = _each_alone([("searched", extent(outcome))])
-    written = [("wrote", [", ".join(map(str, outcome.evidence.files))]), ("", [outcome.evidence.message])]
+    written = [
+        ("wrote", [", ".join(map(str, outcome.evidence.files))]),
+        ("", [outcome.evidence.message, outcome.evidence.warning]),
+    ]
     statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
     sections = [
         [_summary(result)],

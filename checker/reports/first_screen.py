@@ -245,6 +245,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "verified", [result.verified]
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
     yield "", [evidence.message]
+    yield "warning", [evidence.warning]
 
 
 def _without_details(lines: Sequence[str], outcome: ReportData) -> Sequence[str]:

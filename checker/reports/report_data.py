@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from clusterproof.assumption_kinds import BudgetAssumption, UnmodelledObject
 from clusterproof.checker.check.summary import SpeedWarning
@@ -22,6 +23,9 @@ from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.data_classes import frozen
 from clusterproof.errors import UnsupportedStep
 from clusterproof.limits import Effect
+
+if TYPE_CHECKING:
+    from clusterproof.models.kubernetes.api.omissions import Omission
 
 ALL_PROVED = "everything that was checked is PROVED"
 
@@ -42,6 +46,8 @@ class ReportData:
     statistics: bool = False
     strict: bool = False
     """Whether warnings change the exit code."""
+    errors: Sequence[Omission] = ()
+    """What could not be read, and fails the run."""
 
     @property
     def asked(self) -> Request:
@@ -157,6 +163,8 @@ class ReportData:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
         elif self.exit_code == 0 and any(map(is_expected, self.answers)):
             reason = "every finding is accepted or known"
+        elif self.exit_code == 2 and self.errors:
+            reason = "a part of the manifests was NOT READ, and the verdicts are about the rest"
         elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:
             reason = "the time was over before the first random run"
         elif self.exit_code == 2 and self.evidence.has_failed:

@@ -92,6 +92,8 @@ def execute_again(recorded: Trace, path: Path, consent: Consent = NO_CONSENT) ->
         recorded = _in_whole_system(recorded, whole) if run.get("sliced") else recorded
         found, trace = _replay(recorded, whole)
     except ReplayError as problem:
+        if subject.inputs is not None:
+            subject.inputs.refuse_errors()  # such as a missing helm, which makes objects seem gone
         why = (
             f"the manifests have changed: {changed}" if changed else "the trace does not match the system as it is now"
         )

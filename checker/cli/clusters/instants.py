@@ -15,6 +15,7 @@ from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.itf import MAX_BYTES, TraceFileError, from_json, read_trace
 from clusterproof.checker.render.itf_reading import read_unicode
 from clusterproof.checker.reports.cluster_run import ClusterRun
+from clusterproof.checker.reports.unread import warn_of_unread
 from clusterproof.checker.results.trace import DRILL, Trace
 from clusterproof.checker.running.reexecution import Consent, execute_again, request_of
 from clusterproof.checker.search.replay.whole_run import run_of
@@ -116,6 +117,7 @@ def instant_of_target(request: Request, title: str) -> Instant:
     settings = {key: value for key, value in request.settings.items() if key != "start"}
     preparation = Preparation(bounds=request.all_bounds(), first_only=True)
     subject = resolve(attrs.evolve(request, settings=settings), preparation, title=title)
+    warn_of_unread(subject)
     require_cluster(subject.title, subject.system.initial_states[0])
     state = subject.system.initial_states[0] if subject.is_cluster else _settled(subject.system, preparation)
     if state is None or state.kubectl.applied < state.kubectl.to_apply:

@@ -36,6 +36,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.render.picture import write_picture
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.unread import warn_of_unread
 from clusterproof.checker.search.replay.building import trace_step
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
@@ -89,6 +90,7 @@ def _scope(request: Request) -> Request:
 def _with_load(request: Request, title: str) -> Subject:
     """The cluster, in which each workload that is scaled by CPU can need twice as much of it, and less again."""
     subject = resolve(request, title=title)
+    warn_of_unread(subject)
     if any(choice.action == "demand" for choice in request.actions):
         return subject
     scopes = subject.system.initial_states[0].scope.autoscalers.values()

@@ -15,6 +15,7 @@ from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.unread import warn_of_unread
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
@@ -33,6 +34,7 @@ def run(options: argparse.Namespace) -> int:
     """Search a part of the system, and print what was read and written."""
     request = request_of(options)
     subject = resolve(request, Preparation(bounds=request.all_bounds()))
+    warn_of_unread(subject)
     compiled = Compiled(subject.system)
     states = request.all_bounds().states or WALKED_STATES
     record = walked(compiled, states, seconds=subject.request.all_bounds().seconds)

@@ -20,6 +20,7 @@ from clusterproof.checker.render.phrases import WITNESS_KINDS, claim_of, title
 from clusterproof.checker.render.picture import Pictures, write_graph, write_picture
 from clusterproof.checker.render.state_graph import state_graph_dot
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.unread import warn_of_unread
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.checking import check_subject
@@ -82,6 +83,7 @@ def _draw_system(options: argparse.Namespace, directory: Path) -> None:
     asked = request_of(options)
     request = expanded(asked)
     subject = resolve(request, Preparation(bounds=request.all_bounds()), title=options.what)
+    warn_of_unread(subject)
     if subject.unstarted:
         raise UsageError(f"{subject.title}: no initial state is known: {subject.incomplete}")
     bounds = request.all_bounds(subject.system.bounds)

@@ -179,7 +179,7 @@ def _read_back(file: Path, entries: Sequence[Entry], settings: Settings) -> Iter
     try:
         load_objects([file], folders={str(file): deployed.contents})
     except ManifestError as error:
-        yield "TODO: `check` stops at this. Correct it, or list the files that are not deployed under `exclude`:"
+        yield "TODO: `check` fails for this. Correct it, or list the files that are not deployed under `exclude`:"
         yield f"  {error}"
 
 

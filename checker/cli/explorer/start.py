@@ -18,6 +18,7 @@ from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoic
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.unread import warn_of_unread
 from clusterproof.checker.reports.words import command_of, file_command
 from clusterproof.checker.running.preparing import prepare_for_walks
 from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again
@@ -72,6 +73,7 @@ def start_of(options: argparse.Namespace) -> Start:
         subject = prepare_for_walks(
             asked, request, progress, request.bounds.get("seconds"), by_groups=False, first_only=True
         )
+    warn_of_unread(subject)
     if subject.unstarted:
         raise UsageError(f"{subject.title}: no initial state was found: {subject.incomplete}; add --start apply")
     return Start(subject=subject, command=command_of(asked, "explorer"))

@@ -87,12 +87,13 @@ def test_a_missing_program_is_one_line(programs: Any) -> None:
         asked("-k", "fails")
 
 
-def test_traces_need_no_program(here: Path, programs: Any) -> None:
-    """A request contains the output of the programs, so that replaying it starts no program."""
+def test_older_traces_need_no_program(here: Path, programs: Any) -> None:
+    """A request of release 0.4 contains the output of the programs, so that replaying it starts no program."""
     programs("kubectl")
     request = asked("-k", "prod")
     (here / "bin" / "kubectl").unlink()
-    kept = Request.from_json(json.loads(json.dumps(request.to_json())))
+    text = json.dumps(request.rendered["-k prod"].resources[0].value())
+    kept = Request.from_json(json.loads(json.dumps(request.to_json() | {"sources": None, "texts": {"-k prod": text}})))
 
     assert len(read_inputs(kept).applied[0].deployments) == 1
 
