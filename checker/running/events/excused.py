@@ -9,7 +9,7 @@ from clusterproof.checker.inputs.targets.request import (
     Request,
 )
 from clusterproof.checker.results.cell import EventCell
-from clusterproof.checker.running.events.plan import MADE_BY_OPERATOR, EventPlan
+from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.running.events.questions import JOB_KINDS, LOSS, UNASKED_KINDS, with_questions
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -51,8 +51,6 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         return
     if LOSS in request.faults and plan.groups[0].constants.excuses_lost_workers:
         yield from _after_a_loss([each.constants for each in plan.groups], request)
-    if plan.of_operators:
-        yield f"{listed(plan.of_operators)}: {MADE_BY_OPERATOR}"
     workloads = sorted({name for each in plan.groups for name in each.workloads})
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
         yield f"{listed(jobs)}: a Job need not run again"

@@ -34,11 +34,9 @@ from clusterproof.checker.running.events.questions import (
     with_questions,
 )
 from clusterproof.deadlines import stop_if_overdue
-from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.cluster import constants_of
-from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.setup.initial.groups import Group
 from clusterproof.models.kubernetes.webhook_outages import guards_deletions
@@ -123,7 +121,6 @@ def _plan(
         request=request,
         whole=cluster.whole,
         groups=tuple(each for each in _with_guards([*planned], groups) if each.questions),
-        of_operators=_of_operators(cluster.inputs.applied[0], request),
     )
 
 
@@ -202,12 +199,3 @@ def _changed_subject(
         return not group.objects or group.objects not in before or not changed.isdisjoint(group.with_guarding_objects)
 
     return with_plan(subject, subject.plan.only(is_changed))
-
-
-def _of_operators(manifests: api.Manifests, request: Request) -> tuple[str, ...]:
-    """The custom objects for which a known operator makes pods."""
-    custom = [each for each in manifests.others if each.is_custom]
-    if not custom:
-        return ()
-    kinds = table_of(request.drill.kinds if request.drill else ())
-    return tuple(str(Ref.to(each)) for each in custom if (each.api_version.partition("/")[0], each.kind) in kinds)

@@ -94,7 +94,7 @@ class CheckedTargets:
 def targets_of_check(inputs: Inputs, request: Request) -> CheckedTargets:
     """The targets with what the check file tells the drill about second pods.
 
-    An unknown name is no error: it may be that of an operator's workload, which only the drill reads.
+    An unknown name is no error: it may be that of an operator's workload, which a check without events lacks.
     """
     choice = request.drill or DrillChoice()
     there = {full_name(each) for manifests in inputs.applied for each in workloads_of(manifests)}
