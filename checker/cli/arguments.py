@@ -131,6 +131,12 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     )
     _add_target(check)
     _add_event(check)
+    check.add_argument(
+        "--from",
+        dest="earlier",
+        metavar="REVISION|PATH",
+        help="search only what has changed since this git revision, folder or file; only what is new fails",
+    )
     _add_drain(check)
     _add_search_options(check)
     _add_result_options(check)

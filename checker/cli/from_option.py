@@ -6,7 +6,7 @@ import argparse
 import os
 import shutil
 import tempfile
-from collections.abc import Callable, Generator
+from collections.abc import Callable, Generator, Iterable
 from contextlib import chdir, contextmanager
 from pathlib import Path
 from typing import Any
@@ -53,7 +53,7 @@ def planned_comparison(
         if not needs_plan(request):
             return request, None
         base = Versions(name=options.earlier, new=new, old=None, directory=Path.cwd())
-        with _versions(base, options, request, sharing) as versions:
+        with with_old_version(base, options, request, sharing) as versions:
             limit = next((f"--{dashed(name)}" for name in _ABOUT_ONE_ENVIRONMENT if getattr(options, name)), "")
             if not (versions.may_fail or Path(options.earlier).is_dir()) or options.earlier == CLUSTER:
                 limit = limit or f"--from {options.earlier}"
@@ -62,18 +62,23 @@ def planned_comparison(
 
 def _for_new_version(options: argparse.Namespace) -> argparse.Namespace:
     """The options that read the new version. Raises UsageError if others contradict `--from`."""
+    refuse_beside_from(options, ("baseline", "live", "node", "zone", "out"))
+    return _with(options, context="") if options.earlier == CLUSTER else options
+
+
+def refuse_beside_from(options: argparse.Namespace, others: Iterable[str]) -> None:
+    """Raise UsageError if `--from` names nothing that can be read, or if one of some other options is given."""
     if not options.earlier:
         raise UsageError("--from is empty; write a git revision such as origin/main, a folder, a file, or live")
-    for name in ("baseline", "live", "node", "zone", "out"):
+    for name in others:
         if getattr(options, name):
             raise UsageError(f"--from and --{name} do not go together; leave one out")
     if options.earlier == STANDARD_INPUT and STANDARD_INPUT in options.filename:
         raise UsageError("-f and --from cannot both read standard input; write one version to a file")
-    return _with(options, context="") if options.earlier == CLUSTER else options
 
 
 @contextmanager
-def _versions(
+def with_old_version(
     base: Versions, options: argparse.Namespace, request: Request, requested: Requested
 ) -> Generator[Versions]:
     """Add the old version, which can be read inside the block. Raises UsageError."""

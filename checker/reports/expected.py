@@ -63,6 +63,10 @@ class ExpectedFindings:
     """The files from which the earlier findings were read."""
     refuted_earlier: Collection[CellKey] | None = None
     """As `Baseline.refuted`."""
+    since: str = ""
+    """The version that has the earlier findings, after --from."""
+    errors: Collection[object] = ()
+    """The Omissions for the bad objects that it had, too."""
 
     def marked(self, answers: Iterable[Answer]) -> list[Answer]:
         """Mark the expected findings as accepted or known."""

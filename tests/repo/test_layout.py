@@ -43,6 +43,7 @@ ABOUT_CLUSTERS = (
     "checker/inputs/targets/python_arguments.py",
     "checker/inputs/targets/reading_sources.py",
     "checker/cli/clusters/",
+    "checker/cli/earlier_version.py",
     "checker/cli/commands/init.py",
     "checker/cli/commands/listing.py",
     "checker/reports/cluster_run.py",
@@ -159,7 +160,7 @@ LAYERS = {
         input_options
         drill_options local_server
         arguments
-        command_line
+        command_line earlier_version
         commands
         clusters
         explorer

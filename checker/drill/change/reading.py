@@ -137,7 +137,7 @@ class Versions:
         """The old version, with the settings of the new one."""
         with chdir(self.directory):
             try:
-                request = self.old and _in_environment_of(new, with_rendering(self.old, upgrades=upgrades))
+                request = self.old and in_environment_of(new.request, with_rendering(self.old, upgrades=upgrades))
                 old = _read(new.request, request) if request else _without_objects(new)
             except (UsageError, ManifestError) as error:
                 if not self.may_fail:
@@ -168,18 +168,18 @@ def _upgrades(old: Side, new: Side) -> set[ReleaseName]:
     return found
 
 
-def _in_environment_of(new: Side, old: Request) -> Request | None:
+def in_environment_of(new: Request, old: Request) -> Request | None:
     """The old version, expanded in the environment of the new one; None if that environment is new.
 
     Each version has its own default. If the old default is gone, it is taken to be renamed.
     """
     found = expanded(old)
-    default = _environment(found)
-    if not new.environment or default in ("", new.environment):
+    default, wanted = _environment(found), _environment(new)
+    if not wanted or default in ("", wanted):
         return found
-    if new.environment not in environments_of(found) and default in new.environments:
+    if wanted not in environments_of(found) and default in environments_of(new):
         return None
-    same = named(new.environment, environments_of(found))
+    same = named(wanted, environments_of(found))
     return expanded(with_rendering(old, environment=same)) if same else found
 
 

@@ -106,7 +106,7 @@ class ClusterLimits:
     def __call__(self, prop: Property[Any], arguments: tuple[Any, ...]) -> Iterator[Limit]:
         """The limits of the proof for one property and object."""
         may_depend = prop.name not in _WITHOUT_LIMITS
-        for reach in (each for each in self._reaches if each.concerns(prop)):
+        for reach in (each for each in self.reaches if each.concerns(prop)):
             if not is_built_in(prop.function) or (may_depend and self._depends(prop, arguments, reach)):
                 yield reach.limit
 
@@ -150,7 +150,8 @@ class ClusterLimits:
         return {qualified(*each) for each in called if each} | {each.target.removeprefix("Service/") for each in needs}
 
     @cached_property
-    def _reaches(self) -> list[_Reach]:
+    def reaches(self) -> list[_Reach]:
+        """All limits, whatever the property."""
         return [*self._changes(), *self._quotas(), *self._slow_starts(), *self._of_objects(), *self._programs()]
 
     def _changes(self) -> Iterator[_Reach]:

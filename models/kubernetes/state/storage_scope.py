@@ -40,5 +40,7 @@ class ClaimScope:
     """Whether its pods must run on the one node to which the volume is attached."""
     one_pod: bool
     """Whether it has the access mode ReadWriteOncePod."""
+    has_empty_class: bool = False
+    """Whether its storageClassName is "", so that nothing provisions a volume."""
     same_node: tuple[ClaimId, ...] = ()
     """The other claims whose local volumes are on the same unknown node as its own."""

@@ -52,6 +52,7 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
             incoming, there = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
             workload = workload_of(c.scope, p, pod.owner)
             changes = tuple(_changes(targets, workload, list(reasons.values()), incoming, there))
+            changes = tuple(_for_empty_classes(c, p, pod)) or changes
             fix = stopping_first(c, targets, workload)
             if workload and fix and _fits_instead(incoming, there, workload.selector):
                 changes = _for_a_surge(workload, fix, changes)
@@ -59,6 +60,15 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
     for (error, changes), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
         yield Diagnosis(happened=(f"{pods_text(c, pods)} {fit} no node: {error}",), change=changes, about=tuple(pods))
+
+
+def _for_empty_classes(c: Cluster, p: PodId, pod: Pod) -> Iterator[str]:
+    """Charts write an empty class by mistake when they quote a value that is not set."""
+    workload = workload_of(c.scope, p, pod.owner)
+    claims = (c.scope.claims[each] for each in c.scope.claims_of(p, pod.owner))
+    if workload and any(each.has_empty_class and not each.volumes for each in claims):
+        why = 'its claim has storageClassName: "", which turns the default class off'
+        yield workload.change(f"{why}; remove that field, name a class, or add a PersistentVolume that fits")
 
 
 def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...]) -> tuple[str, ...]:

@@ -108,6 +108,7 @@ class _Builder:
             pods=pods,
             one_node=not allows_several_nodes(given.access_modes),
             one_pod="ReadWriteOncePod" in given.access_modes,
+            has_empty_class=given.storage_class == "",
         )
 
     def _is_unplaced(self, v: VolumeId) -> bool:

@@ -1,0 +1,62 @@
+"""Reads the version that `check --from` names."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Generator
+from contextlib import chdir, contextmanager
+from pathlib import Path
+
+import attrs
+
+from clusterproof.checker.cli.arguments import request_of
+from clusterproof.checker.cli.from_option import CLUSTER, refuse_beside_from, with_old_version
+from clusterproof.checker.drill.change.reading import Versions, in_environment_of, with_rendering
+from clusterproof.checker.inputs.targets.errors import UsageError, one_line
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.running.events.change import EarlierVersion
+from clusterproof.checker.running.preparing import prepare_subject
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.paths import relative_path
+
+
+@contextmanager
+def earlier_version(options: argparse.Namespace, request: Request, progress: ProgressLine) -> Generator[EarlierVersion]:
+    """The version, whose files exist inside the block. request: that of the new one, expanded. Raises UsageError."""
+    refuse_beside_from(options, ("baseline", "live"))
+    if options.earlier == CLUSTER:
+        raise UsageError("--from live is for the drill; write a git revision such as origin/main, a folder or a file")
+    if not request.events or request.rendering is None:
+        raise UsageError("--from compares how two versions of manifests recover; write -f FOLDER --event all")
+    memo, here = request.rendering.memo, Path.cwd()
+    files = {name: relative_path(path) for name in ("nodes", "cluster") if (path := getattr(options, name))}
+
+    def requested(own: argparse.Namespace) -> Request:
+        """Unlike in a drill, it has the nodes of its time, because other nodes are a change, too."""
+        nodes = {name: path if Path(path).exists() else str(here / path) for name, path in files.items()}
+        sizes = {"workers": options.workers, "zones": options.zones}
+        return with_rendering(request_of(argparse.Namespace(**vars(own) | nodes | sizes)), memo=memo)
+
+    base = Versions(name=options.earlier, new=request, old=None, directory=here)
+    with with_old_version(base, options, request, requested) as versions:
+        with chdir(versions.directory):
+            found = _read(versions, progress)
+        yield found
+
+
+def _read(versions: Versions, progress: ProgressLine) -> EarlierVersion:
+    """A revision that cannot be read has nothing, so that the commit that mends it is checked as a whole."""
+    new, version = versions.new, EarlierVersion(name=versions.name, directory=versions.directory)
+    try:
+        old = versions.old and in_environment_of(new, versions.old)
+        if old is None:
+            return version
+        if versions.is_path and not old.declarations and not old.places:  # it has no check file of its own
+            old = attrs.evolve(new, manifests=old.manifests, texts=old.texts, rendered=old.rendered)
+        old = attrs.evolve(old, events=new.events, bounds=new.bounds)
+        return attrs.evolve(version, subject=prepare_subject(old, old, progress))
+    except (UsageError, ManifestError) as error:
+        if not versions.may_fail:
+            raise
+        return attrs.evolve(version, problem=one_line(error))

@@ -1,0 +1,51 @@
+"""The first lines and the comment of `check --from`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterproof.checker.reports.answers import alerts
+from clusterproof.checker.reports.comment import Item, Summary, item_of
+from clusterproof.checker.reports.gaps import Gap
+from clusterproof.checker.reports.report_data import ReportData
+from clusterproof.groups import grouped
+from clusterproof.wording import counted, listed
+
+
+def change_summary(outcome: ReportData, since: str, gaps: Sequence[Gap]) -> Summary:
+    """What is new, what has no answer, and how much was searched."""
+    new = alerts(outcome.answers)
+    if new:
+        answer = counted(len(new), "new finding")
+    else:
+        answer = f"no answer, because {outcome.exit_reason}" if outcome.exit_code else "no new finding"
+    return Summary(
+        headline=f"Recovery after the changes since {since}: {answer}.",
+        context=" ".join(_extent(outcome)),
+        items=[*(item_of("new", each) for each in new), *_other_items(outcome, gaps)],
+    )
+
+
+def _extent(outcome: ReportData) -> Iterator[str]:
+    cells, request = outcome.result.cells, outcome.subject.request
+    searched = dict.fromkeys(each.workload for each in cells if not each.is_unchanged)
+    if searched:
+        yield f"Searched: {listed(searched)}."
+    if unchanged := {each.workload for each in cells} - searched.keys():
+        yield f"Unchanged, and so not searched: {counted(len(unchanged), 'workload')}."
+    chosen = (each for each in (*request.declarations, *request.rendered.values()) if len(each.environments) > 1)
+    if name := next((each.environment for each in chosen), ""):
+        yield f"This is only about the environment {name}."
+
+
+def _other_items(outcome: ReportData, gaps: Sequence[Gap]) -> Iterator[Item]:
+    undecided = grouped((each.reason, each.workload) for each in outcome.result.cells if each.word == "UNDETERMINED")
+    for reason, names in undecided.items():
+        yield Item("undecided", f"{listed(dict.fromkeys(names))}: {reason}")
+    yield from (Item(each.kind, each.text) for each in gaps if each.fails)
+    for state in ("known", "accepted"):
+        if cells := dict.fromkeys(f"{each.about} ({each.after})" for each in outcome.answers if each.state == state):
+            yield Item(state, listed(cells))
+    yield from (Item("limit", str(each)) for each in outcome.result.shown_caveats)
+    if names := [each.about for each in gaps if not each.fails]:
+        yield Item("left out", listed(names))
