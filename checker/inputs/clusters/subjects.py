@@ -18,6 +18,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
 )
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.builtins import with_manifests
+from clusterproof.checker.inputs.targets.division import with_only_changed_groups
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
@@ -70,7 +71,7 @@ def cluster_subject(title: str, request: Request, preparation: Preparation) -> S
     chosen_properties(request)  # a wrong name is reported before a long reading
     inputs = preparation.inputs or read_inputs(with_manifests(request))
     subject = _subject(title, request, inputs, preparation)
-    changed = partial(_changed_subject, title, request, inputs, preparation.own)
+    changed = partial(_changed_subject, title, request, inputs, preparation.own, subject.groups)
     return attrs.evolve(subject, inputs=inputs, own=preparation.own, prepare_changed=changed)
 
 
@@ -79,13 +80,18 @@ def _changed_subject(
     request: Request,
     inputs: Inputs,
     own: Mapping[Action[Any], Budget],
+    groups: Sequence[Group],
     changes: Sequence[SuggestedChange],
     preparation: Preparation,
 ) -> Subject:
-    from clusterproof.checker.inputs.clusters.patching import patched_inputs  # noqa: PLC0415  (only for findings)
+    from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects  # noqa: PLC0415  (slow)
 
     preparation.own = own
-    return _subject(title, request, patched_inputs(inputs, with_manifests(request), changes), preparation)
+    subject = _subject(title, request, patched_inputs(inputs, with_manifests(request), changes), preparation)
+    changed = patched_objects(changes)
+    if preparation.for_walks or not changed <= names_in(subject.applied):  # every group gets a StorageClass
+        return subject
+    return with_only_changed_groups(subject, groups, changed)
 
 
 def _subject(title: str, request: Request, inputs: Inputs, preparation: Preparation) -> Subject:
@@ -199,6 +205,7 @@ class CheckedCluster:
                 pods_stay=scope.pods_stay(),
                 nodes_away=scope.nodes_away(),
                 for_proofs=for_proofs,
+                for_check=not scope.asks_for_recovery,
                 one_way=one_way,
             )
             return [each for each in groups if not each.only_services or self._asks_about_services()]

@@ -71,6 +71,16 @@ def with_only_groups_of(subject: Subject, workload: str) -> Subject:
     return _with_only_groups(subject, {each.request.group for each in subject.groups if workload in each.request.group})
 
 
+def with_only_changed_groups(subject: Subject, before: Sequence[Group], changed: Collection[str]) -> Subject:
+    """The part of a subject whose groups are new or have a changed object; all of it if they may notice each other."""
+    old, new = ({each.request.group for each in groups} for groups in (before, subject.groups))
+    kept = {objects for objects in new if objects not in old or any(name in changed for name in objects)}
+    if subject.shares_timers or subject.is_crowded or not kept or kept == new:
+        return subject
+    part = Part(number=1, count=1, elsewhere=frozenset(each.name for each in subject.system.properties))
+    return attrs.evolve(_with_only_groups(subject, kept), part=part)
+
+
 def _with_only_groups(subject: Subject, kept: Collection[tuple[str, ...]]) -> Subject:
     """The other groups only verify that they leave these alone."""
     own_groups = [group for group in subject.groups if group.request.group in kept]

@@ -75,7 +75,10 @@ def fits_request(
 
     Source: fit.go, fitsRequest
     """
-    theirs = [pod_requests(other) for other in others]
+    specs = [*others]
+    distinct = {id(each): each for each in specs}  # replicas share their spec
+    requests = {key: pod_requests(each) for key, each in distinct.items()}
+    theirs = [requests[id(each)] for each in specs]
     short = _insufficient(pod_requests(pod), allocatable, sum_requests(theirs), len(theirs))
     return tuple(each for each in short if each.resource not in ignored_resources)
 
