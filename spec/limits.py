@@ -40,6 +40,12 @@ class LimitKind(Enum):
         ),
     )
     UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
+    GUESSED_WAIT = Effect.IS_NAMED, "{about} never starts again after all its pods are gone, if {detail}"
+    ONLY_SIMULATED = (
+        Effect.IS_NAMED,
+        "{about} was only simulated for {detail}, because that search is large. --event {detail} searches it",
+    )
+    IMPOSSIBLE_EVENT = Effect.VOIDS, "{detail} cannot happen in this cluster, so nothing is proved about it"
     SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved on {detail}. Write your number with --workers N"
     LARGEST_SIZE = (
         Effect.IS_NAMED,

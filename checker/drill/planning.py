@@ -257,8 +257,10 @@ def _why_nothing(coverage: Coverage) -> str:
 
 def _events_of_place(choice: DrillChoice) -> tuple[str, ...]:
     """The events that can happen to the one node or zone that the user asks about; none without such a question."""
-    of_worker = ("upgrade", "worker-reboot", "worker-lost")
-    return (*of_worker, "zone-lost") if choice.zone else of_worker if choice.node else ()
+    if not (choice.node or choice.zone):
+        return ()
+    plain = (each for each in EVENTS if not (each.after or each.compared_with))
+    return tuple(each.name for each in plain if each.takes_a_worker or (choice.zone and each.strikes == "zone"))
 
 
 def _events(request: Request, names: Sequence[str]) -> tuple[Event, ...]:

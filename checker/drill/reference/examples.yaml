@@ -542,7 +542,7 @@ registry-cycle:
   container: {image: "web.example.com/registry:2"}
   objects: [*host]
 ordered-quorum:
-  explanation: A StatefulSet with a quorum has OrderedReady, and a readinessProbe that may need the quorum.
+  explanation: A readinessProbe may need peers that OrderedReady does not create, or that their Service does not list.
   workload: *three-members
   container: {<<: *etcd, readinessProbe: {tcpSocket: null, httpGet: {path: /ready, port: 80}}}
 vital-webhook:

@@ -24,14 +24,15 @@ class Table:
 def harmful(rows: Sequence[ServiceResult], events: Sequence[Event]) -> list[Event]:
     """The events that get a column: those with an answer worse than a blip.
 
-    `worker-lost-after-upgrade` gets one only if it is worse than losing a worker at any other time.
+    An event after another one gets it only if it is worse than the same kind of event at any other time.
     """
     shown = [event for event in events if any(_is_harm(row.outcomes[event.name].shown) for row in rows)]
-    if {"worker-lost", "worker-lost-after-upgrade"} <= {event.name for event in shown}:
-        pairs = [(row.outcomes["worker-lost"], row.outcomes["worker-lost-after-upgrade"]) for row in rows]
-        if not any(after.badness > before.badness for before, after in pairs):
-            shown = [event for event in shown if event.name != "worker-lost-after-upgrade"]
-    return shown
+
+    def repeats(event: Event) -> bool:
+        alone = (each for each in shown if event.after and not each.after and each.kind is event.kind)
+        return any(all(r.outcomes[event.name].badness <= r.outcomes[each.name].badness for r in rows) for each in alone)
+
+    return [event for event in shown if not repeats(event)]
 
 
 def _is_harm(outcome: Outcome) -> bool:

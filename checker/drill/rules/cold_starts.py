@@ -8,21 +8,18 @@ from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Note, note_on
 from clusterproof.checker.drill.rules.rule import Facts, question, warning
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import dns_service
-from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
-from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
+from clusterproof.checker.inputs.clusters.facts.dependencies.peers import guessed_waits
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.selectors import matches
-from clusterproof.models.kubernetes.components.prober import probes_of
 from clusterproof.models.kubernetes.decisions.webhooks import (
     AdmissionRequest,
     namespace_labels,
     rule_matches,
     should_call_hook,
 )
-from clusterproof.models.kubernetes.setup.workloads import full_name
 
 _LEASES, _CONFIG_MAPS, _NODES = (
     [AdmissionRequest(operation=operation, group=group, resource=resource) for operation in ("CREATE", "UPDATE")]
@@ -76,18 +73,18 @@ def _cycle(start: str, edges: Mapping[str, Sequence[Dependency]]) -> Sequence[De
 
 @question(
     "A quorum may never form again",
-    "If the readiness probe of {0} needs the quorum, OrderedReady never creates the second pod after all are gone.",
-    'Say it with the annotation clusterproof/needs: "quorum: readiness" or "quorum: nothing".',
+    {
+        "order": "If the readiness probe of {0} needs the quorum, OrderedReady never creates the second pod after all "
+        "are gone.",
+        "service": "If the readiness probe of {0} needs its peers, it never finds them after all pods are gone: their "
+        "Service lists only ready pods.",
+    },
+    'Say it with the annotation clusterproof/needs: "{targets}: readiness" or "{targets}: nothing".',
 )
 def ordered_quorum(facts: Facts) -> Iterator[Note]:
-    """If the probe is known to need the quorum, the event all-pods-restart shows the outage."""
-    manifests, dependencies = facts.manifests, facts.dependencies
-    for each in manifests.stateful_sets:
-        asks = any(probe.handler != "tcpSocket" for probe in probes_of(each.template.spec, "readiness"))
-        is_known = readiness_needs_quorum(each, dependencies) or full_name(each) in dependencies.needs_quorum
-        is_open = asks and not is_known and each.pod_management_policy == "OrderedReady"
-        if is_open and quorum_of(each, manifests.pod_disruption_budgets) > 1:
-            yield note_on(each)
+    """If the probe is known to need its peers, the event all-pods-restart shows the outage."""
+    for each in guessed_waits(facts.manifests, facts.dependencies):
+        yield note_on(each.workload, case="service" if each.service else "order", targets=each.targets)
 
 
 _LEAVE_OUT = "Leave out {namespace} with a namespaceSelector, or set failurePolicy: Ignore."

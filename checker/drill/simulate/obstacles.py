@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.starting import (
     pods_never_ready,
     pods_never_started,
 )
-from clusterproof.models.kubernetes.explain.diagnosis.waits import pods_without_dependencies
+from clusterproof.models.kubernetes.explain.diagnosis.waits import pods_without_dependencies, pods_without_locks
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
 from clusterproof.system import Diagnosis
@@ -76,7 +76,10 @@ def _failing_now(c: Cluster) -> Reason | None:
 
 def why_not_ready(c: Cluster) -> Reason | None:
     """The reason why a pod on a node does not start or become ready; None if there is none."""
-    return _quoting(Why.DIAGNOSED, chain(pods_without_keys(c), pods_never_ready(c), pods_without_dependencies(c)))
+    return _quoting(
+        Why.DIAGNOSED,
+        chain(pods_without_keys(c), pods_never_ready(c), pods_without_dependencies(c), pods_without_locks(c)),
+    )
 
 
 def workloads_lacking_pods(c: Cluster, workload_of: Mapping[PodId, str]) -> set[str]:

@@ -24,7 +24,7 @@ from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, FaultBudget, Scope
+from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, POD_REPLACING_FAULTS, FaultBudget, Scope
 from clusterproof.models.kubernetes.components import user_commands
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
 from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers
@@ -62,6 +62,8 @@ STARTS = ("deployed", "apply", "sampled")
 
 POD_REPLACING_ACTIONS = ("apply", "delete", "drain", "rollout", "rollout_undo")
 """Actions of the user after which new pods replace others."""
+REPLACING_IN_FIRST_MODEL = ("crash-node", "reboot-node")
+"""The only faults for which the traces of 0.4 have further names of pods."""
 
 
 def refuse_unknown_settings(request: Request) -> None:
@@ -123,7 +125,8 @@ def _may_replace_twice(request: Request) -> bool:
     replacing = sum(choice.budget for choice in request.actions if choice.action in POD_REPLACING_ACTIONS)
     replacing += upgrades_of(request)
     if request.is_on(RECOVERY):
-        replacing += sum(name in request.faults for name in ("crash-node", "reboot-node"))
+        counted = REPLACING_IN_FIRST_MODEL if request.has_first_model else POD_REPLACING_FAULTS
+        replacing += sum(name in request.faults for name in counted)
     lost = "crash-node" in request.faults and bool(request.actions)
     return not request.older and (lost or replacing > 1)
 

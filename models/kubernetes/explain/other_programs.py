@@ -16,7 +16,8 @@ ASSUMED_TO: dict[Role, str] = {
     "scheduler": "be placed as by the default scheduler (schedulerName: {name})",
     "readiness-gate": "pass the readiness gate {name} at once",
     "leader-election": "keep running without the API server, although a leader exits then ({name}). "
-    'To count that, declare clusterproof/needs: "kubernetes: requests"',
+    'To count that, declare clusterproof/needs: "kubernetes: requests". '
+    'If only the leader is ready, add the line "lock: readiness"',
 }
 """For each role, the words after "is assumed to"."""
 
