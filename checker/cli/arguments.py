@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 from collections.abc import Callable, Sequence
+from functools import partial
 from typing import Any, NoReturn
 
 from clusterproof.checker.cli import help_texts
@@ -268,12 +269,13 @@ def _add_scope(parser: argparse.ArgumentParser, seconds: int = 600) -> None:
     add_list(scope, "--bound", "NAME=N", f"stop at states=N, seconds=N (default: {seconds}), depth=N or memory=8GiB")
 
 
-def _add_event(parser: argparse.ArgumentParser) -> None:
+def _add_event(parser: Parser) -> None:
+    parser.make_epilog = partial(help_texts.with_events, parser.epilog or "")
     add_list(
         parser,
         "--event",
         "NAME|all",
-        "ask whether everything recovers from: rollout, container-crash, upgrade, worker-lost or control-plane-away",
+        "ask whether everything recovers from this event; they are listed below",
     )
 
 

@@ -128,3 +128,10 @@ exit codes:
   3  UNDETERMINED: a bound stopped the search
   4  an internal error, or your specification raised an exception or is impure
 """
+
+
+def with_events(epilog: str) -> str:
+    """The end of --help, after the events of `check` and `explore`."""
+    from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS  # it loads the model
+
+    return f"events:\n  {', '.join(CHECKED_EVENTS)}\n\n{epilog}"

@@ -30,6 +30,7 @@ from clusterproof.checker.running.events.cells import (
     with_cells,
     with_one_trace_for_each_cell,
 )
+from clusterproof.checker.running.events.guessed_waits import hints
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_its_guards
 from clusterproof.checker.running.events.questions import Question
@@ -111,6 +112,7 @@ class _Scenarios:
         variants = Variants(self.plan, group, lambda: not self._cut(end))
         variants.try_other_sizes(() if found else group.questions)
         found += ((each.question, each.result) for each in variants.refuted)
+        variants.limits += hints(self.plan, group, variants.may_go_on)
         self.has_finding |= bool(found)
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
         cut = self._cut(end) or (quoting("", problem) if problem else None)

@@ -21,10 +21,10 @@ from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, Sto
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import owners_in, with_cells
-from clusterproof.checker.running.events.excused import shared_control_planes
+from clusterproof.checker.running.events.impossible import limits_of_event
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_its_guards
-from clusterproof.checker.running.events.questions import LOSS, REBOOT, Question
+from clusterproof.checker.running.events.questions import Question
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import CONTRADICTED, OneCheck, with_time_left, without_proofs
@@ -40,6 +40,8 @@ from clusterproof.models.kubernetes.webhook_outages import with_delayed_creation
 from clusterproof.properties.own import workload_of
 from clusterproof.system import Bounds
 
+MAX_ADDED_STATES = 100_000
+"""The allowance of a search that `--event all` adds for a circular wait."""
 TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
 """The last is also the reason if not even the placements were found."""
 
@@ -66,6 +68,8 @@ class EventSearch:
     """Those of them whose runs this search has, too. It must not prove them."""
     is_decided: bool = False
     """Whether the simulator has refuted all that it asks."""
+    is_simulated: bool = False
+    """Whether the simulator has played an event of its group to the end."""
     limits: tuple[EventCell, ...] = ()
     """The limits that simulations of other inputs put on its cells."""
     assumed: tuple[str, ...] = ()
@@ -80,6 +84,24 @@ class EventSearch:
         """Build its system and search it. The audit is divided among all searches of the plan."""
         if self.is_decided:
             return self._without_system(())
+        is_bounded = bounds.states is not None and bounds.states <= MAX_ADDED_STATES
+        if is_bounded or not (self.question.is_added and self.is_simulated):
+            return self._beside_webhooks(check, bounds, progress)
+        found = self._beside_webhooks(check, attrs.evolve(bounds, states=MAX_ADDED_STATES), progress)
+        verdicts = {one.verdict for one in found.result.properties} - {Verdict.PROVED, None}
+        is_too_large = found.is_stopped_by(StoppedBy.STATES) and verdicts == {Verdict.UNDETERMINED}
+        return self._only_simulated() if is_too_large else found
+
+    def _only_simulated(self) -> EventResult:
+        """No verdict, so that an event which the user has not named fails no run by its size."""
+        event = self.question.event
+        cells = (
+            EventCell(workload=row, event=event, limits=(Limit(LimitKind.ONLY_SIMULATED, row, event),))
+            for row in self.group.rows(self.question)
+        )
+        return attrs.evolve(self._without_system(()), cells=(*cells, *self.limits))
+
+    def _beside_webhooks(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> EventResult:
         if self.question not in self.group.delayed:
             return self._searched(check, bounds, progress)
         limit = TimeLeft(bounds.seconds, more_seconds=0.0)
@@ -113,7 +135,9 @@ class EventSearch:
             result = joined(check.result(subject, progress))
             left = with_time_left(subject, bounds, preparation).system.bounds
             result = with_audit(result, subject.system, left, sum(len(each.questions) for each in self.plan.searched))
-        return self._with_cells(GroupResult.of(subject, result), subject.system.initial_states[0].scope)
+        first = subject.system.initial_states[0]
+        limits = [*limits_of_event(self.question, result, first)]
+        return self._with_cells(GroupResult.of(subject, result), first.scope, limits)
 
     def skipped(self, reason: StopReason) -> EventResult:
         """Each property is UNDETERMINED for each workload. No system is built, so its other objects are unknown."""
@@ -146,14 +170,10 @@ class EventSearch:
         found = GroupResult(result=result, initial_states=0, incomplete="", independence_property="")
         return self._with_cells(found, self.group.constants)
 
-    def _with_cells(self, found: GroupResult, constants: ClusterScope) -> EventResult:
+    def _with_cells(self, found: GroupResult, constants: ClusterScope, limits: Sequence[Limit] = ()) -> EventResult:
         """The result of the search together with that of the simulator, whose traces are real in any case."""
         result, properties = self._compared(found.result)
         simulated = {one.key for one in properties}
-        limits = []
-        if self.question.start in (LOSS, REBOOT):
-            detail = "the loss of a worker that also runs the control plane"
-            limits = [Limit(LimitKind.UNMODELLED_INPUT, name, detail) for name in shared_control_planes(constants)]
         for one in result.properties:
             if one.key not in simulated:
                 traces = (_with_event(each, self.question) for each in one.traces)

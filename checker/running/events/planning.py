@@ -10,6 +10,7 @@ import attrs
 from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND, fixed_size
 from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
 from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects
 from clusterproof.checker.inputs.clusters.subjects import CheckedCluster, chosen_properties, with_together_lines
@@ -34,6 +35,7 @@ from clusterproof.checker.running.events.questions import (
     with_questions,
 )
 from clusterproof.deadlines import stop_if_overdue
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.cluster import constants_of
@@ -58,11 +60,15 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
         raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
     whole = WholeCluster.of(inputs, without, preparation)
-    with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
-    cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
-    may_divide = request.reductions and request.sliced is not False and not request.group
-    groups = cluster.groups(for_proofs=True, one_way=_has_single_events(request)) if may_divide else ()
-    plan = _plan(cluster, request, questions, groups)
+    # A circular wait joins its workloads only for the events that follow it.
+    first, *others = grouped((CHECKED_EVENTS[each.event].is_for_cycles, each) for each in questions).values()
+    cluster, groups = _divided(whole, title, request, first)
+    plan = _plan(cluster, request, first, groups)
+    for further in others:
+        if whole.facts.cycles.workloads or not all(each.is_added for each in further):
+            with_needs, joined = _divided(whole, title, request, further)
+            plan = attrs.evolve(plan, groups=(*plan.groups, *_plan(with_needs, request, further, joined).groups))
+    plan = plan.only(lambda group, e: not e.is_added or not whole.facts.cycles.workloads.isdisjoint(group.workloads))
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         inputs=inputs,
@@ -101,10 +107,22 @@ def _description(cluster: CheckedCluster, request: Request, plan: EventPlan) -> 
     """What reports say about the cluster. Only a named property needs its objects, which show if it is about any."""
     subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if request.properties else cluster.described()
     largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
-    events = ", ".join(each.name for each in events_of(request))
+    asked = {question.event for group in plan.groups for question in group.questions}
+    events = ", ".join(each.name for each in events_of(request) if each.name in asked or not each.is_for_cycles)
     scope = scope_line(largest or cluster.inputs.topology, cluster.whole.facts.scope, events=events)
     facts = (*(each for each in subject.facts if each[0] not in ("", "faults", "actions", "start")), ("scope", scope))
     return attrs.evolve(subject, request=request, incomplete="", unstarted=False, scope=scope, facts=facts)
+
+
+def _divided(
+    whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
+) -> tuple[CheckedCluster, Sequence[Group]]:
+    """The cluster in which some events may happen, and its independent groups; none if it must stay whole."""
+    with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
+    cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
+    may_divide = request.reductions and request.sliced is not False and not request.group
+    groups = cluster.groups(for_proofs=True, one_way=_has_single_events(request)) if may_divide else ()
+    return cluster, groups
 
 
 def _plan(
@@ -190,10 +208,16 @@ def _changed_subject(
 ) -> Subject:
     """The subject for the trial of a fix. It has only the groups that the fix changes."""
     patched = patched_inputs(inputs, builtins.with_manifests(request), changes)
+    # A fix that breaks a circle must still stand the event, and all workloads of the circle with it.
+    touched = [e for e in plan.groups if not e.objects or not patched_objects(changes).isdisjoint(e.objects)]
+    if not request.properties:
+        added = {each.event: None for group in touched for each in group.questions if each.is_added}
+        request = attrs.evolve(request, events=(*request.events, *added))
     subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))
     changed, before = patched_objects(changes), {each.objects for each in plan.groups}
     if not changed <= subject.plan.whole.names:  # such as a StorageClass, which every group gets
         return subject
+    changed.update(name for each in touched for name in each.workloads)
 
     def is_changed(group: WorkloadGroup, _: Question) -> bool:
         return not group.objects or group.objects not in before or not changed.isdisjoint(group.with_guarding_objects)

@@ -47,6 +47,8 @@ class Question:
     """The fault or the command."""
     workload: str = ""
     """The workload of a rollout."""
+    is_added: bool = False
+    """Whether `all` has added it for circular waits. It asks only that replicas converge, within an allowance."""
 
     @property
     def column(self) -> tuple[str, str]:
@@ -74,8 +76,16 @@ def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Questio
     sets: list[Workload] = [*manifests.stateful_sets, *manifests.daemon_sets]
     rolled = [*map(full_name, running), *(full_name(each) for each in sets if not waits_for_deletion(each))]
     for event in events_of(request):
+        is_added = event.is_for_cycles and event.name not in map(dashed, request.events)
+        if is_added and not asks_for_convergence(request):
+            continue
         for start in event.starts:
-            yield from (Question(event.name, start, each) for each in (rolled if start == ROLLOUT else [""]))
+            yield from (Question(event.name, start, each, is_added) for each in (rolled if start == ROLLOUT else [""]))
+
+
+def asks_for_convergence(request: Request) -> bool:
+    """Whether the pods must come back. Named properties may have replaced that question."""
+    return CONVERGE in map(dashed, with_questions(request, ()).properties)
 
 
 def means_recovery(name: str, request: Request) -> bool:
@@ -112,6 +122,8 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
     properties = tuple(each for each in request.properties if not means_recovery(each, request))
     if properties != request.properties or not properties:
         properties = tuple(dict.fromkeys([*recovery, *properties]))
+    if questions and all(each.is_added for each in questions):
+        request, properties = attrs.evolve(request, own_properties=()), (CONVERGE,)
     return attrs.evolve(
         request, events=(), faults=faults, actions=tuple(actions), settings=settings, properties=properties
     )

@@ -26,8 +26,12 @@ from clusterproof.system import Bounds
 
 MAX_STEPS = 6_000
 """The allowance of all runs together."""
-UNTRIED = tuple(name for name, each in CHECKED_EVENTS.items() if not DEFAULT_FAULTS.keys() >= set(each.starts))
-"""The events that the default faults leave out."""
+UNTRIED = tuple(
+    name
+    for name, each in CHECKED_EVENTS.items()
+    if not each.is_for_cycles and not DEFAULT_FAULTS.keys() >= set(each.starts)
+)
+"""The events that the default faults leave out. The proof names the needs that it ignores by itself."""
 
 
 def with_unasked_events(result: CheckResult, subject: Subject, request: Request) -> CheckResult:
