@@ -91,7 +91,8 @@ def checked(path: str, *options: str) -> float:
     """Check a path, print a line, and return the CPU seconds."""
     report = Path("report.json")
     report.unlink(missing_ok=True)
-    done = run("check", "-f", path, "--event", "all", "--json", str(report), *options)
+    patient = ("--bound", "seconds=600")  # otherwise a check ends a minute after its first finding
+    done = run("check", "-f", path, "--event", "all", "--json", str(report), *patient, *options)
     cells = json.loads(report.read_text()).get("cells", []) if report.exists() else []
     verdicts = Counter(each["verdict"] for each in cells if each["verdict"])
     told = ", ".join(f"{count} {verdict}" for verdict, count in verdicts.items()) or f"no cells: {done.errors.strip()}"
