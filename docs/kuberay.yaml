@@ -63,7 +63,7 @@ spec:
       containers:
         - name: check
           image: clusterproof-ray
-          command: [clusterproof, check, -f, /manifests, --ray, "ray://clusterproof-head-svc:10001"]
+          command: [clusterproof, check, -f, /manifests, --event, all, --ray, "ray://clusterproof-head-svc:10001"]
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}

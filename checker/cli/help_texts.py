@@ -4,7 +4,8 @@ from __future__ import annotations
 
 DESCRIPTION = """\
 clusterproof is a declarative state-machine specification language and model checker for Python,
-with a model of Kubernetes. It tells you what your cluster will do wrong before it does it.
+with a model of Kubernetes. It finds rollouts that hang, drains that block, and workloads that never
+come back after a node fails.
 
   clusterproof check -f k8s/ --event all    Does everything recover, in every order of steps?
   clusterproof explore -f k8s/ --event all  Does a random mix of several events break it?

@@ -50,6 +50,7 @@ def searched_overlaps(
         terminal=Terminal.of(sys.stdout),
         command=command_of(asked, "explore", "--overlaps"),
         verbose=options.verbose,
+        has_page=bool(options.html),
         is_strict=options.strict,
     )
     report = overlaps_report(result, how)

@@ -20,7 +20,7 @@ jobs:
           restore-keys: clusterproof-examples-
       - uses: OWNER/clusterproof@main
         with:
-          args: explore -f k8s/ --fault crash-node=1 --out traces
+          args: explore -f k8s/ --event all --out traces
       # Not actions/cache: that one saves nothing when a counterexample was found.
       - uses: actions/cache/save@v5
         if: ${{ !cancelled() }}
@@ -41,7 +41,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
         with:
-          args: check -f k8s/ --fault crash-node=1 --bound seconds=3000 --json clusterproof.json --out traces
+          args: check -f k8s/ --event all --bound seconds=3000 --json clusterproof.json --out traces
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
         with:

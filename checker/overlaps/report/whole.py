@@ -47,6 +47,8 @@ class Presentation:
     terminal: Terminal = Terminal()
     command: str = ""
     verbose: bool = False
+    has_page: bool = False
+    """Whether the run writes an HTML page."""
     is_strict: bool = False
 
 
@@ -90,7 +92,8 @@ def _last_rows(answers: Sequence[Answer], gaps: Sequence[Gap], how: Presentation
     if files:
         yield "wrote", [f"{counted(len(files), 'file')} to {files[0].parent}"]
     elif how.command and findings(answers):
-        yield "next", ["add --out DIR or --html FILE for a picture, or -v for every step"]
+        offer = "add --out DIR for the traces" if how.has_page else "add --out DIR or --html FILE for a picture"
+        yield "next", [offer if how.verbose else f"{offer}, or -v for every step"]
     yield "", [how.evidence.message, how.evidence.warning]
 
 

@@ -1,12 +1,14 @@
 """Property tests of the manifests in k8s/."""
 
-from clusterproof import Bounds, Claims, always, claim
+from clusterproof import Claims, always, claim
 from clusterproof.testing import WorkloadState, about, check, explore, system_from
 
+NODES = {"workers": 3}
 
-def test_replicas_converge() -> None:
-    """After a crashed container and a stopped control plane, every workload has its pods again."""
-    check(system_from(manifests=["k8s/"], properties=["replicas-converge"], beside=__file__))
+
+def test_recovery() -> None:
+    """Every workload gets its pods back after a rollout, a drain, a crash or a lost node."""
+    check(system_from(manifests="k8s/", events="all", settings=NODES, beside=__file__))
 
 
 @about("StatefulSet/queue")
@@ -17,13 +19,11 @@ def quorum(queue: WorkloadState) -> Claims:
 
 
 def test_quorum() -> None:
-    """The queue keeps its quorum when a worker is lost."""
-    faults = {"crash-node": 1, "crash-container": 0, "stop-control-plane": 0}
-    check(system_from(manifests=["k8s/"], faults=faults, properties=[quorum], beside=__file__))
+    """The queue keeps its quorum when a worker is lost, and everything recovers."""
+    asked = ("recovery", quorum)
+    check(system_from(manifests="k8s/", events=["worker-lost"], properties=asked, settings=NODES, beside=__file__))
 
 
-def test_rollout() -> None:
-    """No random run with a rollout and the default faults keeps a workload from recovering."""
-    rollout = {"rollout": "deployment/web"}
-    system = system_from(manifests=["k8s/"], actions=[rollout], properties=["replicas-converge"], beside=__file__)
-    explore(system, bounds=Bounds(states=3000), seed=1)
+def test_several_events() -> None:
+    """No random mix of up to four events keeps a workload from recovering."""
+    explore(system_from(manifests="k8s/", events="all", settings=NODES, beside=__file__), seed=1)
