@@ -12,13 +12,13 @@ inputs:
     default: auto
   compare:
     description: >-
-      "true" drills what a pull request, a merge queue or a push changes, and fails only on what is new; other events
-      drill everything. The comment is the summary of the job, and the output `comment` names its file
+      "true" lets `drill` or `check` look at what a pull request, a merge queue or a push changes, and fail only on
+      what is new; other events cover everything. The output `comment` names the file with the comment
     default: "false"
   fail-on:
     description: >-
       "breakage" fails only for what needs no fault, and "outages" also for an outage after a fault.
-      Default: as clusterproof.yaml says, else "outages"
+      Default: as clusterproof.yaml says, else "outages". It has no effect on `check`
     default: ""
   run-commands:
     description: >-
@@ -91,6 +91,7 @@ runs:
       if: inputs.compare == 'true'
       shell: bash
       env:
+        ARGS: ${{ inputs.args }}
         QUEUED_ON: ${{ github.event.merge_group.base_sha }}
         BEFORE: ${{ github.event.before }}
       run: |
@@ -103,12 +104,14 @@ runs:
         elif [ -n "${BEFORE//0/}" ] && fetch "$BEFORE"; then  # zeros for a new branch; a forced push may lose it
           base=$BEFORE
         else
-          echo "::notice::There is no earlier commit to compare with, so everything is drilled."
+          echo "::notice::There is no earlier commit to compare with, so everything is drilled or checked."
           exit 0
         fi
         git diff --shortstat "$base" HEAD --  # a partial clone downloads the earlier files for this
         echo "revision=$base" >> "$GITHUB_OUTPUT"
-        echo "comment=$RUNNER_TEMP/clusterproof-comment.md" >> "$GITHUB_OUTPUT"
+        name=comment
+        if [[ $ARGS =~ ^[[:space:]]*check ]]; then name=check-comment; fi  # a job may run both commands
+        echo "comment=$RUNNER_TEMP/clusterproof-$name.md" >> "$GITHUB_OUTPUT"
     # The words are split here and not by the shell, so that nothing in them is run.
     - name: Run clusterproof
       if: inputs.args != ''
@@ -137,7 +140,7 @@ runs:
         except ValueError as error:
             print(f"::error::args: {error}; write them as in a shell", file=sys.stderr)
             sys.exit(2)
-        if os.environ.get("FAIL_ON"):
+        if os.environ.get("FAIL_ON") and words[:1] != ["check"]:
             words += ["--fail-on", os.environ["FAIL_ON"]]
         if os.environ.get("BASE"):
             words += ["--from", os.environ["BASE"], "--comment", os.environ["COMMENT"]]

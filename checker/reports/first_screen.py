@@ -46,6 +46,9 @@ def first_screen(outcome: ReportData) -> str:
     """The short report; `details` has everything."""
     if outcome.subject.part and outcome.subject.is_idle:
         return f"part {outcome.subject.part.description}\n\n{outcome.exit_line()}\n"
+    if outcome.result.cells and all(each.is_unchanged for each in outcome.result.cells):
+        warnings = outcome.terminal.rows([("warning", _first_lines(outcome.subject.file_warnings))], COLUMN)
+        return "\n".join([*warnings, outcome.exit_line(), ""])
     runs = outcome.result.coverage.runs if outcome.result.coverage is not None else ()
     sections = [
         *([trace_text(run, "", outcome.terminal.width).rstrip()] for run in runs),
@@ -136,6 +139,8 @@ def _above_table(outcome: ReportData) -> Iterator[str]:
     if {one.verdict for _, one in outcome.judgement.answered} - {None} == {Verdict.PROVED}:
         names = [*outcome.verdicts_by_property]
         text = f"{properties(len(names))}{', within the limits below' if outcome.has_limits else ''}"
+        if any(each.is_unchanged for each in outcome.result.cells):
+            text = f"for the changed workloads, {text}"
         yield from headline(outcome.terminal, Verdict.PROVED, f"{text}: {', '.join(names)}", [])
 
 

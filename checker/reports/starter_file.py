@@ -58,7 +58,7 @@ permissions:
 jobs:
   drill:
     runs-on: ubuntu-latest
-    timeout-minutes: 10
+    timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
@@ -67,16 +67,24 @@ jobs:
           args: drill -f .
           compare: true
           fail-on: breakage # wins over clusterproof.yaml
+      - uses: OWNER/clusterproof@main
+        id: check
+        if: ${{ !cancelled() }}
+        with:
+          args: check -f . --event all
+          compare: true
       # A fork may not post; the summary of the job has the same text.
       - if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}
-          COMMENT: ${{ steps.drill.outputs.comment }}
+          CHECK: ${{ steps.check.outputs.comment }}
+          DRILL: ${{ steps.drill.outputs.comment }}
           JOB: ${{ steps.drill.outputs.id }}
         run: |
           issues="repos/$GITHUB_REPOSITORY/issues" mark="<!-- clusterproof $JOB -->"
-          body=$(echo "$mark"; cat "$COMMENT" || echo "clusterproof has no answer; see its log.")
+          part() { cat "$2" || echo "clusterproof $1 has no answer; see its log."; }
+          body=$(echo "$mark"; part check "$CHECK"; echo; part drill "$DRILL")
           own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
           id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)
           if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"
@@ -117,13 +125,17 @@ def _environments(proposals: Sequence[Proposal]) -> Iterator[str]:
         yield "  # `clusterproof init --print --environment NAME` shows their sources."
 
 
-def workflow_text(args: str, *, has_commands: bool) -> str:
-    """A workflow for GitHub that drills each change."""
+def workflow_text(options: str, *, has_commands: bool, has_events: bool) -> str:
+    """A workflow for GitHub that drills and checks each change. has_events: whether its check file names some."""
     consent = (
         "          # Commands run whatever a pull request says, so this allows them only for your own branches.\n"
         "          # run-commands: ${{ github.event.pull_request.head.repo.full_name == github.repository }}\n"
     )
-    return _WORKFLOW.replace("args: drill -f .\n", f"{_yaml('args', args)}\n{consent * has_commands}")
+    check = f"check {options}" if has_events else f"check {options} --event all"
+    text = _WORKFLOW
+    for usual, args in (("drill -f .", f"drill {options}"), ("check -f . --event all", check)):
+        text = text.replace(f"args: {usual}\n", f"{_yaml('args', args)}\n{consent if has_commands else ''}")
+    return text
 
 
 def _recipes(proposal: Proposal) -> Iterator[str]:

@@ -9,7 +9,7 @@ permissions:
 jobs:
   drill:
     runs-on: ubuntu-latest
-    timeout-minutes: 10
+    timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6
       - uses: OWNER/clusterproof@main
@@ -18,16 +18,24 @@ jobs:
           args: drill -f .
           compare: true
           fail-on: breakage # wins over clusterproof.yaml
+      - uses: OWNER/clusterproof@main
+        id: check
+        if: ${{ !cancelled() }}
+        with:
+          args: check -f . --event all
+          compare: true
       # A fork may not post; the summary of the job has the same text.
       - if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}
-          COMMENT: ${{ steps.drill.outputs.comment }}
+          CHECK: ${{ steps.check.outputs.comment }}
+          DRILL: ${{ steps.drill.outputs.comment }}
           JOB: ${{ steps.drill.outputs.id }}
         run: |
           issues="repos/$GITHUB_REPOSITORY/issues" mark="<!-- clusterproof $JOB -->"
-          body=$(echo "$mark"; cat "$COMMENT" || echo "clusterproof has no answer; see its log.")
+          part() { cat "$2" || echo "clusterproof $1 has no answer; see its log."; }
+          body=$(echo "$mark"; part check "$CHECK"; echo; part drill "$DRILL")
           own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
           id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)
           if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"

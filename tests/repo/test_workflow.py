@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import runpy
 import shlex
 import shutil
 import subprocess
@@ -16,9 +17,11 @@ import pytest
 import yaml
 from click.testing import CliRunner
 from support.harness.checkout import Checkout
+from support.kubernetes.builder import app, as_text, budget
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.arguments import parse
+from clusterproof.testing import PropertyFailed
 
 # check-jsonschema contains these schemas, so no network is needed.
 SCHEMAS = {
@@ -86,7 +89,7 @@ def test_commands_exist(checkout: Checkout) -> None:
     ]
     inputs = yaml.safe_load((checkout.root / "action.yml").read_text())["inputs"]
 
-    assert [parse(shlex.split(each["args"])).command for each in own] == ["drill", "explore", "check"]
+    assert [parse(shlex.split(each["args"])).command for each in own] == ["drill", "check", "explore", "check"]
     assert {name for each in own for name in each} <= inputs.keys()
 
 
@@ -235,9 +238,10 @@ def test_the_workflow_edits_only_its_own_comment(
     (tmp_path / "comment.md").write_text("$(new)")
     stub(tmp_path, "bin/gh", 'if [ "$2" = --paginate ]; then jq "$5" comments; else echo "$@"; fi')
     script = steps(checkout.root / WORKFLOWS[0])[-1]["run"]
-    done = shell(script, tmp_path, GITHUB_REPOSITORY="a/b", NUMBER="7", COMMENT="comment.md", JOB="5")
+    done = shell(script, tmp_path, GITHUB_REPOSITORY="a/b", NUMBER="7", DRILL="comment.md", CHECK="", JOB="5")
 
-    assert done.stdout == f"api --silent {request_} -f body=<!-- clusterproof 5 -->\n$(new)\n"
+    body = "<!-- clusterproof 5 -->\nclusterproof check has no answer; see its log.\n\n$(new)"
+    assert done.stdout == f"api --silent {request_} -f body={body}\n"
 
 
 def test_the_hook_compares_with_head(checkout: Checkout) -> None:
@@ -247,3 +251,56 @@ def test_the_hook_compares_with_head(checkout: Checkout) -> None:
 
     assert (options.command, options.earlier) == ("drill", "HEAD")
     assert hook["always_run"]
+
+
+def commit(repository: Path, **files: str) -> str:
+    """Commit some files of k8s/ with all else that has changed, and return the revision."""
+    for name, text in files.items():
+        (repository / "k8s" / f"{name}.yaml").write_text(text)
+    git = "git -c user.name=a -c user.email=a@example.com"
+    script = f"cd {repository.name}; git add -A; {git} commit -qm change; git rev-parse HEAD"
+    return shell(script, repository.parent).stdout.strip()
+
+
+def pushed(checkout: Checkout, repository: Path, before: str) -> tuple[dict[str, int], str]:
+    """Run the workflow of a repository. Return the exit code of each command, and the requests that post comments."""
+    runner, codes, comments = repository.parent, {}, {}
+    _, *commands, post = steps(repository / ".github/workflows/clusterproof.yml")
+    fetch, run = (f"cd {repository.name}\n{action_script(checkout, e)}" for e in ("Fetch the base", "Run clusterproof"))
+    for step in commands:
+        assert step["with"]["compare"]
+        given = {"ARGS": f"{step['with']['args']} --cores 1", "FAIL_ON": step["with"].get("fail-on", "")}
+        shell(fetch, runner, BEFORE=before, **given)
+        outputs = dict(line.split("=", 1) for line in (runner / "GITHUB_OUTPUT").read_text().splitlines())
+        codes[step["id"]] = shell(run, runner, BASE=outputs["revision"], COMMENT=outputs["comment"], **given).returncode
+        comments[f"${{{{ steps.{step['id']}.outputs.comment }}}}"] = outputs["comment"]
+    stub(runner, "bin/gh", 'if [ "$2" != --paginate ]; then echo "$@"; fi')
+    return codes, shell(post["run"], runner, **{k: comments.get(v, "1") for k, v in post["env"].items()}).stdout
+
+
+@pytest.mark.slow
+def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The workflow of `init` fails a harmful commit in one comment, and its trace is a test that the fix mends."""
+    repository = tmp_path / "shop"
+    shell("git init -q shop; mkdir shop/k8s; git -C shop remote add origin .", tmp_path)
+    monkeypatch.chdir(repository)
+    commit(repository, web=as_text(app("web", replicas=1)), cart=as_text(app("cart", replicas=1)))
+    assert main(["init", "--workflow"]) == 0
+    sound = commit(repository)
+
+    harmful = commit(repository, budget=as_text(budget(minAvailable=1)))
+    codes, posted = pushed(checkout, repository, sound)
+    assert (codes, posted.count("body=")) == ({"drill": 0, "check": 1}, 1)
+    for part in ("1 new finding", "k8s/budget.yaml:", "not searched: 1 workload", "1 added"):
+        assert part in posted
+
+    assert main(["check", "--from", sound, "--out", "../traces", "--try-fixes=off", "--cores=1"]) == 1
+    assert main(["pin", str(next(tmp_path.glob("traces/*.json"))), "tests"]) == 0
+    (test,) = (v for k, v in runpy.run_path(str(next(repository.glob("tests/*.py")))).items() if k.startswith("test_"))
+    with pytest.raises(PropertyFailed, match="forbids the eviction"):
+        test()
+
+    commit(repository, budget=as_text(budget(maxUnavailable=1)))
+    test()
+    codes, posted = pushed(checkout, repository, harmful)
+    assert (codes, "no new finding" in posted) == ({"drill": 0, "check": 0}, True)

@@ -7,7 +7,7 @@ import os
 import shlex
 import sys
 from collections.abc import Iterator, Sequence
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
 from attrs import evolve
@@ -50,7 +50,7 @@ def run(options: argparse.Namespace) -> int:
     if existing and not options.print:
         if not options.workflow:
             raise UsageError(f"{existing} exists, and init overwrites nothing; --print shows what it would write")
-        _write_workflow(folder, has_commands=False)
+        _write_workflow(folder, has_commands=False, has_events=_has_events(existing))
         return 0
     settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
     with settings.memo.in_use():
@@ -78,9 +78,9 @@ def _propose(folder: Path, options: argparse.Namespace, settings: Settings) -> N
         lines = [*_summary(folder, proposals, settings)]
     print(*map(printable, lines), sep="\n")
     if wants_workflow:
-        _write_workflow(folder, has_commands=_has_commands(proposals[0]))
+        _write_workflow(folder, has_commands=_has_commands(proposals[0]), has_events=True)
     elif not (has_workflow or is_terminal):
-        print(f"To drill each pull request on GitHub: {_command('init', folder)} --workflow")
+        print(f"To check each pull request on GitHub: {_command('init', folder)} --workflow")
 
 
 def _proposals(folder: Path, wanted: str, settings: Settings) -> list[Proposal]:
@@ -219,16 +219,23 @@ def _root(folder: Path) -> Path:
     return Path(relative_path(repository_of(folder.resolve()) or folder))
 
 
-def _write_workflow(folder: Path, *, has_commands: bool) -> None:
+def _has_events(file: Path) -> bool:
+    with suppress(ManifestError, UsageError):  # the commands of the workflow will say what is wrong
+        request = read_check_file(file)
+        return request is not None and bool(request.events)
+    return False
+
+
+def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool) -> None:
     root = _root(folder)
     file = root / WORKFLOW
     if not file.parent.resolve().is_relative_to(root.resolve()):
         raise UsageError(f"{file.parent} is a link out of the repository, so nothing is written there")
     if os.path.lexists(file):
         raise UsageError(f"{file} exists, and init overwrites nothing")
-    args = f"drill -f {shlex.quote(Path(relative_path(folder, root)).as_posix())}"
+    options = f"-f {shlex.quote(Path(relative_path(folder, root)).as_posix())}"
     file.parent.mkdir(parents=True, exist_ok=True)
-    _create(file, workflow_text(args, has_commands=has_commands))
+    _create(file, workflow_text(options, has_commands=has_commands, has_events=has_events))
     print(printable(f"Wrote {file}. Replace OWNER in it by the account that has your copy of clusterproof."))
 
 

@@ -42,7 +42,8 @@ _ONLY_FOR_REPORTS: Mapping[type, Collection[str]] = {
 
 _READ_WHILE_PLANNING: Mapping[type, Collection[str]] = {
     api.Container: ("image", "command_line"),
-    api.Manifests: ("written", "omitted", "nodes", "made", "others", "secrets", "webhook_configurations"),
+    api.Manifests: ("written", "omitted", "status", "nodes", "made", "others", "secrets", "webhook_configurations"),
+    api.PodSpec: ("not_modelled",),
     Inputs: ("folders", "operator_kinds", "file_of_nodes"),
     Request: ("manifests", "texts", "sources", "rendered", "rendering", "declarations", "needs", "drill"),
     WorkloadGroup: ("objects",),
@@ -64,9 +65,10 @@ class Keys:
             names = names_in(applied)
             further = partial(self.plan.whole.facts.limits, group.scope, names)
             limits = ClusterLimits(group.constants, applied, group.scope, further).reaches
+            guesses = [*map(self.plan.whole.facts.guessed_waits.get, group.workloads)]
             request = attrs.evolve(self.plan.request_for(group, group.questions), group=())
             hasher = _Hasher(self, {Ref.named(name).namespace for name in names})
-            self._known[group] = hasher.digest([hasher.fields(group), request, limits])
+            self._known[group] = hasher.digest([hasher.fields(group), request, limits, guesses])
         return self._known[group]
 
 

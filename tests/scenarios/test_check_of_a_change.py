@@ -1,0 +1,226 @@
+"""`check --from`: what counts as changed, and what counts as new."""
+
+from __future__ import annotations
+
+import ast
+import json
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import attrs
+import pytest
+from support.harness.checkout import Checkout, parse
+from support.kubernetes.builder import (
+    Object,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    claim,
+    default_class,
+    env,
+    limit_range,
+    mounts,
+    node,
+    quota,
+    requests,
+    said,
+    thing,
+    webhook,
+    with_metadata,
+    workload,
+)
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.running.events.group_keys import Keys
+from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.events.planning import events_subject
+
+Objects = list[Object | str]
+
+WEB, CART, BLOCKING = workload(), workload("cart"), budget(minAvailable=1)
+READS_SECRET = workload("web", {"env": [{"name": "A", "valueFrom": {"secretKeyRef": {"name": "s", "key": "a"}}}]})
+READS_MAP = workload("web", {"env": [{"name": "A", "valueFrom": {"configMapKeyRef": {"name": "m", "key": "a"}}}]})
+WITH_DISK, SCALED = workload(pod=mounts("data")), workload("web", requests(cpu="100m"))
+GUARD = webhook("cart", objectSelector={"matchLabels": {"app": "web"}})
+RBAC = "rbac.authorization.k8s.io/v1"
+LEASES = [
+    thing("Role", "r", RBAC, rules=[{"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": ["*"]}]),
+    thing(
+        "RoleBinding",
+        "r",
+        RBAC,
+        roleRef={"kind": "Role", "name": "r"},
+        subjects=[{"kind": "ServiceAccount", "name": "default", "namespace": "default"}],
+    ),
+]
+
+
+def secret(**keys: str) -> Object:
+    """Return the Secret of READS_SECRET."""
+    return thing("Secret", "s", stringData=keys)
+
+
+def settings(**keys: str) -> Object:
+    """Return the ConfigMap of READS_MAP."""
+    return thing("ConfigMap", "m", data=keys)
+
+
+SAME: dict[str, tuple[Objects, Objects]] = {
+    "image": ([WEB, BLOCKING], [workload("web", {"image": "web:2"}), BLOCKING]),
+    "texts": ([WEB], [workload("web", env(MODE="x") | {"args": ["-v"]}, marks={"team": "a"})]),
+    "value of a key": ([READS_MAP, settings(a="1")], [READS_MAP, settings(a="2")]),
+    "lines and a neighbour": ([WEB], [CART, budget("cart", minAvailable=1), WEB]),
+    "another namespace": ([WEB], [WEB, *(with_metadata(e, namespace="b") for e in (CART, secret(a="x"), claim("c")))]),
+}
+CHANGED: dict[str, tuple[Objects, Objects]] = {
+    "replicas": ([WEB], [workload(replicas=2)]),
+    "budget": ([WEB, budget(maxUnavailable=1)], [WEB, BLOCKING]),
+    "quota": ([WEB], [WEB, quota({"pods": 1})]),
+    "quota of objects": ([WEB, quota({"secrets": 0})], [WEB, quota({"secrets": 0}), secret(a="x")]),
+    "limit range": ([SCALED], [SCALED, limit_range(max={"cpu": "50m"})]),
+    "key of a Secret": ([READS_SECRET, secret(a="x")], [READS_SECRET, secret(b="x")]),
+    "key of a ConfigMap": ([READS_MAP, settings(a="1")], [READS_MAP, settings(b="1")]),
+    "port in a variable": ([workload("web", env(PORT="80"))], [workload("web", env(PORT="81"))]),
+    "claim": ([WITH_DISK, claim("data")], [WITH_DISK, claim("data", accessModes=["ReadWriteOnce"])]),
+    "storage class": ([WITH_DISK, claim("data")], [WITH_DISK, claim("data"), default_class("rancher.io/local-path")]),
+    "largest size": ([SCALED, autoscaler(1, 2)], [SCALED, autoscaler(1, 3)]),
+    "declared need": ([WEB, app("cart")], [workload(marks=said(needs="cart: start")), app("cart")]),
+    "argument that elects a leader": ([WEB], [workload("web", {"args": ["--leader-elect"]})]),
+    "right to write Leases": ([WEB], [WEB, *LEASES]),
+    "new webhook": ([WEB, app("cart")], [WEB, app("cart"), GUARD]),
+    "pods of a webhook": ([WEB, app("cart", replicas=2), GUARD], [WEB, app("cart", replicas=1), GUARD]),
+    "node": ([WEB, node("a", size={"cpu": 2})], [WEB, node("a", size={"cpu": 1})]),
+}
+
+
+@pytest.fixture(autouse=True)
+def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def plan_of(objects: Objects) -> EventPlan:
+    """Return the plan for all events."""
+    request = Request(manifests=("a",), texts={"a": as_text(*objects)}, events=("all",))
+    return events_subject("", request, Preparation()).plan
+
+
+def keys_of_web(objects: Objects) -> list[bytes]:
+    """Return the keys of the groups with Deployment/web."""
+    plan = plan_of(objects)
+    return [Keys(plan).of(each) for each in plan.groups if "Deployment/web" in each.workloads]
+
+
+def checked(objects: Objects, *words: str) -> tuple[int, Any]:
+    """Return the exit code and the cells of a check."""
+    Path("app.yaml").write_text(as_text(*objects))
+    code = main(["check", "-f", "app.yaml", "--cores=1", "--try-fixes=off", "--json=out.json", *words])
+    return code, json.loads(Path("out.json").read_text())["cells"]
+
+
+def compared(old: Objects, new: Objects, *words: str) -> tuple[int, dict[str, str]]:
+    """Return the exit code of a change, and what each workload reads under `upgrade`."""
+    Path("old.yaml").write_text(as_text(*old))
+    code, cells = checked(new, "--from=old.yaml", "--event=upgrade", *words)
+    return code, {each["workload"].partition("/")[2]: each["shown"] for each in cells}
+
+
+def commit() -> None:
+    """Commit the current folder."""
+    for words in ("init -q", "add -A", "-c user.name=a -c user.email=a@example.com commit -qm a"):
+        subprocess.run(["git", *words.split()], check=True)
+
+
+@pytest.mark.parametrize("name", CHANGED)
+def test_the_key_has_what_can_change_a_cell(name: str) -> None:
+    """That includes objects outside the group, and texts from which only a limit follows."""
+    old, new = CHANGED[name]
+
+    assert keys_of_web(old) == keys_of_web(old) != keys_of_web(new)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SAME)
+def test_one_key_means_the_same_cells(name: str) -> None:
+    """The whole check of both versions agrees where `--from` would search nothing."""
+    old, new = (
+        [e for e in checked(each, "--event=all")[1] if e["workload"] == "Deployment/web"] for each in SAME[name]
+    )
+
+    assert keys_of_web(SAME[name][0]) == keys_of_web(SAME[name][1])
+    assert old == new != []
+
+
+def test_a_new_field_is_in_the_key() -> None:
+    """Nobody has to list it, and a value that cannot be hashed makes its group count as changed."""
+    plan = plan_of([WEB])
+    wider = attrs.make_class("Wider", ["more"], bases=(WorkloadGroup,), frozen=True, eq=False, kw_only=True)
+    fields, unknown = attrs.asdict(plan.groups[0], recurse=False), object()
+    first, again, *others = (Keys(plan).of(wider(**fields, more=each)) for each in (1, 1, 2, unknown, unknown))
+
+    assert first == again
+    assert len({first, *others}) == 4
+
+
+def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
+    """Steps, properties and simulations read no texts, and no objects of other groups, beyond those in the key."""
+    left_out = {"image", "command_line", "environment", "annotations", "data", "written", "others"}
+    left_out |= {"made", "not_modelled", "described", "facts"}
+    model = ("components", "state", "decisions", "recovery", "setup/initial")
+    folders = [*(f"models/kubernetes/{each}" for each in model), "properties", "checker/running/events"]
+    files = (
+        file for each in (*folders, "checker/search/cluster_simulator") for file in (checkout.root / each).rglob("*.py")
+    )
+    found = {
+        f"{file.stem}.{each.attr}"
+        for file in files
+        if file.stem not in ("group_keys", "planning", "selection") and "admission" not in file.parts  # these only plan
+        for each in ast.walk(parse(file))
+        if isinstance(each, ast.Attribute) and each.attr in left_out
+    }
+
+    in_the_key = {"ports.environment", "ports.data", "missing_keys.data"}  # the variable PORT, and names of keys
+    assert found == in_the_key | {"guessed_waits.facts", "guessed_waits.described"}  # the guess and its Service
+
+
+def test_only_a_new_finding_fails() -> None:
+    """An old finding of a changed group is known, and it hides no new one of another workload."""
+    larger = workload("web", requests(cpu="100m"))
+
+    assert compared([WEB, BLOCKING, CART], [larger, BLOCKING, CART]) == (0, {"web": "REFUTED", "cart": "unchanged"})
+    assert compared([WEB, BLOCKING, CART], [larger, BLOCKING, CART, budget("cart", minAvailable=1)])[0] == 1
+
+
+@pytest.mark.slow
+def test_only_a_new_bad_object_fails() -> None:
+    """It is in no group, so that nothing else has changed."""
+    bad = workload("cart", replicas=-1)
+
+    assert compared([WEB], [WEB, bad]) == (2, {"web": "unchanged"})
+    assert compared([WEB, bad], [WEB, bad]) == (0, {"web": "unchanged"})
+
+
+@pytest.mark.slow
+def test_other_nodes_are_a_change() -> None:
+    """A revision is checked on the nodes of its time."""
+    words = "--from=HEAD", "--event=upgrade", "--nodes=nodes.yaml"
+    Path("app.yaml").write_text(as_text(workload(pod={"nodeSelector": {"disk": "ssd"}})))
+    Path("nodes.yaml").write_text(as_text(node("a", {"disk": "ssd"}), node("b", {"disk": "ssd"})))
+    commit()
+    assert checked([Path("app.yaml").read_text()], *words)[1][0]["unchanged"]
+
+    Path("nodes.yaml").write_text(as_text(node("a"), node("b")))
+    assert checked([Path("app.yaml").read_text()], *words)[0] == 1
+
+
+@pytest.mark.slow
+def test_after_a_broken_revision_all_is_new(capsys: pytest.CaptureFixture[str]) -> None:
+    """The report says why."""
+    Path("app.yaml").write_text("{")
+    commit()
+
+    assert checked([WEB, BLOCKING], "--from=HEAD", "--event=upgrade")[0] == 1
+    assert "everything counts as new" in capsys.readouterr().out
