@@ -18,8 +18,6 @@ from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
-from clusterproof.checker.inputs.clusters.assumed_labels import with_wanted_names
-from clusterproof.checker.inputs.clusters.assumed_size import workers_and_zones
 from clusterproof.checker.inputs.clusters.assumed_storage import with_assumed_storage
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS, Event, with_place
@@ -39,6 +37,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
 )
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
+from clusterproof.checker.inputs.clusters.presets import DRILL, with_drill_preset, with_drill_settings
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.clusters.workers import zones_of
 from clusterproof.checker.inputs.targets.builtins import built_in_request
@@ -59,9 +58,6 @@ from clusterproof.wording import dashed
 
 EXAMPLE = "shop"
 """The built-in application that is drilled by default."""
-
-NODES = {"control_plane": "managed", "workers": "4", "zones": "2"}
-"""The default cluster."""
 
 
 def planned_drill(request: Request) -> DrillPlan:
@@ -197,27 +193,18 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     if file_of_dumped_nodes(request, inputs.applied[0]):
         return attrs.evolve(inputs, topology=read_topology(request, inputs.applied[0].nodes))
     named = sorted({pod.node for pod in first.status.pods if pod.node and not pod.has_ended})
-    describing = {"workers", "zones"} if is_live(request.manifests) else {*NODES}  # --live sets control_plane itself
+    describing = {"workers", "zones"} if is_live(request.manifests) else {*DRILL}  # --live sets control_plane itself
     if set(named) - {node.name for node in inputs.topology.nodes} and describing.isdisjoint(request.settings):
         nodes = with_node_size(managed_topology(names=named), request).nodes
         return attrs.evolve(inputs, topology=attrs.evolve(inputs.topology, nodes=nodes))
-    wanted = dict(zip(("workers", "zones"), workers_and_zones(inputs.applied[0]), strict=True))
-    size = {key: int(complete.settings[key]) for key in wanted}
-    larger = {key: max(size[key], count) for key, count in wanted.items() if key not in request.settings}
-    size |= larger
-    size["zones"] = min(size["zones"], size["workers"])
-    settings = {**complete.settings, **{key: str(number) for key, number in size.items()}}
-    topology = read_topology(attrs.evolve(complete, settings=settings))
-    return attrs.evolve(inputs, topology=with_wanted_names(topology, first))
+    return with_drill_preset(inputs, complete, given=request.settings)
 
 
 def _with_default_cluster(request: Request) -> Request:
     """Complete a request with the default nodes and the built-in example, where it names none."""
     if not is_cluster(request):
         raise UsageError(f"{request.target}: only a cluster can be drilled; write a folder of manifests, or -f FILE")
-    if not (request.nodes or request.cluster):
-        zones = {"zones": "1"} if request.settings.get("workers") == "1" else {}
-        request = attrs.evolve(request, settings={**NODES, **zones, **request.settings})
+    request = with_drill_settings(request)
     if request.target or not request.manifests:
         return built_in_request(dashed(request.target) or EXAMPLE, request)
     return request

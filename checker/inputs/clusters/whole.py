@@ -8,7 +8,6 @@ from typing import Any, Self
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.assumed_for_events import with_harmless_cluster
 from clusterproof.checker.inputs.clusters.autoscaled import Sizes, at_fixed_size, autoscaled_sizes, fixed_size
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
@@ -19,11 +18,10 @@ from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_k
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
 from clusterproof.checker.inputs.clusters.inputs import (
     Inputs,
-    with_assumed_nodes,
-    with_enough_workers,
 )
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
@@ -70,8 +68,8 @@ class WholeCluster:
     def inputs(self) -> Inputs:
         """All objects, on the nodes that are assumed for them."""
         if self.request.is_on(RECOVERY):
-            return with_harmless_cluster(self.described, self.request)
-        return self.described if self.request.older else with_assumed_nodes(self.described, self.request)
+            return with_events_preset(self.described, self.request)
+        return self.described if self.request.older else with_check_preset(self.described, self.request)
 
     @cached_property
     def names(self) -> frozenset[str]:
@@ -113,7 +111,7 @@ class WholeCluster:
         inputs = _restricted(self.described, request.group) if request.group else self.described
         if size := fixed_size(request):
             inputs = attrs.evolve(inputs, applied=tuple(at_fixed_size(each, size) for each in inputs.applied))
-        return with_harmless_cluster(
+        return with_events_preset(
             inputs, attrs.evolve(self.request, settings={**self.request.settings, **request.settings})
         )
 

@@ -1,14 +1,21 @@
-"""The cluster that a check of events assumes where the user has described none. It must cause no failure by itself."""
+"""The clusters that are assumed where the user has described none: the presets `check`, `drill` and `events`.
+
+docs/inputs.md has their table. Stored traces name only what the user gave, so they depend on these defaults.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from itertools import count
 
 import attrs
 
 from clusterproof.assumption_kinds import SpecificAssumption
-from clusterproof.checker.inputs.clusters.assumed_capacity import with_autoscaled_replicas, with_unlimited_capacity
+from clusterproof.checker.inputs.clusters.assumed_capacity import (
+    with_autoscaled_replicas,
+    with_capacity,
+    with_unlimited_capacity,
+)
 from clusterproof.checker.inputs.clusters.assumed_labels import (
     shunned_labels,
     wanted_labels,
@@ -33,8 +40,87 @@ from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
 from clusterproof.wording import counted, listed, series
 
+MAX_CHECKED_WORKERS = 5
+"""The preset `check` begins with the default kind cluster, and has at most this many workers."""
+DRILL = {"control_plane": "managed", "workers": "4", "zones": "2"}
+"""The settings with which the preset `drill` begins."""
+EVENTS = {"control_plane": "managed"}
+"""The same for `events`. A tainted control-plane node would count as a domain of a spread."""
 
-def with_harmless_cluster(inputs: Inputs, request: Request) -> Inputs:
+
+# ---------------------------------------------------------------- check
+
+
+def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Request]:
+    """Add workers until the rules that separate pods can be met, unless the user describes the nodes.
+
+    Nothing changes if more than MAX_CHECKED_WORKERS are needed, because every worker makes a check longer.
+    """
+    present = sum(node.role == "worker" for node in inputs.topology.nodes)
+    needed = max(workers_and_zones(with_autoscaled_replicas(inputs.applied[0]), spare=0))
+    if request.nodes or request.cluster or "workers" in request.settings or not present < needed <= MAX_CHECKED_WORKERS:
+        return inputs, request
+    request = attrs.evolve(request, settings={**request.settings, "workers": str(needed)})
+    assumed = SpecificAssumption(
+        "number of workers: unknown without --workers, so there are enough for pods that keep apart"
+    )
+    return attrs.evolve(inputs, topology=read_topology(request), assumed=(*inputs.assumed, assumed)), request
+
+
+def with_check_preset(inputs: Inputs, request: Request) -> Inputs:
+    """Give the nodes the capacity and the labels that pods require, unless the user describes them."""
+    topology, manifests, assumed = inputs.topology, inputs.applied[0], [*inputs.assumed]
+    if not (request.nodes or SIZES.keys() & request.settings.keys()):
+        larger = with_capacity(topology, manifests if request.as_in_0_3 else with_autoscaled_replicas(manifests))
+        if larger != topology:
+            assumed.append(
+                SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")
+            )
+        topology = larger
+    if not (request.nodes or request.cluster):
+        labelled = with_wanted_labels(topology, manifests)
+        new: dict[str, set[str]] = {}
+        for old, node in zip(topology.nodes, labelled.nodes, strict=True):
+            for key, value in node.labels.items() - old.labels.items():
+                new.setdefault(key, set()).add(value)
+        labels = ", ".join(f"{key}={'|'.join(sorted(values))}" for key, values in sorted(new.items()))
+        if labels:
+            why = "unknown without --cluster or --nodes, so they have those that pods ask for"
+            assumed.append(SpecificAssumption(f"labels of the workers: {why}: {labels}"))
+        topology = labelled
+    return attrs.evolve(inputs, topology=topology, assumed=tuple(assumed))
+
+
+# ---------------------------------------------------------------- drill
+
+
+def with_drill_settings(request: Request) -> Request:
+    """The request with the default size, unless it names a file of nodes."""
+    if request.nodes or request.cluster:
+        return request
+    zones = {"zones": "1"} if request.settings.get("workers") == "1" else {}
+    return attrs.evolve(request, settings={**DRILL, **zones, **request.settings})
+
+
+def with_drill_preset(inputs: Inputs, request: Request, given: Collection[str]) -> Inputs:
+    """The inputs with enough nodes for pods that keep apart. Labels and room are added for each simulated cluster.
+
+    request: from `with_drill_settings`. given: the settings that the user wrote.
+    """
+    wanted = dict(zip(("workers", "zones"), workers_and_zones(inputs.applied[0]), strict=True))
+    size = {key: int(request.settings[key]) for key in wanted}
+    larger = {key: max(size[key], count) for key, count in wanted.items() if key not in given}
+    size |= larger
+    size["zones"] = min(size["zones"], size["workers"])
+    settings = {**request.settings, **{key: str(number) for key, number in size.items()}}
+    topology = read_topology(attrs.evolve(request, settings=settings))
+    return attrs.evolve(inputs, topology=with_wanted_names(topology, inputs.applied[0]))
+
+
+# ---------------------------------------------------------------- events
+
+
+def with_events_preset(inputs: Inputs, request: Request) -> Inputs:
     """The inputs with nodes and storage that are as harmless as the request allows, and with these assumptions."""
     return _with_storage(inputs if request.nodes else _with_nodes(inputs, request))
 
@@ -72,7 +158,7 @@ def _candidates(inputs: Inputs, request: Request, manifests: api.Manifests) -> I
             zones = max(zones, min(domains + 1, MAX_ZONES))
     zones = int(request.settings.get("zones", zones))
     workers = max(workers, zones, 1)
-    defaults = {"control_plane": "managed"}  # a tainted node of our own would count as a domain of a spread
+    defaults = EVENTS
     nodes = {node.name for node in inputs.topology.nodes}
     if any(each.object_name in nodes for each in request.actions):
         defaults = {}

@@ -1,0 +1,99 @@
+"""Events are also simulated at other sizes of autoscaled workloads, and without the spare workers."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import apart, as_text, autoscaler, budget, quota, requests, workload
+
+from clusterproof.checker.cli import main
+
+pytestmark = pytest.mark.slow
+
+
+def web(**spec):
+    """Return a Deployment whose use of CPU an autoscaler can measure."""
+    return workload("web", requests(cpu="1"), **spec)
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch, capsys):
+    """Return a function that runs a command on some objects, and gives its first cell and its output."""
+    monkeypatch.chdir(tmp_path)
+
+    def running(words: str, *objects):
+        Path("app.yaml").write_text(as_text(*objects))
+        main([*words.split(), "-f", "app.yaml", "--cores", "1", "--try-fixes", "off", "--json", "out.json"])
+        return json.loads(Path("out.json").read_text())["cells"][0]["shown"], " ".join(capsys.readouterr().out.split())
+
+    return running
+
+
+SIZES = {
+    "min": ("upgrade", [web(replicas=2), budget(minAvailable=1)], autoscaler(1, 3), autoscaler(2, 3)),
+    "written": ("rollout", [web(replicas=2), autoscaler(1, 2)], quota({"pods": 2}), quota({"pods": 4})),
+    "max": ("rollout", [web(), quota({"pods": 3})], autoscaler(1, 3), autoscaler(1, 2)),
+}
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_a_flaw_at_one_size_is_refuted_and_replays(run, size):
+    """The trace names its size, `explore` finds the flaw too, and the mended version is proved."""
+    event, objects, flawed, mended = SIZES[size]
+
+    assert run(f"check --event {event} --out traces", *objects, flawed)[0] == "REFUTED"
+    trace = next(Path("traces").glob("*.itf.json"))
+    assert f'"autoscaled":"{size}"' in trace.read_text().replace(" ", "")
+    assert main(["replay", str(trace)]) == 0
+    assert run(f"explore --event {event} --seed 1 --database none --examples 1", *objects, flawed)[0] == "REFUTED"
+    assert run(f"check --event {event}", *objects, mended)[0] == "PROVED"
+
+
+@pytest.mark.parametrize(("least", "verdict"), [(1, "REFUTED"), (2, "PROVED")])
+def test_a_fixed_size_agrees_with_the_autoscaler(run, least, verdict):
+    """Under a steady demand, the model with the controller has the same verdict."""
+    objects = web(), autoscaler(least, 3), budget(minAvailable=1)
+
+    assert {run(f"check --event upgrade --set autoscaled={e}", *objects)[0] for e in ("min", "by-demand")} == {verdict}
+
+
+def test_an_autoscaler_that_cannot_shrink_keeps_the_written_size(run):
+    """Without CPU requests it has no metric, so a budget that one pod would block raises no alarm."""
+    assert run("check --event upgrade", workload(replicas=2), autoscaler(1, 3), budget(minAvailable=1))[0] == "PROVED"
+
+
+def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):
+    """The output says which sizes were searched and simulated."""
+    objects = web(pod=apart()), autoscaler(1, 4)
+
+    shown, output = run("check --event rollout", *objects)
+    assert shown == "PROVED"
+    assert "searched with 1 pod, the fewest that its autoscaler keeps; simulated with 4" in output
+
+    shown, output = run("check --event rollout --workers 4", *objects)
+    assert shown == "PROVED, but"
+    assert "fails at maxReplicas" in output
+
+
+@pytest.mark.parametrize("largest", [100, 1000])
+def test_a_huge_maximum_is_named_as_not_simulated(run, largest):
+    """It is no error, and the proof at the minimum stands."""
+    shown, output = run("check --event rollout", web(pod=apart()), autoscaler(1, largest))
+
+    assert shown == "PROVED"
+    assert f"did not finish with {largest}" in output
+
+
+def test_a_proof_says_if_it_needs_the_spare_worker(run):
+    """It does not if the rollout needs no room, or if two workers are enough."""
+    in_place = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+
+    shown, output = run("check --event rollout", workload(replicas=2, pod=apart()))
+
+    assert shown == "PROVED, but"
+    assert "is proved on 3 workers, and does not recover on 2" in output
+    assert run("check --event rollout --workers 2", workload(replicas=2, pod=apart()))[0] == "REFUTED"
+    assert run("check --event rollout", workload(replicas=2, pod=apart(), strategy=in_place))[0] == "PROVED"
+    assert run("check --event rollout", workload(pod=apart()))[0] == "PROVED"
