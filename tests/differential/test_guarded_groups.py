@@ -6,6 +6,7 @@ import json
 
 import attrs
 import pytest
+from support.harness.effort import is_thorough
 from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, webhook, with_metadata, workload
 
 from clusterproof.checker.cli import main
@@ -52,6 +53,8 @@ INPUTS = {
     "outage": ("control-plane-away", [app("gate"), workload(), guard()], "PROVED", "alone"),
 }
 """The event, the objects, the verdict of Deployment/web, and how it is searched."""
+LARGE = ("circle", "open circle", "chain", "needs the uncordon", "two pods anywhere", "guards itself")
+"""Their joined searches take long, so only a thorough run repeats them."""
 
 
 @pytest.fixture
@@ -89,8 +92,11 @@ def ways(monkeypatch):
 def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
     """The client is searched in the cheapest sound way, and each cell that the joined search decides is the same."""
     *_, verdict, way = INPUTS[name]
-    divided = cells(name)
+    is_brief = name in LARGE and not is_thorough()
+    divided = cells(name, "--workload", "web", "--stop-at-first") if is_brief else cells(name)
     assert (divided["Deployment/web"]["verdict"], " ".join(sorted(ways))) == (verdict, way)
+    if is_brief:
+        return
 
     monkeypatch.setattr(planning, "_has_single_events", lambda _: False)
     joined = {row: each for row, each in cells(name).items() if each["verdict"] != "UNDETERMINED"}
@@ -116,7 +122,7 @@ def test_a_mistake_in_a_guarantee_turns_a_verdict(cells, monkeypatch, rule, mist
 
 def test_a_single_row_still_proves_its_webhook(cells):
     """`--workload` leaves out the cells of the webhook, but not its guarantee."""
-    found = cells("needs the uncordon", "--workload", "web")
+    found = cells("held deletions", "--workload", "web")
 
     assert {row: each["verdict"] for row, each in found.items()} == {"Deployment/web": "REFUTED"}
 

@@ -44,7 +44,7 @@ def test_a_flaw_at_one_size_is_refuted_and_replays(run, size):
     event, objects, flawed, mended = SIZES[size]
 
     assert run(f"check --event {event} --out traces", *objects, flawed)[0] == "REFUTED"
-    trace = next(Path("traces").glob("*.itf.json"))
+    trace = next(Path("traces").glob("*.json"))
     assert f'"autoscaled":"{size}"' in trace.read_text().replace(" ", "")
     assert main(["replay", str(trace)]) == 0
     assert run(f"explore --event {event} --seed 1 --database none --examples 1", *objects, flawed)[0] == "REFUTED"
@@ -66,13 +66,13 @@ def test_an_autoscaler_that_cannot_shrink_keeps_the_written_size(run):
 
 def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):
     """The output says which sizes were searched and simulated."""
-    objects = web(pod=apart()), autoscaler(1, 4)
+    objects = web(pod=apart()), autoscaler(1, 3)
 
     shown, output = run("check --event rollout", *objects)
     assert shown == "PROVED"
-    assert "searched with 1 pod, the fewest that its autoscaler keeps; simulated with 4" in output
+    assert "searched with 1 pod, the fewest that its autoscaler keeps; simulated with 3" in output
 
-    shown, output = run("check --event rollout --workers 4", *objects)
+    shown, output = run("check --event rollout --workers 3", *objects)
     assert shown == "PROVED, but"
     assert "fails at maxReplicas" in output
 

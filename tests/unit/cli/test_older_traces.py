@@ -11,7 +11,7 @@ import pytest
 from support.kubernetes.builder import apart, app, as_text, autoscaler, probe, requests, scaled_object
 from support.kubernetes.clusters import deployment, service
 
-from clusterproof.checker.inputs.clusters import subjects as clusters
+from clusterproof.checker.inputs.clusters import whole as clusters
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import cluster
 from clusterproof.models.kubernetes.setup.initial import equal_pods
@@ -36,7 +36,7 @@ def test_a_trace_from_before_replays(
     (here / "web.yaml").write_text(manifests)
     with monkeypatch.context() as earlier:
         earlier.setattr(equal_pods, "MIN_POOL_SIZE", 1_000)
-        earlier.setattr(clusters, "with_assumed_nodes", lambda inputs, _: inputs)
+        earlier.setattr(clusters, "with_check_preset", lambda inputs, _: inputs)
         earlier.setattr(cluster, "counted_as_reachable", lambda c: c)
         command(
             "check", "-f", "web.yaml", *LOST, "--property", "service-available", "--try-fixes=off", "--out", "traces"
@@ -57,8 +57,8 @@ CALLS_API = probe("readiness", "kubectl", "get", "pods")
     ("manifests", "correction"),
     [
         (as_text(app("web", CALLS_API)), "facts.dependencies.checks.with_api_needs"),
-        (as_text(app("web", requests(cpu=3)), autoscaler(2, 2)), "inputs.with_autoscaled_replicas"),
-        (as_text(app(), scaled_object(minReplicaCount=2)), "subjects.with_minimum_of_keda"),
+        (as_text(app("web", requests(cpu=3)), autoscaler(2, 2)), "presets.with_autoscaled_replicas"),
+        (as_text(app(), scaled_object(minReplicaCount=2)), "whole.with_minimum_of_keda"),
     ],
     ids=["a probe that calls the API server", "no room for minReplicas", "below the minimum of KEDA"],
 )
