@@ -10,8 +10,11 @@ clusterproof:
     - base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
     - git fetch --quiet origin "$base"
     # In the checkout, the merge request could put a link in the place of the comment.
-    - comment=$(mktemp -d)/comment.md code=0
-    - clusterproof drill -f . --from "$base" --fail-on breakage --comment "$comment" || code=$?
+    - own=$(mktemp -d) code=0
+    - clusterproof drill -f . --from "$base" --fail-on breakage --comment "$own/drill.md" || code=$?
+    - clusterproof check -f . --from "$base" --event all --comment "$own/check.md" || code=$?
+    - comment=$own/comment
+    - for each in check drill; do cat "$own/$each.md" || echo "The $each has no answer."; echo; done > "$comment"
     - >-
       curl --silent --show-error --fail --header "PRIVATE-TOKEN: $COMMENT_TOKEN" --data-urlencode "body@$comment"
       "$CI_API_V4_URL/projects/$CI_MERGE_REQUEST_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes"

@@ -243,3 +243,11 @@ def test_a_declared_fact_that_is_not_honoured_leaves_no_answer(monkeypatch: pyte
     """A new kind of fact needs no code in overlaps for that."""
     monkeypatch.setattr(limits, "OVERLAPS", Command(honours=()))
     assert explored(QUORUM, *NO_FAULTS, "--set=kubernetes_version=1.37")[0] == 3
+
+
+@pytest.mark.slow
+def test_next_offers_nothing_that_the_run_has_done(capsys: pytest.CaptureFixture[str]) -> None:
+    """After -v and --html, only the traces are left."""
+    explored(FLAWED, "-v", "--html=page.html")
+
+    assert "add --out DIR for the traces\n" in capsys.readouterr().out
