@@ -219,6 +219,8 @@ def test_gitlab_blames_a_request_for_its_own_commits(
         tmp_path, "bin/curl", 'for each; do case $each in body@*) cp "${each#body@}" "$RUNNER_TEMP/posted";; esac; done'
     )
     variables = f"CI_MERGE_REQUEST_DIFF_BASE_SHA=$fork CI_MERGE_REQUEST_TARGET_BRANCH_SHA={target}"
+    (tmp_path / "origin" / "k8s").mkdir(parents=True)
+    (tmp_path / "origin" / "k8s" / "web.yaml").write_text(app())  # a check needs a workload
     script = [HISTORY, f"clone -b {branch}; ln -s .git/config comment.md", variables, *lines]
 
     assert shell("\n".join(script), tmp_path, TMPDIR=str(tmp_path)).returncode == 0
