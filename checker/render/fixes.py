@@ -23,7 +23,7 @@ def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
         tried = (each for each in traces if each.why and each.why.trial == trial and each.property_name == name)
         rows = [
             (NO_FIX if trial.has_failed else FIX, trial.changes),
-            (TRIED, [trial_text(trial, name, [each.object_name for each in tried if each.object_name])]),
+            (TRIED, [trial_text(trial, name, [about for each in tried for about in each.shown_objects if about])]),
             (UNTRIED, [*dict.fromkeys((*trial.untried, *rest))]),
         ]
     return [(heading, lines) for heading, lines in rows if lines]

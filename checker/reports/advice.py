@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator
 from itertools import chain
 
@@ -34,6 +35,7 @@ def next_steps(outcome: ReportData, limit: int = MAX_COMMANDS) -> list[tuple[str
     """Useful next commands, each with a reason. The one for events comes first, and takes no other's place."""
     steps = _after_exploring if outcome.command == "explore" else _steps
     others = dict(chain(_with_more_workers(outcome), steps(outcome)))
+    others.pop(outcome.command_line(), None)
     return [*_with_events(outcome), *list(others.items())[:limit]]
 
 
@@ -42,7 +44,8 @@ def _with_events(outcome: ReportData) -> Iterator[tuple[str, str]]:
     subject = outcome.subject
     if subject.is_cluster and not subject.request.names_a_question and not outcome.asked.ranges:
         with_events = attrs.evolve(outcome.asked, events=(ALL_EVENTS,))
-        yield command_of(with_events, outcome.command), "try rollouts, drains and lost workers"
+        goal = "prove recovery from" if outcome.command == "check" else "combine"  # each was simulated alone
+        yield command_of(with_events, outcome.command), f"{goal} rollouts, drains and lost workers"
 
 
 def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
@@ -73,7 +76,8 @@ def _with_traces(outcome: ReportData) -> Iterator[tuple[str, str]]:
             yield file_command("replay", path, target), "run the trace again" if is_shown else "see every step"
             yield file_command("graph", path, target), "draw the trace"
         else:
-            yield command_of(outcome.asked, outcome.command, "--out", "traces"), "save the traces and pictures"
+            more = outcome.more if result.cells else ()
+            yield command_of(outcome.asked, outcome.command, *more, "--out", "traces"), "save the traces and pictures"
 
 
 def _with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
@@ -100,6 +104,13 @@ def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]
         yield command_of(drilled, "drill"), "see in seconds which Services go down, and when"
 
 
+def _with_one_workload(outcome: ReportData) -> Iterator[tuple[str, str]]:
+    """The quick way to try a fix, if the table has other rows."""
+    failing = next((each.about for each in outcome.answers if each.after and each.state == "finding"), "")
+    if failing and not outcome.more and any(each.workload != failing for each in outcome.result.cells):
+        yield outcome.command_line("--workload", shlex.quote(failing)), "check only this workload"
+
+
 def why_so_many(outcome: ReportData) -> list[str]:
     """What makes the states many, if a property is undecided because a search could not end."""
     result = outcome.result
@@ -119,10 +130,12 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
     refuted = [one for one in result.properties if one.verdict is Verdict.REFUTED]
     yield from _with_traces(outcome)
     decisive = [one for one in result.explorations if not one.first_look]
-    undecided = any(one.verdict is Verdict.UNDETERMINED for one in result.properties)
+    undecided = Verdict.UNDETERMINED in outcome.judgement.verdicts
     stops, at_the_start = {stopped_by(one.cut) for one in decisive}, stopped_by(subject.incomplete)
     if any(isinstance(part, Growth) for one in result.properties for part in parts_of(one.reason)):
         stops = set()
+    if result.cells and result.exhaustive and refuted:
+        undecided = False  # only a fix decides the neighbours of a blocked drain
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
         yield from _with_a_drill(subject, asked)
     if any(FIRST_REFUTATION in parts_of(one.reason) for one in result.properties):
@@ -156,6 +169,9 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
                 more = attrs.evolve(asked, faults={**asked.faults, name: FaultChoice()})
                 yield command_of(more), reason
                 break
+    if result.cells:
+        yield from _with_one_workload(outcome)
+        return
     if len(refuted) > 1 and not asked.properties:
         yield command_of(attrs.evolve(asked, properties=(refuted[0].name,))), "check only this property"
     size = {key: text for key, text in subject.request.settings.items() if key == "workers"}

@@ -35,6 +35,7 @@ def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterat
         if cell.is_unchanged:
             answer = Answer(name=RECOVERY, about=cell.workload, after=cell.event, state="not checked", text=UNCHANGED)
             yield Answered(answer, PropertyResult(name=RECOVERY, object_name=cell.workload, untested=True))
+        assert cell.parts or cell.verdict is None, f"{cell.key} does not come from joined_cell"
         for part in cell.parts:
             for one in _results_of(part, by_key):
                 yield Answered(_in_cell(one, cell, part, subject, fail_on), one)

@@ -77,7 +77,7 @@ class Finding:
         """Each minimal set of events, with its objects unless it breaks all of them."""
         lines = []
         for events, objects in grouped(
-            (trace.events, name) for trace in self.traces if trace.events for name in shown_objects(trace)
+            (trace.events, name) for trace in self.traces if trace.events for name in trace.shown_objects
         ).items():
             text = " + ".join(dashed(each.split(".", 1)[-1]) for each in events)
             is_for_all = set(objects) >= set(self.objects)
@@ -142,7 +142,7 @@ def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
                 {
                     e: None
                     for about, trace in found
-                    for e in (shown_objects(trace) if trace and trace.cells else [about])
+                    for e in (trace.shown_objects if trace and trace.cells else [about])
                     if e
                 }
             ),
@@ -151,13 +151,6 @@ def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
         for (name, says, _), found in groups.items()
     ]
     return sorted(merged, key=_order)
-
-
-def shown_objects(trace: Trace) -> list[str]:
-    """What a trace is about. Users know the workloads of its cells, and not the names of assumed nodes and pods."""
-    if trace.cells and trace.object_name.startswith(("Node/", "Pod/")):
-        return [*dict.fromkeys(workload for workload, _ in trace.cells)]
-    return [trace.object_name]
 
 
 def _cause(trace: Trace) -> object:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.assumption_kinds import DetailLine, SpecificAssumption
@@ -254,7 +255,11 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
 
 
 def _without_details(lines: Sequence[str], outcome: ReportData) -> Sequence[str]:
-    return [each for each in lines if not isinstance(each, DetailLine)] if _has_table(outcome) else lines
+    """Beside a table, also leave out what one group assumes if another group's line says the same and more."""
+    if not _has_table(outcome):
+        return lines
+    words = {each: set(re.split("[,: ]+", each)) for each in lines if not isinstance(each, DetailLine)}
+    return [line for line, own in words.items() if not any(own < each for each in words.values())]
 
 
 def _first_lines(lines: Sequence[str]) -> list[str]:

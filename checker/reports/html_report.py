@@ -20,7 +20,7 @@ from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.change_diffs import snippet_of, with_diffs
 from clusterproof.checker.reports.event_table import meaning, qualifications, table_rows
-from clusterproof.checker.reports.findings import Finding, findings, shown_objects
+from clusterproof.checker.reports.findings import Finding, findings
 from clusterproof.checker.reports.first_screen import extent, properties
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
@@ -78,7 +78,7 @@ def check_document(outcome: ReportData) -> Document:
     def story_of(trace: Trace) -> Story:
         if outcome.result.cells:
             story = trace_story(trace, outcome.replay_command(trace), of_event(json.dumps(trace.run["request"])))
-            return attrs.evolve(story, about=listed(shown_objects(trace), MAX_OBJECTS))
+            return attrs.evolve(story, about=listed(trace.shown_objects, MAX_OBJECTS))
         group, drawn = trace.run.get("request", {}).get("group", ()), trace.run.get("drawn") or {}
         return trace_story(trace, outcome.replay_command(trace), compiled(tuple(group), tuple(drawn.items())))
 
@@ -103,7 +103,7 @@ def check_document(outcome: ReportData) -> Document:
 
 def _shown_traces(finding: Finding) -> Sequence[Trace]:
     """The traces to show for a finding: the first one of each object."""
-    by_object = grouped((tuple(shown_objects(each)), each) for each in finding.traces)
+    by_object = grouped((each.shown_objects, each) for each in finding.traces)
     return [first for first, *_ in by_object.values()][:MAX_STORIES]
 
 

@@ -200,6 +200,13 @@ class Trace(Displayed):
         return bool(self.final)
 
     @property
+    def shown_objects(self) -> tuple[str, ...]:
+        """What it is about. Users know the workloads of its cells, and not the names of assumed nodes and pods."""
+        if self.cells and self.object_name.startswith(("Node/", "Pod/")):
+            return tuple(dict.fromkeys(workload for workload, _ in self.cells))
+        return (self.object_name,)
+
+    @property
     def faults(self) -> int:
         """The number of steps that are faults."""
         return sum(step.fault for step in self.steps)

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 import attrs
 
-from clusterproof.assumption_kinds import SpecificAssumption
+from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
@@ -42,7 +42,7 @@ MAX_PLACEMENTS, MAX_STATES_IN_GROUPS = 64, 20_000
 
 MAX_STATES = 300_000
 """How many states the search of the whole cluster may find."""
-OWN_TIMERS = SpecificAssumption(
+OWN_TIMERS = DetailLine(
     "faults and users affect a workload only when one of its own timers is due; --slicing off adds those of the others"
 )
 """The assumption of a proof that was only made for a group, if the groups may notice each other's timers."""

@@ -10,6 +10,7 @@ from pathlib import Path
 from threading import Thread
 
 import pytest
+from support.kubernetes.builder import as_text, budget, workload
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.explorer.command import Explorer
@@ -73,6 +74,27 @@ def test_the_map_shows_what_falls_with_a_service(tmp_path: Path, capsys: pytest.
         < text.index("error[single-replica]: cart has 1 replica")
         < text.index("Address or Service")
     )
+
+
+def test_a_cell_leads_to_its_picture(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """The page of a check begins with the table, and a click on the second of two blocked drains opens that one."""
+    manifests, page = tmp_path / "app.yaml", tmp_path / "check.html"
+    manifests.write_text(
+        as_text(*(e for name in ("cart", "till") for e in (workload(name), budget(name, minAvailable=1))))
+    )
+    main(["check", "-f", str(manifests), "--event=upgrade", "--cores=1", "--try-fixes=off", "--html", str(page)])
+    capsys.readouterr()
+    click = """<script>
+      addEventListener("hashchange", () => document.body.append(" DRAWN ", dialog.querySelector("svg").textContent));
+      document.querySelectorAll("#answers button")[1].click();
+    </script></body>"""
+    page.write_text(page.read_text("utf-8").replace("Content-Security-Policy", "").replace("</body>", click), "utf-8")
+
+    text, _, drawn = shown(page.as_uri(), tmp_path / "profile").partition("DRAWN")
+
+    assert text.index("upgrade Deployment/cart REFUTED Deployment/till REFUTED") < text.index("What can go wrong")
+    assert "till-a" in drawn
+    assert "cart-a" not in drawn
 
 
 def test_the_explorer_works_in_a_browser(tmp_path: Path) -> None:

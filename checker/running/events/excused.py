@@ -10,13 +10,23 @@ from clusterproof.checker.inputs.targets.request import (
 )
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.running.events.plan import EventPlan
-from clusterproof.checker.running.events.questions import JOB_KINDS, LOSS, UNASKED_KINDS, with_questions
+from clusterproof.checker.running.events.questions import (
+    JOB_KINDS,
+    LOSS,
+    ROLLOUT,
+    UNASKED_KINDS,
+    events_of,
+    questions_of,
+    with_questions,
+)
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import Excuse, excuses
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed, listed
+
+MAX_JOBS = 3
 
 
 def shared_control_planes(scope: ClusterScope) -> list[str]:
@@ -49,11 +59,17 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     request = with_questions(plan.request, [*{each: None for group in plan.groups for each in group.questions}])
     if CONVERGE not in map(dashed, request.properties):
         return
-    if LOSS in request.faults and plan.groups[0].constants.excuses_lost_workers:
-        yield from _after_a_loss([each.constants for each in plan.groups], request)
+    losing = [each.constants for each in plan.groups if each.constants.excuses_lost_workers]
+    if LOSS in request.faults and losing:
+        yield from _after_a_loss(losing, request)
     workloads = sorted({name for each in plan.groups for name in each.workloads})
+    questions = questions_of(plan.request, plan.whole.described.applied[0])
+    rolled = {each.workload for each in questions if each.start == ROLLOUT}
+    others = [name for name in workloads if name not in rolled and Ref.named(name).kind not in UNASKED_KINDS]
+    if others and any(ROLLOUT in each.starts for each in events_of(plan.request)):
+        yield f"{listed(others)}: no rollout replaces the pods, as with OnDelete or a pause"
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
-        yield f"{listed(jobs)}: a Job need not run again"
+        yield f"{listed(jobs, MAX_JOBS)}: a Job need not run again"
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
         yield f"{listed(bare)}: nothing replaces a pod without a controller"
 

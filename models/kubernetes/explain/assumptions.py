@@ -99,7 +99,11 @@ def assumptions(
     specific += dict.fromkeys(_probes(scope, applied))  # a workload that is applied again is named once
     specific += _changed_later(applied)
     specific += _assumed_to_exist(scope, applied)
-    return (*lines, *map(SpecificAssumption, specific))
+    return (*lines, *map(_as_specific, specific))
+
+
+def _as_specific(line: str) -> SpecificAssumption:
+    return line if isinstance(line, SpecificAssumption) else SpecificAssumption(line)
 
 
 def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
@@ -114,12 +118,14 @@ def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list
             for each in spec.required_objects:
                 kind, _, name = each.partition("/")
                 wanted.append(f"{kind}/{name if kind == 'RuntimeClass' else qualified(namespace, name)}")
+    for_starts = set(wanted)
     for s, pods in scope.pods_of_service.items():
         selector = scope.services[s].selector
         if selector and not pods and (scope.others_make_pods or selects_a_leader(selector)):
             wanted.append(f"pods of Service/{s}")
     missing = [each for each in dict.fromkeys(wanted) if each not in given]
-    return [f"{', '.join(missing)}: in no manifest, and taken to exist"] if missing else []
+    kind = DetailLine if for_starts.isdisjoint(missing) else SpecificAssumption
+    return [kind(f"{', '.join(missing)}: in no manifest, and taken to exist")] if missing else []
 
 
 def _control_planes(scope: ClusterScope) -> tuple[str, ...]:
@@ -143,7 +149,7 @@ def _read_but_without_effect(applied: Sequence[Manifests]) -> list[str]:
         lines += [f"{_placed(each)}: its finalizers are ignored" for each in named if each.metadata.finalizers]
         for name, _, spec in _pods_of(manifests):
             if spec.init_containers:
-                lines.append(f"{name}: {_initialization(spec)}")
+                lines.append(DetailLine(f"{name}: {_initialization(spec)}"))
         lines += _policies_of_jobs(manifests)
         lines += [f"{_placed(each)}: {_runs(each)}" for each in manifests.cron_jobs]
         lines += [
@@ -171,7 +177,7 @@ def _local_traffic(service: Service) -> str:
 def _preferences(applied: Sequence[Manifests]) -> list[str]:
     """A line for each workload with scheduling preferences, which are ignored without scores."""
     return [
-        f"{name}: its preferred nodes are ignored; --set scheduler=highest-score respects them"
+        DetailLine(f"{name}: its preferred nodes are ignored; --set scheduler=highest-score respects them")
         for manifests in applied
         for name, _, spec in _pods_of(manifests)
         if spec.preferred_node_affinity
@@ -271,8 +277,7 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
         for namespace in manifests.namespaces:
             lines.append(f"{_placed(namespace)}: exists from the beginning")
     order = "kubectl apply creates webhooks last; with --start apply in the order of the files"
-    specific = (each if isinstance(each, SpecificAssumption) else SpecificAssumption(each) for each in lines)
-    return [*([order] if scope.webhooks_come_last and scope.webhooks else []), *specific]
+    return [*([order] if scope.webhooks_come_last and scope.webhooks else []), *map(_as_specific, lines)]
 
 
 def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:

@@ -1,0 +1,264 @@
+"""With events, every output comes from the cells of the table, and a cell says what qualifies it."""
+
+from __future__ import annotations
+
+import json
+import re
+import warnings
+from itertools import product
+from pathlib import Path
+from xml.etree import ElementTree as ET
+
+import pytest
+from hypothesis import example, given, settings
+from hypothesis import strategies as st
+from support.harness.effort import scaled
+from support.kubernetes.builder import apart, as_text, budget, claim, mounts, thing, workload
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.pytest_plugin import check_files
+from clusterproof.checker.results.stop_reason import states_bound
+from clusterproof.checker.running.events import proving
+from clusterproof.checker.running.events.event_search import EventSearch
+from clusterproof.testing import PropertyFailed, SpecWarning, check, system_from
+
+pytestmark = pytest.mark.slow
+pytest_plugins = ["pytester"]
+
+EXPLORE = "explore --seed 1 --database none --examples 2 --bound seconds=600"
+STAYS = {"tolerations": [{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}]}
+PINNED = {"nodeSelector": {"kubernetes.io/hostname": "worker-1"}}
+QUOTA = thing("ResourceQuota", "team", "v1", spec={"hard": {"pods": "50"}})
+BROKEN = {"upgrade": "drain-is-not-blocked", "worker-lost": "replicas-converge"}
+CELLS = [*product(("Deployment/a", "Deployment/b"), BROKEN)]
+
+
+def blocked(name="web", **fields):
+    return [workload(name, **fields), budget(name, minAvailable=1)]
+
+
+@pytest.fixture
+def run(pytester, capsys, monkeypatch):
+    """Return a function that runs a command, and gives its JSON with the printed text and each cell's word."""
+    monkeypatch.setattr(check_files, "cores", lambda: 1)
+
+    def running(words: str, *objects):
+        if objects:
+            Path("app.yaml").write_text(as_text(*objects))
+        capsys.readouterr()
+        code = main([*words.split(), "-f", "app.yaml", "--cores=1", "--try-fixes=off", "--json=out.json"])
+        found, printed = json.loads(Path("out.json").read_text()), capsys.readouterr()
+        assert found["exit_code"] == code, printed.err
+        shown = {(each["workload"], each["event"]): each["shown"] for each in found["cells"]}
+        return found | {"out": printed.out, "err": printed.err, "text": " ".join(printed.out.split()), "shown": shown}
+
+    return running
+
+
+@pytest.fixture
+def table(run, monkeypatch):
+    """Return a table that decides which recorded search stands for each cell: the flawed one, the sound one or none."""
+    recorded, chosen, search_really = {}, {}, EventSearch.run
+
+    def search(self, *arguments):
+        (name,) = self.group.workloads
+        key = name, self.question, chosen[name, self.question.event]
+        if key[-1] == "UNDETERMINED":
+            return self.skipped(states_bound(1))
+        if key not in recorded:
+            recorded[key] = search_really(self, *arguments)
+        return recorded[key]
+
+    monkeypatch.setattr(EventSearch, "run", search)
+    monkeypatch.setattr(proving, "played_alone", lambda *_, **__: ())
+    flawed = [*blocked("a", pod=STAYS), *blocked("b", pod=STAYS)]
+    for verdict, objects in (("PROVED", [workload("a"), workload("b")]), ("REFUTED", flawed)):
+        chosen.update(dict.fromkeys(CELLS, verdict))
+        assert run("check --event upgrade --event worker-lost", *objects)["shown"] == chosen
+    return chosen
+
+
+def as_released(data):
+    """The same result as release 0.4 wrote it: its findings are about properties and nodes."""
+    refuted = (each for each in data["properties"] if each["verdict"] == "REFUTED")
+    rest = {"text": "", "cause": "", "event": None, "accepted": None, "seconds": 0}
+    return {"cells": data["cells"], "findings": [{"name": e["name"], "object": e["object"], **rest} for e in refuted]}
+
+
+def cells_in(text):
+    named = re.findall(r"(Deployment/\w+)]? after ([\w-]+)(?: or ([\w-]+))?", text.replace("\\", ""))
+    return {(name, event) for name, *events in named for event in events if event}
+
+
+def assert_outputs_show(found, words):
+    """The terminal and all files have these words in their cells, and the plain REFUTED ones as their findings."""
+    new = {cell for cell in CELLS if words[cell] == "REFUTED"}
+    undecided = {cell for cell in CELLS if words[cell] == "UNDETERMINED"}
+    rows = sorted([name, *(words[name, event] for event in BROKEN)] for name in dict(CELLS))
+    page = json.loads(re.search(r'id="data">(.*?)</script>', Path("out.html").read_text("utf-8"))[1])["table"]["rows"]
+    cases = [*ET.parse("out.xml").iter("testcase")]
+    alerts = json.loads(Path("out.sarif").read_text())["runs"][0]["results"]
+
+    assert found["exit_code"] == (1 if new else 3 if undecided else 0)
+    assert sorted(re.split("  +", each) for each in re.findall(r"(?m)^  (Deployment/.*)", found["out"])) == rows
+    assert sorted([cell["text"] for cell in row] for row in page) == rows
+    assert all((cell["story"] is not None) == ("REFUTED" in cell["text"]) for row in page for cell in row)
+    assert {(e["workload"], e["event"]) for e in found["findings"]} == {c for c in CELLS if "REFUTED" in words[c]}
+    for element, cells in (("failure", new), ("error", undecided)):
+        assert cells_in(" ".join(each.get("name") for each in cases if each.find(element) is not None)) == cells
+    assert cells_in(" ".join(each["message"]["text"] for each in alerts)) == new
+    assert cells_in(" ".join(re.findall("(?m)^::error.*", found["err"]))) == new
+    assert cells_in(" ".join(re.findall(r"(?m)^- \*\*finding.*", Path("out.md").read_text()))) == new
+    assert not (new and "Nothing changed" in found["out"])
+
+
+def test_every_output_agrees_with_the_table(run, table, pytester, monkeypatch):
+    """Whatever was refuted before and whatever is accepted, exactly the other REFUTED cells fail, in every output."""
+    monkeypatch.setenv("GITHUB_ACTIONS", "true")
+    tables = st.fixed_dictionaries(dict.fromkeys(CELLS, st.sampled_from(("REFUTED", "PROVED", "UNDETERMINED"))))
+    entries = st.sampled_from([*map("".join, product(("a:", "b:", ""), (*BROKEN, *BROKEN.values())))])
+    command = "check --event upgrade --event worker-lost"
+
+    @settings(max_examples=scaled(6))
+    @given(tables, tables, st.lists(entries, max_size=2), st.booleans())
+    @example(dict.fromkeys(CELLS, "PROVED") | {CELLS[0]: "REFUTED"}, dict.fromkeys(CELLS, "REFUTED"), [], True)
+    def agrees(old, new, accept, is_released):
+        table.update(old)
+        Path("old.json").write_text(
+            json.dumps(as_released(run(command)) if is_released else run(command) | {"shown": 0})
+        )
+        table.update(new)
+        refuted = [cell for cell in CELLS if new[cell] == "REFUTED"]
+        names = {(w, e): {*map("".join, product(("", f"{w[-1]}:"), (e, BROKEN[e])))} for w, e in refuted}
+        accepted = {cell: "REFUTED, accepted" for cell in refuted if names[cell].intersection(accept)}
+        known = {cell: "REFUTED, known" for cell in refuted if old[cell] == "REFUTED"}
+        files = "--baseline old.json --html out.html --junit out.xml --sarif out.sarif --comment out.md"
+
+        found = run(" ".join([command, files, *(f"--accept={each}" for each in accept)]))
+
+        assert found["shown"] == new
+        assert_outputs_show(found, new | known | accepted)
+        pytester.makefile(
+            ".clusterproof.yaml", json.dumps({"manifests": ["app.yaml"], "events": [*BROKEN], "accept": accept})
+        )
+        failed = {each.nodeid.partition("::")[2] for each in pytester.inline_run().getfailures()}
+        assert failed == {f"after-{e}[{w}]" for w, e in CELLS if new[w, e] != "PROVED" and (w, e) not in accepted}
+
+    agrees()
+
+
+def test_pytest_searches_only_the_selected_cells(table, pytester):
+    """A search for another cell would find no verdict in the table, and raise."""
+    table.clear()
+    table["Deployment/a", "upgrade"] = "PROVED"
+    pytester.makefile(".clusterproof.yaml", "manifests: [app.yaml]\nevents: all")
+
+    pytester.inline_run("-k", "upgrade and Deployment/a").assertoutcome(passed=1)
+
+
+def test_a_refutation_without_a_cell_fails(run):
+    """The neighbour never starts, which no rollout of the selected workload has caused."""
+    found = run(
+        "check --event rollout --workload a --workers 1",
+        workload("a"),
+        workload("b", pod=apart("b"), replicas=2),
+        QUOTA,
+    )
+
+    assert (found["exit_code"], found["shown"]) == (1, {("Deployment/a", "rollout"): "PROVED"})
+    assert [(each["object"], each["event"]) for each in found["findings"]] == [("Deployment/b", None)]
+
+
+@pytest.mark.parametrize("command", ["check", EXPLORE])
+def test_a_blocked_drain_is_the_finding_of_its_own_workload(run, command):
+    """A neighbour that waits for the cordoned node is not refuted, and each budget is accepted alone."""
+    found = run(f"{command} --event upgrade", *blocked("a", pod=PINNED), workload("b", pod=PINNED), QUOTA)
+    assert [(each["name"], each["workload"]) for each in found["findings"]] == [(BROKEN["upgrade"], "Deployment/a")]
+
+    both = *blocked("a", pod=PINNED), *blocked("b", pod=PINNED), QUOTA
+    options = ("--accept a:upgrade", "--accept b:upgrade", "--accept a:upgrade --accept b:upgrade")
+    assert [run(f"{command} --event upgrade {each}", *both)["exit_code"] for each in options] == [1, 1, 0]
+
+
+def test_the_same_property_is_another_finding_under_another_event(run):
+    """Neither a baseline nor an accepted event covers the rollout that hangs, too; the accepted property does."""
+    flawed = workload(replicas=2, pod=apart())
+    run("check --workers 2 --event worker-lost", flawed)
+    Path("out.json").rename("old.json")
+    options = ("--baseline old.json", "--accept web:worker-lost", "--accept web:replicas-converge")
+
+    assert [run(f"check --workers 2 --event worker-lost {each}")["exit_code"] for each in options] == [0, 0, 0]
+    assert [run(f"check --workers 2 --event rollout {each}")["exit_code"] for each in options] == [1, 1, 0]
+
+
+def test_an_accepted_outage_is_no_accepted_cell(run):
+    """A drill's entry for the same event accepts an outage, and not that the pods stay away."""
+    assert run("check --event upgrade --accept upgrade<=1h --accept any<=1h", *blocked())["exit_code"] == 1
+
+
+@pytest.mark.parametrize(("mode", "word"), [("ReadWriteOnce", "may wait"), ("ReadWriteMany", "PROVED")])
+def test_only_a_volume_that_is_tied_to_a_node_lets_pods_wait(run, mode, word):
+    """The verdict and the exit code stay, and other events get no excuse."""
+    found = run(
+        "check --event upgrade --event worker-lost", workload(pod=mounts("data")), claim("data", accessModes=[mode])
+    )
+
+    assert (found["exit_code"], [*found["shown"].values()]) == (0, ["PROVED", word])
+    assert [(e["verdict"], bool(e["excuse"])) for e in found["cells"]] == [
+        ("PROVED", False),
+        ("PROVED", word != "PROVED"),
+    ]
+
+
+def test_a_likely_leader_limits_only_its_own_cell(run):
+    """The right to write Leases counts under control-plane-away, until a flag or a declaration says more."""
+    rbac, account = "rbac.authorization.k8s.io/v1", {"serviceAccountName": "elects"}
+    rule = {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": ["update"]}
+    subjects = [{"kind": "ServiceAccount", "name": "elects"}]
+    found = run(
+        "check --event container-crash --event control-plane-away",
+        thing("Role", "leases", rbac, rules=[rule]),
+        thing("RoleBinding", "leases", rbac, roleRef={"kind": "Role", "name": "leases"}, subjects=subjects),
+        workload("likely", pod=account),
+        workload("flagged", {"args": ["--leader-elect"]}, pod=account),
+        workload("off", {"args": ["--leader-elect=false"]}, pod=account),
+        workload("denied", pod=account, marks={"clusterproof/needs": "kubernetes: nothing"}),
+        workload("declared", pod=account, marks={"clusterproof/needs": "kubernetes: requests"}),
+        workload("other", pod={"volumes": [{"name": "logs", "hostPath": {"path": "/logs", "type": "Directory"}}]}),
+    )
+
+    assert {cell: word for cell, word in found["shown"].items() if word != "PROVED"} == {
+        ("Deployment/likely", "control-plane-away"): "PROVED, but",
+        ("Deployment/flagged", "control-plane-away"): "PROVED, but",
+        ("Deployment/declared", "control-plane-away"): "REFUTED",
+    }
+    assert "but Deployment/flagged is assumed" in found["text"]
+    assert "Deployment/likely may write Leases" in found["text"]
+    assert "mount" not in found["text"]
+
+
+def test_named_properties_do_not_replace_recovery_silently(run):
+    """The table names its question, the warning fails nothing, and `recovery` brings the blocked drain back."""
+    Path("app.yaml").write_text(as_text(*blocked()))
+    Path("own.yaml").write_text("events: [upgrade]\nproperties: [no-double-binding]")
+    found = run("check own.yaml --strict")
+    assert found["exit_code"] == 0
+    assert "PROVED means only that with one event, no-double-binding holds" in found["text"]
+    assert 'add "recovery"' in found["text"]
+
+    with warnings.catch_warnings(record=True, action="error") as caught:
+        check(system_from(manifests="app.yaml", events=["upgrade"], properties=["no-double-binding"]))
+    assert [(each.category, 'add "recovery"' in str(each.message)) for each in caught] == [(SpecWarning, True)]
+    with pytest.raises(PropertyFailed, match="drain-is-not-blocked"):
+        check(system_from(manifests="app.yaml", events=["upgrade"], properties=["no-double-binding", "recovery"]))
+
+
+def test_a_long_table_counts_the_rows_that_need_no_attention(run):
+    """The failing row stays, and even a very long name lets no line of the table wrap."""
+    name = "a-very-long-name-" * 3 + "x"
+    others = [workload(f"w{number}") for number in range(15)]
+    found = run("check --event all --stop-at-first", *blocked(name), *others)
+    (lines,) = (each.splitlines() for each in found["out"].split("\n\n") if "15 other workloads" in each)
+
+    assert [line.split()[0] for line in lines] == ["container-", "rollout", f"Deployment/{name}", "UNDETERMINED", "15"]
+    assert max(map(len, lines)) <= 100
