@@ -93,7 +93,7 @@ def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
     """The client is searched in the cheapest sound way, and each cell that the joined search decides is the same."""
     *_, verdict, way = INPUTS[name]
     is_brief = name in LARGE and not is_thorough()
-    divided = cells(name, "--workload", "web", "--stop-at-first") if is_brief else cells(name)
+    divided = cells(name, "--workload", "web") if is_brief else cells(name)
     assert (divided["Deployment/web"]["verdict"], " ".join(sorted(ways))) == (verdict, way)
     if is_brief:
         return
