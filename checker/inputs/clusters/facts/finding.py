@@ -155,9 +155,9 @@ def _made_by_operators(manifests: api.Manifests) -> Iterator[Fact]:
     for each in workloads_of(manifests):
         about = Ref.to(each)
         if maker := manifests.made.get((about.kind, each.metadata.namespace, each.metadata.name)):
-            assumed = f"be what the operator makes of {maker.kind}/{maker.metadata.name}, and to recover without it"
+            assumed = "have its operator's default settings; what that operator does during an event is not checked"
             if maker.other_pods:
-                assumed += f"; the pods of {maker.other_pods.path} are not checked"
+                assumed += f", nor are the pods of {maker.other_pods.path}"
             yield Fact(FactKind.OTHER_OWNER, about, assumed, each.source)
 
 
