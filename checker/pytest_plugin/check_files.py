@@ -31,6 +31,7 @@ from clusterproof.checker.reports.expected import ExpectedFindings, accepted_of
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of, from_here
+from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict, combined
@@ -57,6 +58,7 @@ class CheckFile(pytest.File):
     """
 
     accepted: Sequence[Accepted] = ()
+    cells: Sequence[CellKey] = ()
     _has_warned = False
 
     @cached_property
@@ -122,7 +124,8 @@ class CheckFile(pytest.File):
         from clusterproof.checker.running.events.plan import EventPlan  # noqa: PLC0415
 
         warn_without_recovery(self.subject)
-        for workload, event in cells_of(EventPlan.of(self.subject)):
+        self.cells = cells_of(EventPlan.of(self.subject))
+        for workload, event in self.cells:
             yield EventItem.from_parent(self, name=printable(f"after-{event}[{workload}]"), key=(workload, event))
 
     @cached_property
@@ -133,6 +136,8 @@ class CheckFile(pytest.File):
             from clusterproof.checker.running.events.selection import with_only_cells  # noqa: PLC0415
 
             subject = with_only_cells(self.subject, wanted)
+            if len(wanted) < len(self.cells):  # a named property may be about the other cells
+                subject = evolve(subject, named=())
         else:
             subject = with_only_properties(self.subject, {name for name, _ in wanted})
         workers = 1 if hasattr(self.config, "workerinput") else cores()  # pytest-xdist uses the other cores itself

@@ -46,7 +46,7 @@ def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterat
 def _results_of(part: EventCell, by_key: Mapping[PropertyKey, PropertyResult]) -> list[PropertyResult]:
     found = [
         evolve(by_key[key], verdict=part.verdict, traces=(trace,))
-        for key in part.keys
+        for key in sorted(part.keys)
         if part.verdict is Verdict.REFUTED
         for trace in by_key[key].traces
         if part.key in trace.cells

@@ -172,7 +172,9 @@ def test_a_refutation_without_a_cell_fails(run):
 @pytest.mark.parametrize("command", ["check", EXPLORE])
 def test_a_blocked_drain_is_the_finding_of_its_own_workload(run, command):
     """A neighbour that waits for the cordoned node is not refuted, and each budget is accepted alone."""
-    found = run(f"{command} --event upgrade", *blocked("a", pod=PINNED), workload("b", pod=PINNED), QUOTA)
+    found = run(
+        f"{command} --event upgrade --accept a:upgrade", *blocked("a", pod=PINNED), workload("b", pod=PINNED), QUOTA
+    )
     assert [(each["name"], each["workload"]) for each in found["findings"]] == [(BROKEN["upgrade"], "Deployment/a")]
 
     both = *blocked("a", pod=PINNED), *blocked("b", pod=PINNED), QUOTA

@@ -133,7 +133,7 @@ def chosen_properties(request: Request) -> list[Property[Any]]:
     for name in names:
         if name == RECOVERY:
             place = request.place("properties", name) or "properties"
-            raise UsageError.at(place, f"{name} is the question of events; name some, or all")
+            raise UsageError.at(place, f"{name} needs events; add --event all, or the key or argument events")
         if name not in CATALOGUE:
             raise unknown("property", name, CATALOGUE, request.place("properties", name))
     if not request.properties:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 from hypothesis import strategies as st
@@ -16,7 +16,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import joined_reasons
-from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
+from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason, quoting, seconds_bound
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Trial
@@ -29,6 +29,7 @@ from clusterproof.checker.running.events.cells import (
     owners_in,
     with_cells,
     with_one_trace_for_each_cell,
+    without_bystanders,
 )
 from clusterproof.checker.running.events.guessed_waits import hints
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
@@ -74,7 +75,7 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
         results = [*map(scenarios.alone, plan.groups)]
         for number, group in enumerate(plan.groups):
             progress.tasks("groups of workloads", number, len(plan.groups))
-            known = {one.key for one in results[number].properties if one.traces}
+            known = [one for one in results[number].properties if one.traces]
             if draws and results[number].transitions and not (known and search.stops_after_finding):
                 results += scenarios.drawn(group, known, groups_left=len(plan.groups) - number)
     result = joined_searches(results)
@@ -131,7 +132,7 @@ class _Scenarios:
             own = [one for one in results if dashed(one.name) in asked and not one.traces]
             yield from with_cells(group, question, own, owners)[1]
 
-    def drawn(self, group: WorkloadGroup, known: Collection[PropertyKey], groups_left: int) -> Iterator[CheckResult]:
+    def drawn(self, group: WorkloadGroup, earlier: Sequence[PropertyResult], groups_left: int) -> Iterator[CheckResult]:
         """The result for the scenarios that Hypothesis draws in a share of the time; none if no time is left."""
         now = work_clock.now()
         end = now + (self.started + DRAWING_END * self.search.seconds - now) / groups_left
@@ -141,7 +142,7 @@ class _Scenarios:
         simulation = simulation_of(self.plan, group, preparation, times=MAX_MOVES)
         if simulation.subject.unstarted:
             return
-        is_named = bool(self.plan.request.properties)
+        is_named, known = bool(self.plan.request.properties), {one.key for one in earlier}
         found = minimal_failure(
             _scenarios(simulation),
             lambda drawn: simulation.broken_by(drawn[0], known, drawn[1], judges_steps=is_named),
@@ -156,6 +157,7 @@ class _Scenarios:
             (_question_of(each, group, simulation), simulation.result(each, _events_in(each, group, simulation)))
             for each in found or ()
         )
+        results = {by: [*without_bystanders(own, _owners(simulation), earlier)] for by, own in results.items()}
         yield self._result(group, simulation, results, INTERRUPTED if self.interrupted else None)
 
     def _preparation(self, end: float) -> Preparation:
