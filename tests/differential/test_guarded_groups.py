@@ -39,7 +39,7 @@ INPUTS = {
     "own flaw": ("upgrade", [app("gate"), workload(), budget(minAvailable=1), guard()], "REFUTED", "delayed"),
     "guards itself": ("worker-lost", [app("gate"), workload(), webhook("gate")], "REFUTED", "joined"),
     "may wait": ("worker-lost", [app("gate", kind="StatefulSet"), workload(), guard()], "PROVED", "delayed joined"),
-    "circle": ("upgrade", [app("gate"), app(), *CIRCLE], "REFUTED", "joined"),
+    "circle": ("worker-lost", [app("gate"), app(), *CIRCLE], "REFUTED", "joined"),
     "open circle": ("upgrade", [app("gate"), app(replicas=2, pod=apart()), *CIRCLE], "PROVED", "delayed"),
     "chain": ("upgrade", [app("top"), app("gate"), workload(), guard(), guard("top", "gate")], "PROVED", "delayed"),
     "rollout": ("rollout", [app("gate"), workload(), guard()], "PROVED", "alone"),
@@ -122,7 +122,7 @@ def test_a_mistake_in_a_guarantee_turns_a_verdict(cells, monkeypatch, rule, mist
 
 def test_a_single_row_still_proves_its_webhook(cells):
     """`--workload` leaves out the cells of the webhook, but not its guarantee."""
-    found = cells("held deletions", "--workload", "web")
+    found = cells("held deletions", "--workload", "web", "--stop-at-first")
 
     assert {row: each["verdict"] for row, each in found.items()} == {"Deployment/web": "REFUTED"}
 

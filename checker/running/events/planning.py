@@ -173,7 +173,10 @@ def with_its_guards(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
         return group
     joined = _group(plan.whole, attrs.evolve(plan.request, group=group.with_guarding_objects), group.questions)
     names = listed(dict.fromkeys(each.webhook.configuration for each in group.guards))
-    return attrs.evolve(joined, workloads=group.workloads, joined_by=f"{names} may refuse their requests")
+    guarding = frozenset(joined.workloads).difference(group.workloads)
+    return attrs.evolve(
+        joined, workloads=group.workloads, guarding=guarding, joined_by=f"{names} may refuse their requests"
+    )
 
 
 def _group(whole: WholeCluster, request: Request, questions: Sequence[Question]) -> WorkloadGroup:
