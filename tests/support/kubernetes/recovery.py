@@ -31,11 +31,11 @@ from clusterproof.testing import system_from
 MAX_STATES, MAX_PAIRS = 3_000, 100
 
 
-def systems_of(cluster: SmallCluster, starts: Iterable[str] = (), *, reductions: bool = True) -> Iterator[System]:
+def systems_of(cluster: SmallCluster, starts: Iterable[str] = ()) -> Iterator[System]:
     """Yield the system of each search, with all workloads in one group. starts: the faults and commands; or all."""
     events = [*CHECKED_EVENTS]
     source = source_of(system_from(manifests=cluster.text(), events=events, settings=cluster.settings))
-    source = attrs.evolve(source, request=attrs.evolve(source.request, sliced=False, reductions=reductions))
+    source = attrs.evolve(source, request=attrs.evolve(source.request, sliced=False))
     plan = EventPlan.of(source.subject(source.preparation()))
     for group in plan.groups:
         for question in (each for each in group.questions if not starts or each.start in starts):

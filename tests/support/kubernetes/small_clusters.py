@@ -81,6 +81,7 @@ BUDGETS = {
 NEEDS = {
     "lock": "lock: readiness",
     "quorum": "quorum: readiness",
+    "early-quorum": "quorum: start",
     "peers": "{name}: readiness",
     "api": "kubernetes: readiness",
 }
@@ -153,6 +154,8 @@ def small_clusters(draw: st.DrawFn) -> SmallCluster:
         kind = chance.choice(("deployment", *KINDS))
         likely = [word for word in ("no-probe", "budget", *OF_SPECS[kind]) if chance.random() < 0.2]
         words = [*likely, *chance.sample(_features(kind), chance.randrange(4)), *link]
+        if "no-grace" in words:
+            words = [word for word in words if word != "pause"]
         if "peers" in words:
             words += chance.sample(("published", "headless"), chance.randint(1, 2))
         workloads.append(" ".join([kind, str(size), *dict.fromkeys(words)]))

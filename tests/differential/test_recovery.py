@@ -1,0 +1,269 @@
+"""A proof of recovery has seen every state in which the unreduced system rests. Its parts are also tested apart."""
+
+import signal
+from collections import Counter
+from itertools import permutations
+
+import attrs
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+from support.harness.effort import repeated
+from support.kubernetes import builder
+from support.kubernetes.recovery import compared, proof_of, systems_of
+from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
+
+from clusterproof import Bounds, Component, System, require, weak
+from clusterproof.checker.check import check_system
+from clusterproof.checker.results.reductions import Reduction
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.checker.search.cluster_simulator import placements
+from clusterproof.checker.search.engines import choice
+from clusterproof.checker.search.engines.termination import engine, random_runs
+from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
+from clusterproof.checker.search.shared.options import Options
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.recovery.first_steps import Conditions
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import NodeId
+
+REBOOT, RESTART = "reboot-node", "lose-all-pods"
+STARTS = ("drain", REBOOT, "rollout", "crash-node", RESTART, "crash-container")
+
+_IN_ONE_ZONE = [{"matchLabelExpressions": [{"key": builder.ZONE, "values": ["zone-a"]}]}]
+TIED_ORDINAL = small(
+    "parallel 2 disk apart",
+    workers=2,
+    zones=2,
+    more=(
+        builder.default_class(),
+        builder.with_metadata(builder.default_class(), name="near", annotations={})
+        | {"allowedTopologies": _IN_ONE_ZONE},
+        builder.claim("own-one-0", accessModes=["ReadWriteOnce"], storageClassName="near"),
+    ),
+)
+"""A claim ties the first pod to the zone that the second one may take first."""
+GUARDED = small(
+    "deployment 1", "deployment 1", more=(builder.webhook("one", objectSelector={"matchLabels": {"app": "two"}}),)
+)
+
+
+def system_of(cluster: SmallCluster, start: str) -> System:
+    """Return the first system in which this fault or command may happen."""
+    return next(systems_of(cluster, [start]))
+
+
+def verdicts(result: CheckResult) -> dict[str, Verdict | None]:
+    """Return the verdict on each property, for all objects together."""
+    return {name: combined(own) for name, own in grouped((one.name, one.verdict) for one in result.properties).items()}
+
+
+# ---------------------------------------------------------------- orders and keys
+
+
+def test_drawn_clusters_lose_no_resting_state() -> None:
+    """The comparison finds no mistake, and most clusters really reach it."""
+    counts = Counter()
+
+    @repeated(30)
+    @given(small_clusters(), st.sampled_from(STARTS))
+    def compare(cluster: SmallCluster, start: str) -> None:
+        for system in (each for each in systems_of(cluster, [start]) if each.termination is not None):
+            try:
+                proof = proof_of(system)
+            except DeclinedError:
+                continue
+            found = compared(proof, 1_500)
+            assert found.mistakes == {}
+            counts.update(complete=found.is_complete, pairs=found.pairs)
+
+    compare()
+    assert counts["complete"] >= 10
+    assert counts["pairs"] >= 100
+
+
+@pytest.mark.parametrize(
+    ("cluster", "start"),
+    [
+        (small("deployment 1", "deployment 1 zone-spread", workers=4, zones=2), "crash-node"),
+        (small("ordered 2 disk no-grace", workers=3, zones=2), "drain"),
+        (small("daemon 1 no-grace", workers=1), "rollout"),
+        (small("ordered 2 quorum"), RESTART),
+        (small("parallel 3 quorum disk", workers=1), RESTART),
+        (small("parallel 2 peers headless"), RESTART),
+        (small("deployment 2 lock recreate"), "rollout"),
+    ],
+    ids=["a counted free pod", "a disk beside its pod", "ids of daemons", "order", "quorum", "own Service", "lock"],
+)
+def test_aimed_clusters_lose_no_resting_state(cluster: SmallCluster, start: str) -> None:
+    """Random clusters seldom have these combinations."""
+    found = compared(proof_of(system_of(cluster, start)), 10_000)
+    assert (found.mistakes, found.is_complete) == ({}, True)
+
+
+@pytest.mark.parametrize("workload", ["deployment 1 budget", "ordered 1 disk", "daemon 1"])
+def test_unread_fields_and_names_hide_nothing(workload: str) -> None:
+    """For one pod, the comparison also holds against the system with every status, endpoint, rule and name."""
+    for system in systems_of(small(workload, workers=1), STARTS):
+        found = compared(proof_of(system), 20_000, with_reports=True)
+        assert (found.mistakes, found.is_complete) == ({}, True)
+
+
+@pytest.mark.parametrize(
+    ("cluster", "start", "why"),
+    [
+        (GUARDED, "drain", "webhook"),
+        (GUARDED, "rollout", "webhook"),
+        (small("ordered 1 common-budget", "ordered 2"), "drain", "several workloads"),
+        (small("deployment 1 returning"), "crash-node", "same unreachable node"),
+        (small("deployment 1", more=(builder.job(),)), "drain", "not started|no declaration"),
+        (small("deployment 1"), "stop-control-plane", "do not decide"),
+    ],
+)
+def test_uncovered_clusters_are_declined(cluster: SmallCluster, start: str, why: str) -> None:
+    """The search says why its arguments do not apply."""
+    with pytest.raises(DeclinedError, match=why):
+        proof_of(system_of(cluster, start))
+
+
+@pytest.mark.parametrize(
+    ("workload", "start", "verdict"),
+    [
+        ("ordered 2 disk", "stop-control-plane", Verdict.PROVED),
+        ("ordered 2 disk api", "stop-control-plane", Verdict.REFUTED),
+        ("deployment 1 returning", "crash-node", Verdict.REFUTED),
+        ("deployment 1 lenient", "drain", Verdict.REFUTED),
+        ("daemon 1 port surge", "rollout", Verdict.REFUTED),
+        ("ordered 2 quorum", RESTART, Verdict.REFUTED),
+    ],
+)
+def test_verdicts_are_those_without_reductions(
+    workload: str, start: str, verdict: Verdict, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """That holds for outages of the control plane, for endless runs, and for bad ends, whose own traces replay."""
+    monkeypatch.setattr(choice, "_with_shortest_traces", lambda run, *_: run)
+    system = system_of(small(workload), start)
+    result = check_system(system, audit=False)
+    assert verdicts(result) == verdicts(check_system(system, reductions=False))
+    assert result.verdict is verdict
+
+
+restless = Component("restless", fair=weak)
+
+
+@restless.action
+def flap(c: Cluster, n: NodeId) -> None:
+    """A lost machine changes its link for ever."""
+    require(c.machines[n].lost)
+    c.machines[n].link = not c.machines[n].link
+
+
+def test_an_undeclared_action_or_a_cycle_gets_no_proof() -> None:
+    """A new action turns the reduction off, and once it is declared, the search finds its cycle."""
+    plain = system_of(small("deployment 1"), "crash-node")
+    system = attrs.evolve(plain, components=[*plain.components, restless])
+    with pytest.raises(DeclinedError, match="flap has no declaration"):
+        proof_of(system)
+
+    def with_flap(*arguments):
+        declared = plain.termination(*arguments)
+        return attrs.evolve(declared, in_any_order=[*declared.in_any_order, flap])
+
+    with pytest.raises(DeclinedError, match="endless"):
+        proof_of(attrs.evolve(system, termination=with_flap))
+
+
+# ---------------------------------------------------------------- placements
+
+
+def placements_of(cluster: SmallCluster) -> set[frozenset]:
+    """Return where the pods and volumes are in each initial state, with all exchanges of workers, and without keys."""
+    system = system_of(cluster, "crash-container")
+    renamings = [{}]
+    for nodes in system.exchanged.get(NodeId, ()):
+        renamings = [each | dict(zip(nodes, other, strict=True)) for each in renamings for other in permutations(nodes)]
+    found = set()
+    for c in system.initial_states:
+        places = [(pod.owner if pod.owner in c.scope.replica_sets else p, pod.node) for p, pod in c.pods.items()]
+        places += [((name, claim.volume), claim.home) for name, claim in c.claims.items()]
+        found |= {frozenset(Counter((who, new.get(n, n)) for who, n in places).items()) for new in renamings}
+    return found
+
+
+def unreduced_placements(cluster: SmallCluster) -> set[frozenset]:
+    """Return the same from a search that binds every pod to every worker, in every order."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(placements, "bound_by_ordinal", lambda _: ())
+        patch.setattr("clusterproof.models.kubernetes.setup.initial.equal_nodes.equal_nodes", lambda _: [])
+        return placements_of(cluster)
+
+
+@repeated(12)
+@given(small_clusters())
+def test_drawn_clusters_lose_no_placement(cluster: SmallCluster) -> None:
+    """Equal workers and the order of ordinals leave out only exchanges."""
+    assert placements_of(cluster) == unreduced_placements(cluster)
+
+
+@pytest.mark.parametrize(
+    "cluster",
+    [
+        TIED_ORDINAL,
+        small("parallel 3 disk apart", workers=2),
+        small("parallel 2 disk apart", "deployment 1 pinned", workers=3),
+        small("parallel 3 disk", workers=4, zones=2, storage_classes="default=zonal"),
+        small("parallel 3 disk zone-spread", workers=3, zones=2, storage_classes="default=local"),
+    ],
+)
+def test_aimed_clusters_lose_no_placement(cluster: SmallCluster) -> None:
+    """Ordinals may differ in their claims, be left waiting, or depend on their order."""
+    assert placements_of(cluster) == unreduced_placements(cluster)
+
+
+# ---------------------------------------------------------------- the audit, and the bounds
+
+
+def test_the_audit_withdraws_a_proof_that_lacks_a_placement(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Binding unequal ordinals in order loses the flawed placement, which a run from the empty cluster finds."""
+    assert check_system(system_of(TIED_ORDINAL, "crash-container")).verdict is Verdict.REFUTED
+    monkeypatch.setattr(placements, "bound_by_ordinal", lambda scope: scope.all_pods)
+    assert placements_of(TIED_ORDINAL) < unreduced_placements(TIED_ORDINAL)
+    results = [*map(check_system, systems_of(TIED_ORDINAL, STARTS))]
+    withdrawn = [each for each in results if each.audit and each.audit.failed]
+    assert {each.verdict for each in withdrawn} == {Verdict.UNDETERMINED}
+
+
+def test_the_audit_hands_over_after_a_missed_resting_state(monkeypatch: pytest.MonkeyPatch) -> None:
+    """With a wrong rule, the proof comes from the general engines."""
+    system = system_of(small("parallel 2 budget"), "drain")
+    monkeypatch.setattr(random_runs, "MIN_STEPS", 2_000)
+    assert check_system(system).engine == engine.NAME
+    monkeypatch.setattr(Conditions, "asks_budget", lambda *_: False)
+    result = check_system(system)
+    assert result.engine != engine.NAME
+    assert "the proof has missed" in result.unmerged[0]
+
+
+@pytest.mark.parametrize("options", [{"reductions": False}, {"orders": "all"}, {"symmetry": False}])
+def test_the_reduction_can_be_turned_off(options: dict[str, object]) -> None:
+    """The proof then does not rest on it."""
+    system = system_of(small("deployment 1"), "drain")
+    assert Reduction.PERSISTENT_SETS in check_system(system, verify=20).reductions
+    assert Reduction.PERSISTENT_SETS not in check_system(system, **options).reductions
+
+
+@pytest.mark.parametrize("bounds", [Bounds(states=5), Bounds(seconds=0), Bounds(memory_bytes=1), Bounds(depth=2)])
+def test_a_bound_leaves_nothing_proved(bounds: Bounds) -> None:
+    """Each kind of bound ends the search."""
+    assert check_system(system_of(small("deployment 2"), REBOOT), bounds=bounds).verdict is Verdict.UNDETERMINED
+
+
+def test_progress_is_reported_and_ctrl_c_ends_the_search() -> None:
+    """An interruption at the first report leaves every property undecided."""
+    proof = proof_of(system_of(small("deployment 2"), REBOOT))
+    options = Options(progress=lambda _: signal.raise_signal(signal.SIGINT), progress_every_seconds=0)
+    run = choice.run_auto(proof.compiled, proof.properties, options)
+    assert (run.engine, stopped_by(run.cut)) == (engine.NAME, StoppedBy.USER)
+    assert {each.verdict for each in run.answers} == {Verdict.UNDETERMINED}

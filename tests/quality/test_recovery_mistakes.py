@@ -1,0 +1,151 @@
+"""A mistake in any rule for proofs of recovery is found by the comparison with all orders, on the input beside it."""
+
+from collections.abc import Callable
+from contextlib import suppress
+
+import attrs
+import pytest
+from support.kubernetes import builder
+from support.kubernetes.recovery import compared, proof_of, systems_of
+from support.kubernetes.small_clusters import SmallCluster, small
+
+from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError, ReducedSteps
+from clusterproof.checker.search.symmetry.state_keys import StateKeys
+from clusterproof.models.kubernetes.components import replicaset_controller, taint_eviction
+from clusterproof.models.kubernetes.recovery import declarations, equal_states
+from clusterproof.models.kubernetes.recovery.first_steps import Conditions, first_steps
+from clusterproof.termination import FirstSteps
+
+Plant = Callable[[pytest.MonkeyPatch], None]
+
+
+def answering(owner: object, name: str, value: object) -> Plant:
+    """Return the mistake that a function always gives one answer."""
+    return lambda patch: patch.setattr(owner, name, lambda *_, **__: value)
+
+
+def changed_steps(action: object, **changes: object) -> Plant:
+    """Return the mistake of other fields in the declaration of one action."""
+
+    def steps(*arguments):
+        return [
+            attrs.evolve(each, **changes) if each.actions == (action,) else each for each in first_steps(*arguments)
+        ]
+
+    return lambda patch: patch.setattr(declarations, "first_steps", steps)
+
+
+def deleting_first(patch: pytest.MonkeyPatch) -> None:
+    """Let a ReplicaSet's deletions go first, like its creations."""
+    deleting = FirstSteps(actions=(declarations.delete_any_pod,), reason="none")
+    patch.setattr(declarations, "first_steps", lambda *arguments: [deleting, *first_steps(*arguments)])
+
+
+def unwidened(patch: pytest.MonkeyPatch) -> None:
+    """Let ReplicaSets rank their pods by the places that keys forget."""
+    patch.setattr(declarations, "delete_any_pod", replicaset_controller.delete_pod)
+
+
+def without_zones(patch: pytest.MonkeyPatch) -> None:
+    """Exchange workers of different zones one by one."""
+    patch.setattr(StateKeys, "_with_regions", lambda _self, _row, places, _objects: places)
+
+
+NO_OBSTACLE = answering(declarations, "obstacles", iter(()))
+GUARD = builder.webhook("one", objectSelector={"matchLabels": {"app": "two"}})
+REBOOT, RESTART = "reboot-node", "lose-all-pods"
+
+MISTAKES = {
+    "a node goes first while it is away": (
+        answering(Conditions, "is_back", True),
+        REBOOT,
+        small("deployment 1 no-probe min-ready"),
+    ),
+    "minReadySeconds is forgotten": (
+        answering(Conditions, "is_available_at_once", True),
+        REBOOT,
+        small("deployment 1 no-probe min-ready"),
+    ),
+    "an eviction cannot be cancelled": (changed_steps(taint_eviction.delete, beside=()), REBOOT, small("deployment 2")),
+    "a pod on a running node is evicted first": (
+        answering(Conditions, "is_evicted_alone", True),
+        REBOOT,
+        small("deployment 2"),
+    ),
+    "a deletion does not hold up the next ordinal": (
+        answering(Conditions, "is_deleted_alone", True),
+        "drain",
+        small("ordered 2"),
+    ),
+    "a deletion does not change a spread": (
+        answering(Conditions, "is_deleted_alone", True),
+        "drain",
+        small("deployment 3 spread", workers=2),
+    ),
+    "evictions do not compete": (answering(Conditions, "asks_budget", False), "drain", small("parallel 2 budget")),
+    "pods do not compete for a lock": (
+        answering(Conditions, "may_take_lock", False),
+        "drain",
+        small("parallel 2 lock"),
+    ),
+    "a probe does not race with what it needs": (
+        answering(Conditions, "races_with_needs", False),
+        RESTART,
+        small("parallel 2 peers headless startup", workers=1),
+    ),
+    "bindings do not compete": (
+        answering(Conditions, "binds_alone", True),
+        "drain",
+        small("deployment 1", "deployment 1 zone-spread", workers=4, zones=2),
+    ),
+    "a pod never waits for its drained node": (
+        answering(Conditions, "binds_alone", True),
+        "drain",
+        small("deployment 1", workers=3, zones=2),
+    ),
+    "a missing ordinal stays wanted": (answering(Conditions, "stays_wanted", True), "drain", small("ordered 2")),
+    "hosts never matter": (
+        answering(equal_states, "hosts_matter", False),
+        "drain",
+        small("deployment 1 apart", "deployment 2", workers=3),
+    ),
+    "zones never matter": (
+        without_zones,
+        "drain",
+        small("deployment 1 zones-apart", "deployment 2", workers=3, zones=3),
+    ),
+    "victims keep their ranks": (unwidened, "rollout", small("deployment 3 pause", workers=3, zones=2)),
+    "reads are not recorded": (answering(ReducedSteps, "_require_unread", None), "drain", small("deployment 2 budget")),
+    "deletions go first like creations": (
+        deleting_first,
+        "rollout",
+        small("deployment 2 both spread pause", workers=2),
+    ),
+    "a webhook is no obstacle": (NO_OBSTACLE, "drain", small("deployment 1", "deployment 1", more=(GUARD,))),
+    "a common budget is no obstacle": (NO_OBSTACLE, "drain", small("ordered 1 common-budget", "ordered 2")),
+}
+
+
+def mistakes_in(cluster: SmallCluster, start: str) -> dict[str, list[str]]:
+    """Return the kinds of mistakes that the comparison finds; none if the search declines."""
+    with suppress(DeclinedError):
+        return compared(proof_of(next(systems_of(cluster, [start])))).mistakes
+    return {}
+
+
+@pytest.mark.parametrize("name", MISTAKES)
+def test_a_planted_mistake_is_found(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The comparison passes on the input, and fails once the mistake is planted."""
+    plant, start, cluster = MISTAKES[name]
+    assert mistakes_in(cluster, start) == {}
+    plant(monkeypatch)
+    assert mistakes_in(cluster, start)
+
+
+def test_pods_compete_for_a_shared_disk(monkeypatch: pytest.MonkeyPatch) -> None:
+    """An obstacle hides this mistake, because one of the pods waits from the beginning in some placement."""
+    cluster = small("deployment 1 common-disk", "deployment 1 common-disk", workers=3)
+    NO_OBSTACLE(monkeypatch)
+    assert mistakes_in(cluster, "drain") == {}
+    answering(Conditions, "may_take_disk", False)(monkeypatch)
+    assert mistakes_in(cluster, "drain")

@@ -1,0 +1,27 @@
+"""Popular charts with production values keep their verdicts. The rendered charts are not part of the repository."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from clusterproof.checker.cli import main
+
+DIRECTORY = Path(__file__).resolve().parents[3] / "shared" / "inputs" / "charts"
+
+pytestmark = [pytest.mark.slow, pytest.mark.skipif(not DIRECTORY.is_dir(), reason="needs ../shared/inputs/charts")]
+
+REFUTED = {"harbor": {"rollout"}, "consul-ha": {"upgrade"}}
+"""Harbor rolls out pods whose disks one node can mount, and a budget of Consul allows no eviction."""
+
+
+@pytest.mark.parametrize("chart", sorted(DIRECTORY.glob("*.yaml")), ids=lambda path: path.stem)
+def test_every_cell_of_a_chart_is_decided(chart: Path, tmp_path: Path) -> None:
+    """Only the known flaws are refuted, and no search needs more than a few seconds' worth of states."""
+    result = tmp_path / "result.json"
+    options = ["--event", "all", "--cores", "1", "--try-fixes", "off", "--bound", "states=50000"]
+    code = main(["check", "-f", str(chart), *options, "--json", str(result)])
+    cells = json.loads(result.read_bytes())["cells"]
+    assert {each["verdict"] for each in cells} - {"REFUTED", None} == {"PROVED"}
+    assert {each["event"] for each in cells if each["verdict"] == "REFUTED"} == REFUTED.get(chart.stem, set())
+    assert code == (1 if chart.stem in REFUTED else 0)
