@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import lru_cache
 from typing import Any
 
 from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.marks import marks_named_by
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import purity_assumptions
+from clusterproof.runtime.external_inputs import is_built_in, purity_assumptions
 from clusterproof.runtime.user_code import user_functions
 from clusterproof.system import System
 from clusterproof.wording import dashed
@@ -51,4 +53,11 @@ def impurities_of(system: System[Any]) -> tuple[str, ...]:
 
 def declared_marks(compiled: Compiled) -> list[str]:
     """The `cover("...")` marks in the source of the actions, and of the functions that they call."""
-    return marks_named_by(each.action.function for each in compiled.instances if each.action is not None)
+    functions = frozenset(each.action.function for each in compiled.instances if each.action is not None)
+    return [*_built_in_marks(functions)] if all(map(is_built_in, functions)) else marks_named_by(functions)
+
+
+@lru_cache
+def _built_in_marks(functions: frozenset[Callable[..., Any]]) -> list[str]:
+    """Reading the source is slow, and many searches of a cluster have the same actions."""
+    return marks_named_by(functions)
