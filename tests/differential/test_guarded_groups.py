@@ -7,7 +7,7 @@ import json
 import attrs
 import pytest
 from support.harness.effort import is_thorough
-from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, webhook, with_metadata, workload
+from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, quota, webhook, with_metadata, workload
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.running.events import event_search, planning
@@ -146,3 +146,14 @@ def test_a_search_that_is_too_large_names_the_webhook(cells):
     assert found["Deployment/gate"]["verdict"] == "PROVED"
     assert found["Deployment/web"]["verdict"] == "UNDETERMINED"
     assert "ValidatingWebhookConfiguration/gate may refuse" in found["Deployment/web"]["reason"]
+
+
+def test_a_group_that_exceeds_the_model_leaves_the_others_their_proofs(cells, monkeypatch):
+    """Its cells name the quota that joins it."""
+    large = [workload(name, replicas=200) for name in ("web", "db")]
+    monkeypatch.setitem(INPUTS, "quota", ("upgrade", [*large, quota({"pods": 900}), app("far", namespace="other")]))
+
+    found = cells("quota")
+
+    assert [each["verdict"] for each in found.values()] == ["UNDETERMINED", "PROVED", "UNDETERMINED"]
+    assert "ResourceQuota/team counts their pods" in found["Deployment/web"]["reason"]

@@ -16,8 +16,9 @@ from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_relative_paths
 from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, quoting, stopped_by
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import owners_in, with_cells
@@ -42,6 +43,7 @@ from clusterproof.system import Bounds
 
 MAX_ADDED_STATES = 100_000
 """The allowance of a search that `--event all` adds for a circular wait."""
+EXCEEDS_THE_MODEL = StopReason("too many pods or objects to search or simulate; use clusterproof drill")
 TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
 """The last is also the reason if not even the placements were found."""
 
@@ -84,6 +86,8 @@ class EventSearch:
         """Build its system and search it. The audit is divided among all searches of the plan."""
         if self.is_decided:
             return self._without_system(())
+        if self.group.exceeds_the_model:
+            return self.skipped(EXCEEDS_THE_MODEL)
         is_bounded = bounds.states is not None and bounds.states <= MAX_ADDED_STATES
         if is_bounded or not (self.question.is_added and self.is_simulated):
             return self._beside_webhooks(check, bounds, progress)
@@ -196,8 +200,7 @@ class EventSearch:
         is_too_large = any(stopped_by(each.cut) in TOO_LARGE for each in result.explorations)
         if one.verdict is not Verdict.UNDETERMINED or not (is_too_large and self.group.joined_by):
             return one.reason
-        why = f", in one search of several workloads, because {self.group.joined_by}"
-        return quoting("", one.reason, why, by=stopped_by(one.reason) or StoppedBy.OTHER)
+        return joined_reasons([f"several workloads are one search, because {self.group.joined_by}", one.reason])
 
     def _compared(self, result: CheckResult) -> tuple[CheckResult, list[PropertyResult]]:
         """The verdicts of the search and of the simulator. A contradiction is an ERROR, and no other proof stands.

@@ -127,7 +127,9 @@ class Guarantees:
         """waiting: the objects of the groups whose proofs would rest on this one."""
         found, waiting = _Refusal.NEVER, (*waiting, client.objects)
         for guard in (each for each in guards if each.client == client.objects):
-            if not outages.answers_once_converged(guard.server.constants, guard.webhook):
+            if guard.server.exceeds_the_model or not outages.answers_once_converged(
+                guard.server.constants, guard.webhook
+            ):
                 return _Refusal.UNKNOWN
             if not (at_rest := self._guarantee(guard, None)).answers_in_the_end:
                 return _Refusal.UNKNOWN

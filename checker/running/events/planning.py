@@ -39,6 +39,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.cluster import constants_of
+from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.setup.initial.groups import Group
 from clusterproof.models.kubernetes.webhook_outages import guards_deletions
@@ -186,9 +187,20 @@ def _group(whole: WholeCluster, request: Request, questions: Sequence[Question])
     own = tuple(each for each in questions if not each.workload or each.workload in workloads)
     asked = with_questions(request, own)
     inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
-    constants = constants_of(inputs.applied, inputs.topology, scope)
+    try:
+        constants, exceeds = constants_of(inputs.applied, inputs.topology, scope), False
+    except ManifestError:
+        if not request.group or len(workloads) == 1:
+            raise
+        constants, exceeds = constants_of(inputs.applied, inputs.topology, scope, for_check=False), True
     group = WorkloadGroup(
-        workloads=workloads, objects=request.group, questions=own, inputs=inputs, scope=scope, constants=constants
+        workloads=workloads,
+        objects=request.group,
+        questions=own,
+        inputs=inputs,
+        scope=scope,
+        constants=constants,
+        exceeds_the_model=exceeds,
     )
     if fixed_size(asked) == "min":
         group = attrs.evolve(group, sizes={name: whole.sizes[name] for name in workloads if name in whole.sizes})
