@@ -72,6 +72,8 @@ class EventSearch:
     """Whether the simulator has refuted all that it asks."""
     is_simulated: bool = False
     """Whether the simulator has played an event of its group to the end."""
+    too_late: StopReason | None = None
+    """Why its simulations have not ended. They also try other sizes, so no cell is proved without them."""
     limits: tuple[EventCell, ...] = ()
     """The limits that simulations of other inputs put on its cells."""
     assumed: tuple[str, ...] = ()
@@ -88,6 +90,8 @@ class EventSearch:
             return self._without_system(())
         if self.group.exceeds_the_model:
             return self.skipped(EXCEEDS_THE_MODEL)
+        if self.too_late:
+            return self.skipped(self.too_late)
         is_bounded = bounds.states is not None and bounds.states <= MAX_ADDED_STATES
         if is_bounded or not (self.question.is_added and self.is_simulated):
             return self._beside_webhooks(check, bounds, progress)

@@ -25,6 +25,7 @@ from clusterproof.checker.inputs.targets.request import (
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.running.events.excused import excused_lines
+from clusterproof.checker.running.events.group_keys import Keys
 from clusterproof.checker.running.events.plan import EventPlan, EventSubject, Guard, WorkloadGroup
 from clusterproof.checker.running.events.questions import (
     JOB_KINDS,
@@ -230,8 +231,9 @@ def _changed_subject(
         request = attrs.evolve(request, events=(*request.events, *added))
     subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))
     changed, before = patched_objects(changes), {each.objects for each in plan.groups}
-    if not changed <= subject.plan.whole.names:  # such as a StorageClass, which every group gets
-        return subject
+    if not changed <= subject.plan.whole.names:  # such as a claim or a webhook, which no group lists
+        known, keys = {*map(Keys(plan).of, plan.groups)}, Keys(subject.plan)
+        touched += [each for each in subject.plan.groups if keys.of(each) not in known] or subject.plan.groups
     changed.update(name for each in touched for name in each.workloads)
 
     def is_changed(group: WorkloadGroup, _: Question) -> bool:
