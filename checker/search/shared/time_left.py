@@ -35,12 +35,12 @@ class TimeLeft:
         if (refuted or self.refuted_at is not None) and (self.refuted_at is None or resumed):
             self.refuted_at = work_clock.now()
 
-    def left(self) -> float | None:
-        """The seconds that are left, None if there is no limit yet."""
-        now = work_clock.now()
-        left = [] if self.seconds is None else [self.share * self.seconds - (now - self.started)]
+    def left(self, share: float = 1.0) -> float | None:
+        """The seconds that are left of a share of the time; None if there is no limit yet."""
+        now, share = work_clock.now(), share * self.share
+        left = [] if self.seconds is None else [share * self.seconds - (now - self.started)]
         if self.refuted_at is not None and self.more_seconds < math.inf:
-            left.append(self.share * self.more_seconds - (now - self.refuted_at))
+            left.append(share * self.more_seconds - (now - self.refuted_at))
         return max(min(left), 0.0) if left else None
 
     def __getstate__(self) -> dict[str, Any]:
