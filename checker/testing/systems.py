@@ -71,25 +71,11 @@ def system_from(
     from clusterproof.checker.inputs.targets.python_arguments import one_or_several  # loads the model
 
     names, own = _names_and_own(one_or_several(properties))
-    keys = {
-        "target": target,
-        "manifests": manifests,
-        "environment": environment,
-        "values": values,
-        "drill": {"kinds": kinds} if kinds else None,
-        "fetch": fetch,
-        "run_commands": run_commands,
-        "namespace": namespace,
-        "nodes": nodes,
-        "cluster": cluster,
-        "events": one_or_several(events),
-        "faults": faults,
-        "actions": actions,
-        "settings": settings,
-        "needs": needs,
-        "properties": names,
-        "reductions": reductions,
-    }
+    keys: dict[str, Any] = {"target": target, "manifests": manifests, "drill": {"kinds": kinds} if kinds else None}
+    keys |= {"environment": environment, "values": values, "fetch": fetch, "run_commands": run_commands}
+    keys |= {"namespace": namespace, "nodes": nodes, "cluster": cluster, "settings": settings, "needs": needs}
+    keys |= {"events": one_or_several(events), "faults": faults, "actions": actions}
+    keys |= {"properties": names, "reductions": reductions}
     asked = attrs.evolve(request_from(keys, str(beside)), group=tuple(one_or_several(group or ())), own_properties=own)
     return build_system(asked, seconds, one_or_several(components))
 

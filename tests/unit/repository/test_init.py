@@ -285,7 +285,7 @@ def test_values_that_do_not_render_are_dropped(drill, capsys, others):
 
 @pytest.mark.slow
 def test_copies_of_a_workload_count_once(drill, capsys):
-    """`init` foretells that `check` stops, and the drill calls only the last copy used."""
+    """`init` foretells that `check` fails, and the drill calls only the last copy used."""
     written({f"k8s/{name}.yaml": workload("web", replicas) for replicas, name in enumerate("abc", 1)})
     _, source, to_do, error, *_ = capsys.readouterr().out.splitlines()
 
