@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from textwrap import shorten
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.render.escape import printable
@@ -32,6 +33,7 @@ MAX_STEPS = 6
 MAX_LOG_LINES = 16
 """The limit if every step has a line of its own. It is larger, because a log with gaps explains little."""
 MAX_INITIAL = 2
+MAX_START_LETTERS = 240
 MAX_REASONS = 4
 MAX_CHANGES = 3
 MORE_LINES = "more lines, with -v"
@@ -207,7 +209,8 @@ def headline(terminal: Terminal, verdict: Verdict, name: str, objects: Iterable[
 def _steps(trace: Trace, space: int) -> list[str]:
     """The steps of a trace, one on each line: faults, actions of users, and the last steps."""
     kept, timed = _shown_steps(trace), any(step.at_seconds is not None for step in trace.steps)
-    lines = [f"start: {printable(line)}" for line in initial_in_focus(trace)[:MAX_INITIAL]]
+    starts = (f"start: {printable(line)}" for line in initial_in_focus(trace)[:MAX_INITIAL])
+    lines = [shorten(each, MAX_START_LETTERS, placeholder=" ...") for each in starts]
     for number, step in enumerate(trace.steps, start=1):
         if number in kept:
             time = f"{time_text(step.at_seconds):>5}  " if timed else ""

@@ -277,6 +277,8 @@ def extent(outcome: ReportData) -> str:
     if result.coverage is not None:
         walks, seen = counted(result.coverage.walks, "random run"), counted(result.coverage.seen, "state")
         return f"{walks}, {seen} in {result.seconds:.1f} s"
+    if result.cells and not result.explorations and result.verdict is Verdict.REFUTED:
+        return "only simulated runs, which have refuted all that was asked"
     beyond = f", {result.beyond:,} of them just beyond the constraint," if result.beyond else ""
     found = f"{counted(result.states, 'state')}{beyond} in {result.seconds:.1f} s"
     if outcome.cut == ALL_DECIDED:

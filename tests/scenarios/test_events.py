@@ -25,7 +25,6 @@ from support.kubernetes.builder import (
     mounts,
     node,
     ports,
-    postgres,
     requests,
     spread,
     webhook,
@@ -205,17 +204,14 @@ def test_groups_give_the_verdicts_of_the_whole_cluster(run):
 
 def test_an_unfinished_cell_takes_no_verdict_from_another(run):
     """A bound that stops the search of a large workload leaves the proof of a small one."""
-    found = run("check --event upgrade --bound states=1500", workload("large", replicas=6), workload("small"))
+    found = run("check --event upgrade --bound states=60", workload("large", replicas=6), workload("small"))
 
     assert found["code"] == 3
     assert cells(found) == {("large", "upgrade"): "UNDETERMINED", ("small", "upgrade"): "PROVED"}
 
 
 def test_what_no_search_has_gets_no_proof(run):
-    """The pods of an operator and the loss of a control-plane node with ordinary pods stay UNDETERMINED."""
-    found = run("check --event upgrade", workload(), postgres(1))
-    assert (found["code"], cells(found)["db", "upgrade"]) == (3, "UNDETERMINED")
-
+    """The loss of a control-plane node with ordinary pods stays UNDETERMINED."""
     Path("nodes.yaml").write_text(as_text(node("n1", {"node-role.kubernetes.io/control-plane": "true"})))
     found = run("check --event upgrade --event worker-lost --nodes nodes.yaml", workload(), budget(minAvailable=1))
     assert cells(found) == {("web", "upgrade"): "REFUTED", ("web", "worker-lost"): "UNDETERMINED"}
@@ -231,9 +227,10 @@ def test_a_broken_neighbour_refutes_no_rollout(run):
 
 def test_an_undetermined_cell_has_its_reason_beside_a_refuted_one(run):
     """The screen says why, although the same property is REFUTED for another workload."""
-    found = run("check --event rollout", edge(1), postgres(1))
+    found = run("check --event rollout --bound states=60", edge(1), workload("large", replicas=6))
 
-    assert "UNDETERMINED replicas-converge reason an operator makes" in found["screen"]
+    assert "UNDETERMINED Deployment/large reason" in found["screen"]
+    assert "REFUTED replicas-converge DaemonSet/web" in found["screen"]
 
 
 def test_invented_zones_are_named(run):

@@ -124,8 +124,8 @@ def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list
         if selector and not pods and (scope.others_make_pods or selects_a_leader(selector)):
             wanted.append(f"pods of Service/{s}")
     missing = [each for each in dict.fromkeys(wanted) if each not in given]
-    kind = DetailLine if for_starts.isdisjoint(missing) else SpecificAssumption
-    return [kind(f"{', '.join(missing)}: in no manifest, and taken to exist")] if missing else []
+    line = DetailLine if for_starts.isdisjoint(missing) else SpecificAssumption
+    return [line(f"{', '.join(missing)}: in no manifest, and taken to exist")] if missing else []
 
 
 def _control_planes(scope: ClusterScope) -> tuple[str, ...]:

@@ -61,7 +61,7 @@ def screen(
     )
     subject = Subject(
         title="",
-        request=Request(),
+        request=Request(bounds={"states": 50} if incomplete else {}),
         system=System(Map({})),
         scope="2 workers",
         is_cluster=True,
