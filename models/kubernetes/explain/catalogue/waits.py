@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import (
     spec_fix,
 )
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
+from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.setup.workloads import template_of
 
 
@@ -53,7 +54,7 @@ def do_without(target: Target, need: Need) -> Fix:
         path, annotations = f"spec.template.{path}", template_of(workload).annotations
     line = f"{need.target.removeprefix('Service/')}: nothing"
     declared = "\n".join([*annotations.get(ANNOTATION, "").splitlines(), line])
-    fix = Fix(patches=(field_patch(head_of_workload(workload), path, {ANNOTATION: declared}),), shown={})
+    fix = Fix(patches=(merged(head_of_workload(workload), field_patch({}, path, {ANNOTATION: declared})),), shown={})
     return fix.saying(
         f'change it so, and then declare {ANNOTATION}: "{line}"',
         f"it can be made to start and pass its probes without {need.target}",
