@@ -12,6 +12,7 @@ from clusterproof.checker.drill.model.story import ACT, Defect, Premise, Reason,
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.obstacles import (
     why_lacking,
+    why_locked_out,
     why_never_answered,
     why_not_ready,
     why_pending,
@@ -124,7 +125,12 @@ class RunOutcomes:
         applied = [each for each in workloads if not cluster.transition or each in cluster.transition.applied]
         part = self.world.part(applied)
         missing = next((cluster.unstartable[each].why for each in applied if each in cluster.unstartable), None)
-        return missing or why_pending(part) or (why_not_ready(part) if cluster.transition else None)
+        return (
+            missing
+            or why_pending(part)
+            or why_locked_out(part)
+            or (why_not_ready(part) if cluster.transition else None)
+        )
 
     def _with_calls(self, name: str, own: Outcome) -> Outcome:
         calls = self.world.cluster.calls

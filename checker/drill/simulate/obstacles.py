@@ -8,6 +8,7 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import volumes
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of
+from clusterproof.models.kubernetes.components.locks import is_standby
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets
 from clusterproof.models.kubernetes.explain.diagnosis.addresses import address_unreachable, services_out_of_reach
 from clusterproof.models.kubernetes.explain.diagnosis.admission import owners_lacking_pods, pods_refused
@@ -76,16 +77,20 @@ def _failing_now(c: Cluster) -> Reason | None:
 
 def why_not_ready(c: Cluster) -> Reason | None:
     """The reason why a pod on a node does not start or become ready; None if there is none."""
-    return _quoting(
-        Why.DIAGNOSED,
-        chain(pods_without_keys(c), pods_never_ready(c), pods_without_dependencies(c), pods_without_locks(c)),
-    )
+    return _quoting(Why.DIAGNOSED, chain(pods_without_keys(c), pods_never_ready(c), pods_without_dependencies(c)))
+
+
+def why_locked_out(c: Cluster) -> Reason | None:
+    """The reason why a controller waits for a standby; None if none does."""
+    return _quoting(Why.DIAGNOSED, pods_without_locks(c))
 
 
 def workloads_lacking_pods(c: Cluster, workload_of: Mapping[PodId, str]) -> set[str]:
     """The workloads of which a pod is not created, or not ready."""
     missing = [pool[0] for _, _, pool, _ in owners_lacking_pods(c)]
-    return {workload_of[p] for p in (*missing, *(p for p, pod in c.pods.items() if not pod.ready)) if p in workload_of}
+    missing += (p for p, pod in c.pods.items() if not (pod.ready or is_standby(c, p)))
+    missing += (PodId(str(p)) for each in pods_without_locks(c) for p in each.about)
+    return {workload_of[p] for p in missing if p in workload_of}
 
 
 def _not_mounted(c: Cluster) -> Iterator[Diagnosis]:
@@ -96,7 +101,9 @@ def _not_mounted(c: Cluster) -> Iterator[Diagnosis]:
 
 def why_lacking(c: Cluster, targets: Targets) -> Reason:
     """The reason why pods do not run before any event."""
-    found = joined([*pods_without_node(c, targets), *pods_refused(c, targets), *_not_mounted(c)])
+    found = joined(
+        [*pods_without_node(c, targets), *pods_refused(c, targets), *_not_mounted(c), *pods_without_locks(c, targets)]
+    )
     if not found.happened and (failing := _failing_now(c)):
         return failing
     return Reason(Why.NOT_MOUNTED if any(_not_mounted(c)) else Why.DIAGNOSED, quoted=found)

@@ -19,10 +19,11 @@ from clusterproof.models.kubernetes.components.endpoints import (
     listens,
     serves,
 )
+from clusterproof.models.kubernetes.components.locks import is_standby
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, replicas_of, waits_for_deletion
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import AddressId, ServiceId
+from clusterproof.models.kubernetes.state.names import AddressId, PodId, ServiceId
 
 
 @frozen(kw_only=True)
@@ -105,6 +106,10 @@ def _pods(workloads: list[Workload], chosen: list[list[bool]]) -> int | None:
     return None if None in counts else sum(count or 0 for count in counts)
 
 
+def _counts(c: Cluster, p: PodId) -> bool:
+    return is_ready(c, p) or is_standby(c, p)
+
+
 def _service(service: api.Service, behind: list[Workload], application: Application) -> Subject:
     s = ServiceId(name_of(service))
     chosen = [pods_selected(service, each) for each in behind]
@@ -113,7 +118,7 @@ def _service(service: api.Service, behind: list[Workload], application: Applicat
     needed, failover = max((each.needed for each in quorums), default=1), application.failover(service)
 
     def running(c: Cluster) -> int:
-        return sum(is_ready(c, p) for p in c.scope.pods_of_service[s])
+        return sum(_counts(c, p) for p in c.scope.pods_of_service[s])
 
     def current(c: Cluster) -> Availability:
         lost = not all(_has_quorum(c, each) for each in quorums)
@@ -141,7 +146,7 @@ def _without_service(workload: Workload, application: Application) -> Subject:
     name, quorum = full_name(workload), application.quorum_for(workload)
 
     def running(c: Cluster) -> int:
-        return sum(is_ready(c, p) for p in pods_of(c.scope, workload))
+        return sum(_counts(c, p) for p in pods_of(c.scope, workload))
 
     def current(c: Cluster) -> Availability:
         answers = any(serves(c, p) for p in pods_of(c.scope, workload)) and (quorum is None or _has_quorum(c, quorum))

@@ -130,6 +130,8 @@ class _Writer:
         text = flow_text(self._masked(value_of(node)))
         if isinstance(node, ScalarNode) or len(text) <= MAX_FLOW_WIDTH:
             return text
+        if isinstance(node, MapNode) and "name" in node.entries:
+            return f"{{name: {self._summary(node.entries['name'].node)}, ...}}"
         return f"{text[0]}...{text[-1]}"
 
     def _masked(self, value: Any, key: str = "") -> Any:

@@ -18,14 +18,16 @@ def holder(c: Cluster, p: PodId) -> PodId | None:
     return next((other for other in c.scope.lock_rivals.get(p, ()) if is_ready(c, other)), None)
 
 
-def is_standby(c: Cluster, p: PodId, pod: Pod) -> bool:
+def is_standby(c: Cluster, p: PodId) -> bool:
     """Whether a pod runs, and waits for a lock."""
-    return p in c.scope.lock_rivals and not pod.deleting and runs(c, p) and holder(c, p) is not None
+    return (
+        p in c.scope.lock_rivals and p in c.pods and not c.pods[p].deleting and runs(c, p) and holder(c, p) is not None
+    )
 
 
 def is_ready_or_standby(c: Cluster, p: PodId, pod: Pod) -> bool:
     """Whether a pod is all that its workload can want of it."""
-    return really_ready(c, p, pod) or is_standby(c, p, pod)
+    return really_ready(c, p, pod) or is_standby(c, p)
 
 
 def expected_ready(c: Cluster, pods: Iterable[PodId], wanted: int) -> int:

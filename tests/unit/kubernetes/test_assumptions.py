@@ -99,8 +99,8 @@ FROM_SETTINGS = "env: [{name: PORT, valueFrom: {configMapKeyRef: {name: settings
     ],
 )
 def test_a_liveness_probe_where_nothing_listens_is_named(container, first, later, said):
-    """An assumption names a liveness probe on a port where nothing listens, which the model lets succeed."""
-    lines = assumptions(deployment(1, container=container), config_map(PORT=first), second=[config_map(PORT=later)])
+    """An assumption names a liveness probe on a port where nothing listens, which lets the pod of a Job run on."""
+    lines = assumptions(job(container=container), config_map(PORT=first), second=[config_map(PORT=later)])
 
     assert ("its livenessProbe is assumed to succeed" in lines) is said
 

@@ -36,7 +36,7 @@ def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Di
     reported: set[str | None] = set()
     for p, pod in c.pods.items():
         holder = locks.holder(c, p)
-        if holder is None or holder not in c.pods or not locks.is_standby(c, p, pod) or pod.owner in reported:
+        if holder is None or holder not in c.pods or not locks.is_standby(c, p) or pod.owner in reported:
             continue
         target, waits = _target_of(c, p, targets), f"is not ready while {pods_text(c, [holder])} has the lock"
         if _holds_up_its_set(c, p):

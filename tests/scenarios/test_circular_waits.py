@@ -1,0 +1,189 @@
+"""Pods that wait for their peers, for a lock or for each other: flawed versions fail, and their fixes pass."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import attrs
+import pytest
+from support.kubernetes.builder import app, as_text, budget, env, init, probe, said, webhook, workload
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.running.events import event_search, proving
+from clusterproof.testing import system_from
+
+pytestmark = pytest.mark.slow
+
+RESTART = "all-pods-restart"
+HEADLESS = {"clusterIP": "None"}
+PUBLISHED = {**HEADLESS, "publishNotReadyAddresses": True}
+JOINS = {**env(SEEDS="db-0.db"), **probe("readiness", "is-ready")}
+RECREATE = {"type": "Recreate"}
+
+
+def members(needs="", replicas=2, service=PUBLISHED, container=JOINS, **spec):
+    return app("db", container, kind="StatefulSet", needs=needs, replicas=replicas, service=service, **spec)
+
+
+def waits(name, other):
+    return app(name, pod=init(f"until nc -z {other} 80; do sleep 1; done"))
+
+
+def locked(**spec):
+    return workload(marks=said(needs="lock: readiness"), **spec)
+
+
+FLAWS = {
+    "quorum": (RESTART, [members("quorum: readiness")], "OrderedReady creates"),
+    "own Service": (RESTART, [members("db: readiness", 1, HEADLESS)], "lists only ready pods"),
+    "both": (RESTART, [members("db, quorum: readiness", 2, HEADLESS)], "lists only ready pods"),
+    "init containers": (RESTART, [waits("a", "b"), waits("b", "a")], "answers only when"),
+    "declared": (RESTART, [app("a", needs="b: readiness"), app("b", needs="a: readiness")], "answers only when"),
+    "webhook": (RESTART, [app(), webhook()], "policy.example.com"),
+    "lock": ("rollout", [locked()], "has the lock"),
+    "lock with a standby": ("rollout", [locked(replicas=2)], "has the lock"),
+    "lock of a DaemonSet": ("rollout", [locked(kind="DaemonSet")], "has the lock"),
+    "lock in order": ("container-crash", [locked(kind="StatefulSet", replicas=3)], "OrderedReady creates"),
+}
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch, capsys):
+    """Return a function that runs a command on some objects, and gives its exit code, its cells and its screen."""
+    monkeypatch.chdir(tmp_path)
+
+    def running(words: str, *objects):
+        Path("app.yaml").write_text(as_text(*objects))
+        code = main([*words.split(), "-f", "app.yaml", "--cores", "1", "--json", "out.json"])
+        cells = json.loads(Path("out.json").read_text()).get("cells", ())
+        shown = {(each["workload"].partition("/")[2], each["event"]): each["shown"] for each in cells}
+        return code, shown, " ".join(capsys.readouterr().out.split())
+
+    return running
+
+
+@pytest.mark.parametrize("flaw", FLAWS)
+def test_a_finding_has_its_circle_and_a_proved_fix(run, flaw):
+    """The screen and the picture say what closes the circle, the fix is proved, and the trace replays."""
+    event, objects, words = FLAWS[flaw]
+
+    code, _, screen = run(f"check --event {event} --out found", *objects)
+
+    assert code == 1
+    assert words in screen
+    assert words in " ".join(min(Path("found").glob("*.md")).read_text().split())
+    assert "with the changed manifests, replicas-converge is PROVED" in screen
+    assert main(["replay", str(min(Path("found").glob("*.json")))]) == 0
+
+
+@pytest.mark.parametrize("flaw", ["quorum", "own Service", "init containers", "webhook", "lock with a standby"])
+def test_the_search_needs_no_simulator(run, flaw, monkeypatch):
+    """The search refutes each flaw by itself."""
+    monkeypatch.setattr(proving, "played_alone", lambda *_: ())
+    event, objects, _ = FLAWS[flaw]
+
+    assert set(run(f"check --event {event} --try-fixes off", *objects)[1].values()) == {"REFUTED"}
+
+
+@pytest.mark.parametrize(
+    ("objects", "asked"),
+    [
+        ([waits("a", "b"), waits("b", "a"), waits("c", "a")], "ab"),
+        ([waits("a", "b"), app("b")], ""),
+        ([app("a"), webhook("a")], "a"),
+        ([app("a"), app("b"), webhook("a", objectSelector={"matchLabels": {"app": "b"}})], ""),
+        ([waits("a", "b"), app("b"), webhook("a", objectSelector={"matchLabels": {"app": "b"}})], "ab"),
+    ],
+    ids=["a circle", "a chain", "its own webhook", "another's webhook", "a need and a webhook"],
+)
+def test_all_restarts_only_circles(run, objects, asked):
+    """`--event all` loses all pods of the workloads on a cycle, and of no others."""
+    _, cells, _ = run("explore --event all --examples 1 --seed 1 --database none --try-fixes off", *objects)
+
+    assert {row: word for (row, event), word in cells.items() if event == RESTART} == dict.fromkeys(asked, "REFUTED")
+
+
+def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
+    """The cell says that it was only simulated. A named event has no such allowance."""
+    monkeypatch.setattr(event_search, "MAX_ADDED_STATES", 10)
+    sound = members("quorum: readiness", podManagementPolicy="Parallel")
+
+    code, cells, screen = run("check --event all", sound)
+
+    assert (code, cells["db", RESTART]) == (0, "simulated")
+    assert f"--event {RESTART} searches it" in screen
+    assert run(f"check --event {RESTART}", sound)[1] == {("db", RESTART): "PROVED"}
+
+
+@pytest.mark.parametrize(
+    ("fields", "line", "fix"),
+    [({}, "quorum", "Parallel"), ({"replicas": 1, "service": HEADLESS}, "db", "publishNotReadyAddresses")],
+)
+def test_a_guess_says_what_to_paste(run, fields, line, fix):
+    """A guess refutes nothing. One of its two lines makes it a finding, and the other ends it."""
+    code, cells, screen = run("check --event upgrade", members(**fields))
+
+    assert (code, cells) == (0, {("db", "upgrade"): "PROVED, but"})
+    assert f'clusterproof/needs: "{line}: readiness"' in screen
+    assert fix in screen
+    assert run(f"check --event {RESTART} --try-fixes off", members(f"{line}: readiness", **fields))[0] == 1
+    assert run("check --event upgrade", members(f"{line}: nothing", **fields))[1] == {("db", "upgrade"): "PROVED"}
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [{"podManagementPolicy": "Parallel"}, {"container": env(SEEDS="db-0.db")}, {"container": JOINS | env(USER="db")}],
+    ids=["mended", "a probe of a socket", "only a namesake"],
+)
+def test_no_guess_without_signs(run, fields):
+    """Other StatefulSets get a plain proof."""
+    assert run(f"check --event {RESTART}", members(**fields))[1] == {("db", RESTART): "PROVED"}
+
+
+def test_standbys_are_no_finding_unless_a_budget_counts_them(run):
+    """One ready pod is all that a lock allows, so a budget that keeps one blocks each drain of the holder."""
+    sound = locked(replicas=2, strategy=RECREATE)
+
+    assert run("check --event upgrade", sound)[0] == 0
+    assert run("check --event upgrade --try-fixes off", sound, budget(minAvailable=1))[0] == 1
+
+
+def test_any_pod_may_hold_the_lock_at_first():
+    """The initial states have each pod as the only ready one."""
+    manifests = as_text(locked(kind="StatefulSet", replicas=3, podManagementPolicy="Parallel")) + "\n"
+    states = system_from(manifests=manifests, settings={"workers": 1}).initial_states
+
+    assert {tuple(p for p, pod in c.pods.items() if pod.ready) for c in states} == {(f"web-{n}",) for n in range(3)}
+
+
+def test_the_drill_follows_a_lock(run):
+    """It reports the rollout that hangs, misses no standby, and never advises a rolling update."""
+    flawed, sound = (run("drill", locked(replicas=2, **each))[2] for each in ({}, {"strategy": RECREATE}))
+
+    assert "has the lock" in flawed
+    assert "missing-replicas" not in flawed + sound
+    assert "RollingUpdate" not in sound
+
+
+@pytest.mark.parametrize(("fault", "word"), [("exceed-memory-limit", "UNDETERMINED"), ("crash-container", "PROVED")])
+def test_an_event_that_cannot_happen_proves_nothing(run, monkeypatch, fault, word):
+    """That holds for a new entry of the catalogue, too. A pod without a limit cannot exceed it."""
+    monkeypatch.setitem(
+        CHECKED_EVENTS, "new", attrs.evolve(CHECKED_EVENTS["container-crash"], name="new", starts=(fault,))
+    )
+
+    assert run("check --event new", workload())[1] == {("web", "new"): word}
+
+
+def test_an_event_judges_only_its_own_properties(run):
+    """A crash loop after a lost worker says nothing about the control plane."""
+    objects = app("a", needs="b: start"), app("b", needs="a: start")
+    events = "--event worker-lost --event control-plane-away --set dependencies=on --workers 1"
+
+    code, _, _ = run(f"check {events} --try-fixes off --stop-at-first", *objects)
+
+    verdicts = (each["properties"] for each in json.loads(Path("out.json").read_text())["cells"])
+    assert code == 1
+    assert {name for each in verdicts for name in each if each[name] == "REFUTED"} == {"replicas-converge"}
