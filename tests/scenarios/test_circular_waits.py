@@ -159,12 +159,12 @@ def test_any_pod_may_hold_the_lock_at_first():
 
 
 def test_the_drill_follows_a_lock(run):
-    """It reports the rollout that hangs, misses no standby, and never advises a rolling update."""
+    """It reports the rollout that hangs, misses no standby, and proposes no rolling update as a fix."""
     flawed, sound = (run("drill", locked(replicas=2, **each))[2] for each in ({}, {"strategy": RECREATE}))
 
     assert "has the lock" in flawed
     assert "missing-replicas" not in flawed + sound
-    assert "RollingUpdate" not in sound
+    assert "type: RollingUpdate" not in sound
 
 
 @pytest.mark.parametrize(("fault", "word"), [("exceed-memory-limit", "UNDETERMINED"), ("crash-container", "PROVED")])

@@ -11,6 +11,7 @@ from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
+from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS, Event
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.data_classes import define
@@ -73,7 +74,7 @@ class _Search:
         if only_ends and helping and not any(helps(each, only_ends=True) for each in helping):
             return  # it is for the second pass
         result = _evaluate(rule, fix, self.rows, tried, partial(self.drill, fixed), is_repeated=is_repeated)
-        if result is None or _repeats_question(fix, result[0], self.found):
+        if result is None or _repeats_question(fix, result[0], self.found) or self._locks_out(fix, fixed, events):
             self._rejected.add(key)
             return
         cause = cause_of(fix, workload, self.written, fixed)
@@ -81,6 +82,13 @@ class _Search:
         self.found.append(attrs.evolve(proposed, is_stacked=self.application is not self.written))
         if not fix.question:
             self.application, self.rows = fixed, result[1]
+
+    def _locks_out(self, fix: Fix, fixed: Application, events: Sequence[Event]) -> bool:
+        """Whether a question about bad releases makes good ones wait for a lock. No other trial would show that."""
+        if not fix.question or {each.release for each in events} - {"none"} != {"bad"}:
+            return False
+        rows = self.drill(fixed, [each for each in EVENTS if each.release == "good"])
+        return any(each.stuck and each.stuck.why.kind is Why.LOCKED_OUT for r in rows for each in r.outcomes.values())
 
     def _situation(self, workload: str) -> object:
         """The fixes of a workload and the harm to its Services. Fixes of other workloads count if they change that."""

@@ -142,8 +142,9 @@ _CODES = (
         rank=Rank.ENDLESS,
         summary="Workloads wait for each other",
         title="{name} needs {value}, in a cycle of dependencies",
+        cases={"lock": "a new pod of {name} waits for the lock of an old one"},
         explanation="Each waits for the next one in a probe or an init container. Once all are down, none recovers.",
-        remedy="Let one of them start and become ready without the others.",
+        remedy="Let one of them start and become ready without the others. With a lock, stop the old pods first.",
     ),
     Code(
         name="needs-api-server",
@@ -197,7 +198,7 @@ _CODES = (
         title="the maxUnavailable of {name} covers all its replicas",
         cases={"recreate": "{name} has the strategy Recreate"},
         explanation="The old pods stop before a new one is ready. After a broken rollout, none is left.",
-        remedy="Use a RollingUpdate with maxUnavailable: 0, if old and new pods may run side by side.",
+        remedy="Use a RollingUpdate with maxUnavailable: 0, if old and new pods may be ready side by side.",
         fixes=("rolling-update", "rolling-update-with-probe"),
     ),
     Code(

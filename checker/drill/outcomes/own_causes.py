@@ -95,6 +95,8 @@ class Suspect:
                 return self._cause("multi-attach", "spec.strategy", case="rollout")
             case Why.NOT_MOUNTED if event.kind not in NODE_FAULTS:
                 return self._cause("multi-attach", f"{self._pod}.volumes")
+            case Why.LOCKED_OUT:
+                return self._cause("dependency-cycle", case="lock")
             case Why.POD_REFUSED:
                 return self._cause("pod-refused")
             case Why.FAILING_NOW:

@@ -82,7 +82,7 @@ def why_not_ready(c: Cluster) -> Reason | None:
 
 def why_locked_out(c: Cluster) -> Reason | None:
     """The reason why a controller waits for a standby; None if none does."""
-    return _quoting(Why.DIAGNOSED, pods_without_locks(c))
+    return _quoting(Why.LOCKED_OUT, pods_without_locks(c))
 
 
 def workloads_lacking_pods(c: Cluster, workload_of: Mapping[PodId, str]) -> set[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from support.kubernetes import builder
 from support.kubernetes.clusters import config_map, deployment, disruption_budget, job, pod, small_system
 
 
@@ -100,7 +101,11 @@ FROM_SETTINGS = "env: [{name: PORT, valueFrom: {configMapKeyRef: {name: settings
 )
 def test_a_liveness_probe_where_nothing_listens_is_named(container, first, later, said):
     """An assumption names a liveness probe on a port where nothing listens, which lets the pod of a Job run on."""
-    lines = assumptions(job(container=container), config_map(PORT=first), second=[config_map(PORT=later)])
+    lines = assumptions(
+        builder.as_yaml(builder.job("pi", builder.flow(container))),
+        config_map(PORT=first),
+        second=[config_map(PORT=later)],
+    )
 
     assert ("its livenessProbe is assumed to succeed" in lines) is said
 

@@ -38,7 +38,8 @@ def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Di
         holder = locks.holder(c, p)
         if holder is None or holder not in c.pods or not locks.is_standby(c, p) or pod.owner in reported:
             continue
-        target, waits = _target_of(c, p, targets), f"is not ready while {pods_text(c, [holder])} has the lock"
+        target = _target_of(c, p, targets)
+        waits = f"is not ready while {holder if c.scope.has_trace else 'another one'} has the lock"
         if _holds_up_its_set(c, p):
             fixes = (start_in_parallel(target), release_lock_first(target)) if target else ()
             yield about_pod(c, p, f"{waits}, and {_IN_ORDER}", advice(*fixes))
