@@ -187,7 +187,7 @@ def test_a_sidecar_needs_its_variables_too():
 
 @pytest.mark.parametrize(("version", "is_said"), [("1.34", True), ("1.35", False)])
 def test_the_reset_of_readiness_is_an_assumption(version, is_said):
-    """The real kubelet took a pod for unready after its own restart. The model does not, and says so."""
+    """The model says that it leaves out the moment in which a restarted kubelet takes a pod for unready."""
     system = system_from(manifests=app(), faults={"kill-process": 1}, settings={"kubernetes_version": version})
 
     assert any("kubelet restarts" in each for each in system.assumptions) is is_said

@@ -106,7 +106,7 @@ def test_all_restarts_only_circles(run, objects, asked):
 
 
 def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
-    """The cell says that it was only simulated. A named event has no such allowance."""
+    """The cell says that it was only simulated, unless the event is named."""
     monkeypatch.setattr(event_search, "MAX_ADDED_STATES", 10)
     sound = members("quorum: readiness", podManagementPolicy="Parallel")
 
@@ -122,7 +122,7 @@ def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
     [({}, "quorum", "Parallel"), ({"replicas": 1, "service": HEADLESS}, "db", "publishNotReadyAddresses")],
 )
 def test_a_guess_says_what_to_paste(run, fields, line, fix):
-    """A guess refutes nothing. One of its two lines makes it a finding, and the other ends it."""
+    """A guess refutes only once its line is pasted, and `nothing` ends it."""
     code, cells, screen = run("check --event upgrade", members(**fields))
 
     assert (code, cells) == (0, {("db", "upgrade"): "PROVED, but"})
@@ -169,7 +169,7 @@ def test_the_drill_follows_a_lock(run):
 
 @pytest.mark.parametrize(("fault", "word"), [("exceed-memory-limit", "UNDETERMINED"), ("crash-container", "PROVED")])
 def test_an_event_that_cannot_happen_proves_nothing(run, monkeypatch, fault, word):
-    """That holds for a new entry of the catalogue, too. A pod without a limit cannot exceed it."""
+    """A new entry of the catalogue is UNDETERMINED if it lets a pod exceed a limit that it does not have."""
     monkeypatch.setitem(
         CHECKED_EVENTS, "new", attrs.evolve(CHECKED_EVENTS["container-crash"], name="new", starts=(fault,))
     )

@@ -3,11 +3,11 @@
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterproof.checker.inputs.clusters.facts.dependencies import declarations
 from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports import acceptance
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api import needs
 from clusterproof.models.kubernetes.api.operators import FAILOVER, LEADER, MAY_RUN_TWICE, PREFIX, QUORUM, QUORUM_GROUP
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.backends import SENDER
@@ -21,12 +21,12 @@ KINDS = {
     FAILOVER: _WORKLOADS,
     LEADER: ("Service",),
     MAY_RUN_TWICE: _WORKLOADS,
-    declarations.ANNOTATION: _WORKLOADS,
+    needs.ANNOTATION: _WORKLOADS,
     SENDER: (),
     acceptance.ANNOTATION: (),
 }
 """The kinds on which each annotation is read; empty for any."""
-ALSO_OF_PODS = (MAY_RUN_TWICE, declarations.ANNOTATION)
+ALSO_OF_PODS = (MAY_RUN_TWICE, needs.ANNOTATION)
 _YES_OR_NO = re.compile("true|false", re.IGNORECASE), '"true" or "false"'
 _VALUES = {
     QUORUM: (re.compile("majority|none|[0-9]{1,6}"), "majority, none, or a number of pods"),

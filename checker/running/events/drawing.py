@@ -143,9 +143,17 @@ class _Scenarios:
         if simulation.subject.unstarted:
             return
         is_named, known = bool(self.plan.request.properties), {one.key for one in earlier}
+
+        def broken_by(drawn: tuple[Scenario, int]) -> list[Counterexample]:
+            """A scenario judges only the properties of its own events."""
+            actions = {move.action for move in drawn[0].moves}
+            request = self.plan.request_for(group, [each for each in group.questions if action_of(each) in actions])
+            broken = simulation.broken_by(drawn[0], known, drawn[1], judges_steps=is_named)
+            return [each for each in broken if dashed(each.instance.prop.name) in map(dashed, request.properties)]
+
         found = minimal_failure(
             _scenarios(simulation),
-            lambda drawn: simulation.broken_by(drawn[0], known, drawn[1], judges_steps=is_named),
+            broken_by,
             examples=self.search.examples or profile_named(self.search.profile).scenarios,
             seed=self.seed,
             database=self.search.database,

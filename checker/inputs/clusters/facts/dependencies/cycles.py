@@ -7,7 +7,7 @@ from functools import cache, partial
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING, merged_manifests
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import LOSE_ALL_PODS, SETTING, merged_manifests
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import needs_of_webhooks
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import effect_of, is_always_followed, needs_of
@@ -19,9 +19,6 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import Need
 from clusterproof.models.kubernetes.api.operators import QUORUM
 from clusterproof.models.kubernetes.setup.workloads import full_name
-
-LOSE_ALL_PODS = "lose-all-pods"
-"""The fault that shows circular waits."""
 
 
 @frozen(kw_only=True)
