@@ -25,6 +25,7 @@ from clusterproof.checker.search.engines.termination import engine, random_runs
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.components import replicaset_controller, statefulset_controller
 from clusterproof.models.kubernetes.recovery.first_steps import Conditions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
@@ -101,6 +102,16 @@ def test_aimed_clusters_lose_no_resting_state(cluster: SmallCluster, start: str)
     """Random clusters seldom have these combinations."""
     found = compared(proof_of(system_of(cluster, start)), 10_000)
     assert (found.mistakes, found.is_complete) == ({}, True)
+
+
+@pytest.mark.parametrize("workload", ["deployment 2 budget pause", "ordered 2 pause"])
+def test_delayed_creations_lose_no_resting_state(workload: str) -> None:
+    """A creation that a webhook may refuse for a while races with the clock, so there are more resting states."""
+    system = system_of(small(workload), "drain")
+    creations = frozenset({replicaset_controller.create_pod, statefulset_controller.create_pod})
+    proof = proof_of(attrs.evolve(system, delayed=creations))
+    assert compared(proof).mistakes == {}
+    assert len(proof.rests) > len(proof_of(system).rests)
 
 
 @pytest.mark.parametrize("workload", ["deployment 1 budget", "ordered 1 disk", "daemon 1"])

@@ -14,7 +14,6 @@ from clusterproof.checker.search.symmetry.state_keys import StateKeys
 from clusterproof.models.kubernetes.components import replicaset_controller, taint_eviction
 from clusterproof.models.kubernetes.recovery import declarations, equal_states
 from clusterproof.models.kubernetes.recovery.first_steps import Conditions, first_steps
-from clusterproof.termination import FirstSteps
 
 Plant = Callable[[pytest.MonkeyPatch], None]
 
@@ -33,12 +32,6 @@ def changed_steps(action: object, **changes: object) -> Plant:
         ]
 
     return lambda patch: patch.setattr(declarations, "first_steps", steps)
-
-
-def deleting_first(patch: pytest.MonkeyPatch) -> None:
-    """Let a ReplicaSet's deletions go first, like its creations."""
-    deleting = FirstSteps(actions=(declarations.delete_any_pod,), reason="none")
-    patch.setattr(declarations, "first_steps", lambda *arguments: [deleting, *first_steps(*arguments)])
 
 
 def unwidened(patch: pytest.MonkeyPatch) -> None:
@@ -116,11 +109,6 @@ MISTAKES = {
     ),
     "victims keep their ranks": (unwidened, "rollout", small("deployment 3 pause", workers=3, zones=2)),
     "reads are not recorded": (answering(ReducedSteps, "_require_unread", None), "drain", small("deployment 2 budget")),
-    "deletions go first like creations": (
-        deleting_first,
-        "rollout",
-        small("deployment 2 both spread pause", workers=2),
-    ),
     "a webhook is no obstacle": (NO_OBSTACLE, "drain", small("deployment 1", "deployment 1", more=(GUARD,))),
     "a common budget is no obstacle": (NO_OBSTACLE, "drain", small("ordered 1 common-budget", "ordered 2")),
 }

@@ -5,7 +5,8 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.decisions.scheduler import PlacedPod, depends_on_pods
+from clusterproof.models.kubernetes.decisions.scheduler import depends_on_pods
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_across_zones, equal_nodes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import unnamed_pools
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools

@@ -21,7 +21,7 @@ from clusterproof.models.kubernetes.components import (
     statefulset_controller,
     taint_eviction,
 )
-from clusterproof.models.kubernetes.decisions.scheduler import hard_constraints
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.recovery.equal_states import has_twin_for_each_node, sharing_pods
 from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
 from clusterproof.models.kubernetes.state import Cluster, Pod

@@ -12,7 +12,8 @@ from clusterproof.models.kubernetes.components.scheduler import UNREACHABLE_NO_S
 from clusterproof.models.kubernetes.couplings import couplings
 from clusterproof.models.kubernetes.decisions import taint_eviction
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
-from clusterproof.models.kubernetes.decisions.scheduler import hard_constraints, may_run_on
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.recovery.first_steps import ordered_pods
 from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
