@@ -88,7 +88,8 @@ def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
     excused = tuple(excused_lines(plan))
     facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
-    return EventSubject(**fields | {"plan": plan, "excused": excused, "facts": tuple(facts)})
+    fields.update(plan=plan, excused=excused, facts=tuple(facts))
+    return EventSubject(**fields)
 
 
 def _refuse_wrong_names(request: Request) -> None:
