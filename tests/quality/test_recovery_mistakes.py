@@ -109,6 +109,7 @@ MISTAKES = {
     ),
     "victims keep their ranks": (unwidened, "rollout", small("deployment 3 pause", workers=3, zones=2)),
     "reads are not recorded": (answering(ReducedSteps, "_require_unread", None), "drain", small("deployment 2 budget")),
+    "a running deadline is no obstacle": (NO_OBSTACLE, "drain", small("deployment 2 lock deadline")),
     "a webhook is no obstacle": (NO_OBSTACLE, "drain", small("deployment 1", "deployment 1", more=(GUARD,))),
     "a common budget is no obstacle": (NO_OBSTACLE, "drain", small("ordered 1 common-budget", "ordered 2")),
 }

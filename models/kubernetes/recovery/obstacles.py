@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.couplings import couplings
 from clusterproof.models.kubernetes.decisions import taint_eviction
 from clusterproof.models.kubernetes.decisions.node_lifecycle import UNREACHABLE_TAINT
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import can_score
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.tolerations import tolerates_taint
 from clusterproof.models.kubernetes.recovery.first_steps import ordered_pods
@@ -29,10 +30,12 @@ def obstacles(states: Sequence[Cluster], event: Action[Any]) -> Iterator[str]:
         "a pod needs others": scope.needed and event is not faults.lose_all_pods,
         "a standby holds up the next ordinal": not ordered_pods(scope).isdisjoint(scope.lock_rivals),
         "each pod changes the scheduler's scores": scope.scheduler != "any-feasible-node",
+        "a pod without scores waits once a second node fits": not all(map(can_score, specs)),
         "a pod must run beside another": any(each.required_pod_affinity for each in specs),
         "a spread leaves out tainted nodes": (loses_node or event is kubectl.drain)
         and any(map(_honours_taints, specs)),
         "a pod has not started at the beginning": not all(map(_has_started, states)),
+        "a Deployment with a deadline is incomplete at the beginning": any(map(_awaits_progress, states)),
     }
     yield from couplings(scope, evicts=event is kubectl.drain)
     yield from (why for why, applies in found.items() if applies)
@@ -48,6 +51,12 @@ def _honours_taints(spec: PodSpec) -> bool:
 def _has_started(c: Cluster) -> bool:
     """Otherwise an old pod, or a claim without a volume, may still act while controllers choose among the pods."""
     return all(pod.phase is PodPhase.RUNNING for pod in c.pods.values())
+
+
+def _awaits_progress(c: Cluster) -> bool:
+    """Then a status that sees a missing pod renews the deadline, and a creation that goes first would hide that."""
+    deployments = (c.deployments[d] for d in c.scope.deployments_with_deadline if d in c.deployments)
+    return any(each.available_replicas != each.replicas for each in deployments)
 
 
 def _evictions_of(spec: PodSpec, scope: ClusterScope, *, loses_node: bool) -> Iterator[str]:
