@@ -45,7 +45,7 @@ def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Di
             yield about_pod(c, p, f"{waits}, and {_IN_ORDER}", advice(*fixes))
         elif _is_rolling_out(c, p):
             happened = f"{waits}, and the rollout goes on only when more pods are ready"
-            yield about_pod(c, p, happened, advice(target and release_lock_first(target)))
+            yield about_pod(c, p, happened, advice(release_lock_first(target) if target else None))
         reported.add(pod.owner)
 
 
@@ -91,14 +91,14 @@ def _circle(c: Cluster, p: PodId, need: Need, targets: Targets) -> tuple[str, li
             fixes.append(list_unready_pods(c.scope.services[needed.service]))
         if needed.least > 1 and _holds_up_its_set(c, p):
             words += f", and {_IN_ORDER}"
-            fixes.append(target and start_in_parallel(target))
+            fixes.append(start_in_parallel(target) if target else None)
         return words, fixes
     awaited = {each: _awaited_pods(c, each) for each in c.pods}
     circle = [each for each in sorted(reachable(awaited, p)) if p in reachable(awaited, each)]
     if waiting := [each for each in circle if each in needed.pods]:
         words = f", which answers only when {pods_text(c, waiting[:1])} is ready"
         if c.pods[circle[0]].owner == c.pods[p].owner:  # one change breaks a circle
-            fixes.append(target and do_without(target, need))
+            fixes.append(do_without(target, need) if target else None)
     return words, fixes
 
 
