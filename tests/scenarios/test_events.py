@@ -400,3 +400,11 @@ def test_an_interrupted_simulation_is_named(run, monkeypatch):
     found = run("check", edge(1))
 
     assert (found["code"], "Ctrl-C ended the simulation of events" in found["screen"]) == (0, True)
+
+
+def test_two_daemon_sets_on_one_host_port_are_told_to_change_it(run):
+    """Further nodes would have the same conflict."""
+    found = run("check --event upgrade", *(workload(name, ports(80, hostPort=80), kind="DaemonSet") for name in "ab"))
+
+    assert "give one of them another spec.template.spec.containers[].ports[].hostPort" in found["screen"]
+    assert not re.search("add nodes|label a node", found["screen"])

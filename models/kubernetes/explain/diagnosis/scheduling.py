@@ -109,6 +109,12 @@ def _changes(
         return
     if workload is None:
         return
+    if isinstance(workload.manifest, DaemonSet) and (port := next((e for e in fields if e.endswith("hostPort")), "")):
+        field = f"{workload.pod_spec}.{port}"  # its pod is meant for one node, so the others do not matter
+        yield workload.change(
+            setting(field, f"another pod has this port on the node; give one of them another {field}")
+        )
+        return
     found = []
     for field in fields if len(fields) == 1 else (each for each in fields if each != "tolerations"):
         special = [fix for reason, fix in _BY_REASON.items() if reason in reasons and field in reason.fields]
