@@ -10,7 +10,7 @@ from support.harness.effort import is_thorough
 from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, quota, webhook, with_metadata, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running.events import event_search, planning
+from clusterproof.checker.running.events import event_search, guards, planning
 from clusterproof.models.kubernetes import webhook_outages
 
 pytestmark = pytest.mark.slow
@@ -157,3 +157,32 @@ def test_a_group_that_exceeds_the_model_leaves_the_others_their_proofs(cells, mo
 
     assert [each["verdict"] for each in found.values()] == ["UNDETERMINED", "PROVED", "UNDETERMINED"]
     assert "ResourceQuota/team counts their pods" in found["Deployment/web"]["reason"]
+
+
+def test_a_webhook_is_not_proved_by_an_uncordon_that_its_client_holds(cells):
+    """Alone it recovers, because nothing holds the drain."""
+    assert cells("held deletions", "--workload", "gate")["Deployment/gate"]["verdict"] != "PROVED"
+    assert cells("gets the uncordon", "--workload", "gate")["Deployment/gate"]["verdict"] == "PROVED"
+
+
+def test_a_standby_gives_no_guarantee(cells, ways, monkeypatch):
+    """The lock moves to a pod that the Service does not select, so the webhook converges and never answers again."""
+    first = {"selector": {"statefulset.kubernetes.io/pod-name": "gate-0"}}
+    gate = app("gate", kind="StatefulSet", replicas=2, needs="lock: readiness", service=first)
+    monkeypatch.setitem(INPUTS, "lock", ("upgrade", [gate, workload(), guard()]))
+
+    assert cells("lock", "--workload", "web", "--bound", "states=5000")["Deployment/web"]["verdict"] != "PROVED"
+    assert ways == {"joined"}
+
+
+def test_a_guarantee_must_hold_with_the_uncordon_too(cells, ways, monkeypatch):
+    """A worker that returns early can lead to a worse placement than one that stays away."""
+    run = guards._WebhookSearch.run
+
+    def failing_with_the_uncordon(self, *arguments):
+        return attrs.evolve(run(self, *arguments), answers_in_the_end=not (self.question and self.has_uncordon))
+
+    monkeypatch.setattr(guards._WebhookSearch, "run", failing_with_the_uncordon)
+    cells("one pod")
+
+    assert ways == {"joined"}

@@ -136,7 +136,7 @@ class EventSearch:
         if is_delayed:
             subject = attrs.evolve(subject, system=with_delayed_creations(subject.system))
         check = attrs.evolve(check, audit=False)
-        if self.group.guarding:  # their refutations are dropped, so they must not end the search
+        if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search
             check = attrs.evolve(check, stop_at_first=False)
         if subject.groups:  # they share the resources of nodes
             touched = with_only_groups_of(subject, self.question.workload) if self.question.workload else subject

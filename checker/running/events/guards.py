@@ -19,7 +19,7 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.plan import EventPlan, Guard, WorkloadGroup
-from clusterproof.checker.running.events.planning import with_its_guards
+from clusterproof.checker.running.events.planning import joined_group, with_its_guards
 from clusterproof.checker.running.events.questions import CRASH, DRAIN, LOSS, OUTAGE, REBOOT, ROLLOUT, Question
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.joined_properties import joined
@@ -62,6 +62,7 @@ class _WebhookSearch:
     question: Question | None
     is_delayed: bool
     """Whether further webhooks may refuse its own pods for a while."""
+    has_uncordon: bool
 
     def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> _Guarantee:
         request = self.plan.request_for(self.guard.server, [self.question] if self.question else [])
@@ -70,7 +71,7 @@ class _WebhookSearch:
             subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         if preparation.interrupted:
             return self.skipped(INTERRUPTED)
-        system = outages.without_uncordon(subject.system)
+        system = subject.system if self.has_uncordon else outages.without_uncordon(subject.system)
         if self.is_delayed:
             system = outages.with_delayed_creations(system)
         result = joined(check.result(attrs.evolve(subject, system=system), progress))
@@ -104,11 +105,11 @@ class Guarantees:
     plan: EventPlan
     scheduler: Scheduler
     is_interrupted: bool = field(init=False, default=False)
-    _proved: dict[tuple[WebhookScope, Question | None], _Guarantee] = field(init=False, factory=dict)
+    _proved: dict[tuple[WebhookScope, Question | None, bool], _Guarantee] = field(init=False, factory=dict)
 
     def divided_plan(self) -> EventPlan:
         """The plan in which each group says how its searches allow for its guards. Joined groups come last."""
-        searched = {each: [*self._groups_for(each)] for each in self.plan.searched if each.guards}
+        searched = {each: [*self._groups_for(each)] for each in self.plan.searched if each.guards or each.holders}
         groups = (part for each in self.plan.groups for part in searched.get(each, [each]))
         return attrs.evolve(self.plan, groups=tuple(sorted(groups, key=lambda each: bool(each.joined_by))))
 
@@ -120,6 +121,18 @@ class Guarantees:
             yield attrs.evolve(group, questions=alone, delayed=delayed)
         if others := tuple(each for each in refusals if each not in alone):
             yield with_its_guards(self.plan, attrs.evolve(group, questions=others))
+        for drain in (each for each in group.questions if each.start == DRAIN):
+            for webhook, objects in group.holders.items():
+                if self._may_hold_its_own_uncordon(
+                    Guard(webhook=webhook, server=group, client=()), drain, refusals[drain]
+                ):
+                    yield joined_group(self.plan, attrs.evolve(group, questions=(drain,)), objects, [webhook])
+
+    def _may_hold_its_own_uncordon(self, guard: Guard, drain: Question, own: _Refusal) -> bool:
+        """Whether a webhook may be down until the uncordon, which never comes if the drain waits for its answer."""
+        if guard.server.exceeds_the_model or self._guarantee(guard, None).outlasts_any_worker:
+            return False
+        return own is _Refusal.UNKNOWN or not self._guarantee(guard, drain, own, has_uncordon=False).answers_in_the_end
 
     def _refusal(
         self, client: WorkloadGroup, guards: Sequence[Guard], question: Question, waiting: tuple[tuple[str, ...], ...]
@@ -145,15 +158,23 @@ class Guarantees:
             own = self._refusal(guard.server, guards, question, waiting)
             if own is _Refusal.UNKNOWN or not self._guarantee(guard, question, own).answers_in_the_end:
                 return _Refusal.UNKNOWN
+            if question.start == DRAIN and self._may_hold_its_own_uncordon(guard, question, own):
+                return _Refusal.UNKNOWN
             found = _Refusal.FOR_A_WHILE
         return found
 
-    def _guarantee(self, guard: Guard, question: Question | None, own: _Refusal = _Refusal.NEVER) -> _Guarantee:
+    def _guarantee(
+        self, guard: Guard, question: Question | None, own: _Refusal = _Refusal.NEVER, *, has_uncordon: bool = True
+    ) -> _Guarantee:
         """own: how long other webhooks refuse the pods of this one. A refutation here is no finding."""
-        key = guard.webhook, question
+        key = guard.webhook, question, has_uncordon
         if key not in self._proved:
             search = _WebhookSearch(
-                plan=self.plan, guard=guard, question=question, is_delayed=own is not _Refusal.NEVER
+                plan=self.plan,
+                guard=guard,
+                question=question,
+                is_delayed=own is not _Refusal.NEVER,
+                has_uncordon=has_uncordon,
             )
             if self.is_interrupted:
                 return search.skipped(INTERRUPTED)

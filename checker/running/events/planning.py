@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
 import attrs
@@ -43,6 +43,7 @@ from clusterproof.models.kubernetes.cluster import constants_of
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.setup.initial.groups import Group
+from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 from clusterproof.models.kubernetes.webhook_outages import guards_deletions
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
@@ -141,7 +142,7 @@ def _plan(
         title=cluster.title,
         request=request,
         whole=cluster.whole,
-        groups=tuple(each for each in _with_guards([*planned], groups) if each.questions),
+        groups=tuple(each for each in _with_holders([*_with_guards([*planned], groups)]) if each.questions),
     )
 
 
@@ -170,16 +171,33 @@ def _with_guards(planned: Sequence[WorkloadGroup], groups: Sequence[Group]) -> I
         yield attrs.evolve(group, guards=tuple(guards), is_idle=is_idle, joined_by=by_objects[group.objects].joined_by)
 
 
+def _with_holders(groups: Sequence[WorkloadGroup]) -> Iterator[WorkloadGroup]:
+    """A budget waits for replacements, and a drain for deletions."""
+    holders: dict[tuple[str, ...], dict[WebhookScope, frozenset[str]]] = {each.objects: {} for each in groups}
+    for client in groups:
+        webhooks = (*client.constants.webhooks, *(each.webhook for each in client.guards))
+        if client.constants.budgets or any(map(guards_deletions, webhooks)):
+            for guard in client.guards:
+                own = holders[guard.server.objects]
+                own[guard.webhook] = own.get(guard.webhook, frozenset()).union(client.with_guarding_objects)
+    return (attrs.evolve(each, holders=holders[each.objects]) for each in groups)
+
+
 def with_its_guards(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
     """The group with the same cells, whose model also has its webhooks and their pods."""
     if not group.guards:
         return group
-    joined = _group(plan.whole, attrs.evolve(plan.request, group=group.with_guarding_objects), group.questions)
-    names = listed(dict.fromkeys(each.webhook.configuration for each in group.guards))
-    guarding = frozenset(joined.workloads).difference(group.workloads)
-    return attrs.evolve(
-        joined, workloads=group.workloads, guarding=guarding, joined_by=f"{names} may refuse their requests"
-    )
+    return joined_group(plan, group, group.with_guarding_objects, [each.webhook for each in group.guards])
+
+
+def joined_group(
+    plan: EventPlan, group: WorkloadGroup, objects: Iterable[str], webhooks: Iterable[WebhookScope]
+) -> WorkloadGroup:
+    """The group with the same cells, in a model of more objects, which these webhooks join."""
+    joined = _group(plan.whole, attrs.evolve(plan.request, group=tuple(sorted(objects))), group.questions)
+    why = f"{listed(dict.fromkeys(each.configuration for each in webhooks))} may refuse their requests"
+    others = frozenset(joined.workloads).difference(group.workloads)
+    return attrs.evolve(joined, workloads=group.workloads, judged_elsewhere=others, joined_by=why)
 
 
 def _group(whole: WholeCluster, request: Request, questions: Sequence[Question]) -> WorkloadGroup:

@@ -77,6 +77,6 @@ def _unrecovered(subject: Subject, request: Request) -> Iterator[tuple[str, Prop
         preparation = Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)
         simulations.append(simulation_of(plan, group, preparation))
         for question, one in played_alone(plan, group, simulations[-1], may_go_on):
-            if question is not None and one.object_name not in group.guarding:
+            if question is not None and one.object_name not in group.judged_elsewhere:
                 workloads = workloads_behind(one, owners_in(group.constants))
                 yield question.event, one, sorted(workloads or group.workloads)

@@ -93,7 +93,7 @@ class Variants:
         failures = [
             Failure(by, one, tuple(sorted(workloads_behind(one, owners))) or group.workloads)
             for by, one in played_alone(plan, group, simulation, may_go_on)
-            if one.object_name not in group.guarding
+            if one.object_name not in group.judged_elsewhere
         ]
         return Played(failures, is_complete and not simulation.failure)
 
