@@ -42,10 +42,7 @@ class LimitKind(Enum):
     UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
     GUESSED_WAIT = (
         Effect.IS_NAMED,
-        (
-            "{about} never recovers from the loss of all its pods if its readiness probe needs its peers, "
-            "which is a guess. {detail}"
-        ),
+        "{about} never recovers from the loss of all its pods if its readiness probe needs {detail}",
     )
     ONLY_SIMULATED = (
         Effect.IS_NAMED,

@@ -119,7 +119,11 @@ def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
 
 @pytest.mark.parametrize(
     ("fields", "line", "fix"),
-    [({}, "quorum", "Parallel"), ({"replicas": 1, "service": HEADLESS}, "db", "publishNotReadyAddresses")],
+    [
+        ({}, "quorum", "Parallel"),
+        ({"container": JOINS | env(ME="$(hostname -f)"), "serviceName": "db"}, "quorum", "Parallel"),
+        ({"replicas": 1, "service": HEADLESS}, "db", "publishNotReadyAddresses"),
+    ],
 )
 def test_a_guess_says_what_to_paste(run, fields, line, fix):
     """A guess refutes only once its line is pasted, and `nothing` ends it."""
@@ -187,3 +191,10 @@ def test_an_event_judges_only_its_own_properties(run):
     verdicts = (each["properties"] for each in json.loads(Path("out.json").read_text())["cells"])
     assert code == 1
     assert {name for each in verdicts for name in each if each[name] == "REFUTED"} == {"replicas-converge"}
+
+
+def test_peers_need_no_port_of_their_service(run):
+    """A Service that only lists the peers may name a port on which nothing listens."""
+    sound = members("db: readiness", 1, container=JOINS | env(PORT="81"))
+
+    assert run(f"check --event {RESTART}", sound)[1] == {("db", RESTART): "PROVED"}

@@ -79,12 +79,12 @@ def _cycle(start: str, edges: Mapping[str, Sequence[Dependency]]) -> Sequence[De
         "service": "If the readiness probe of {0} needs its peers, it never finds them after all pods are gone: their "
         "Service lists only ready pods.",
     },
-    'Say it with the annotation clusterproof/needs: "{targets}: readiness" or "{targets}: nothing".',
+    'Say it with the annotation clusterproof/needs: "{target}: readiness" or "{target}: nothing".',
 )
 def ordered_quorum(facts: Facts) -> Iterator[Note]:
     """If the probe is known to need its peers, the event all-pods-restart shows the outage."""
     for each in guessed_waits(facts.manifests, facts.dependencies):
-        yield note_on(each.workload, case="service" if each.service else "order", targets=each.targets)
+        yield note_on(each.workload, case="service" if each.service else "order", target=each.target)
 
 
 _LEAVE_OUT = "Leave out {namespace} with a namespaceSelector, or set failurePolicy: Ignore."

@@ -45,16 +45,16 @@ def _hangs(plan: EventPlan, group: WorkloadGroup, guess: GuessedWait, may_go_on:
     name, inputs = full_name(guess.workload), plan.whole.described
     if group.objects and guess.service:  # a Service of several groups is in none of them
         group = attrs.evolve(group, objects=tuple(sorted({*group.objects, service_name(guess.service)})))
-    applied = tuple(with_needs(each, {name: tuple(guess.needs())}) for each in inputs.applied)
+    applied = tuple(with_needs(each, {name: (guess.need,)}) for each in inputs.applied)
     played = Variants(plan, group, may_go_on).play(_RESTARTS, {}, attrs.evolve(inputs, applied=applied))
-    return any(each.question and name in each.workloads for each in played.failures)
+    return any(name in each.workloads for each in played.failures)
 
 
 def _advice(guess: GuessedWait) -> str:
-    fixes = [f"publishNotReadyAddresses: true in {service_name(guess.service)}"] if guess.service else []
-    if guess.is_ordered:
-        fixes.append("podManagementPolicy: Parallel")
+    needed, fix = "a majority of them", "podManagementPolicy: Parallel"
+    if guess.service:
+        needed, fix = "to find its peers", f"publishNotReadyAddresses: true in {service_name(guess.service)}"
     return (
-        f'If so, annotate it with {ANNOTATION}: "{guess.targets}: readiness"; the fix is {" and ".join(fixes)}. '
-        f'If not, write "{guess.targets}: nothing"'
+        f'{needed}, which is a guess. If so, annotate it with {ANNOTATION}: "{guess.target}: readiness"; '
+        f'the fix is {fix}. If not, write "{guess.target}: nothing"'
     )

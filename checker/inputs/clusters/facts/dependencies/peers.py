@@ -26,23 +26,24 @@ class GuessedWait:
 
     workload: Workload
     service: api.Service | None
-    """The Service through which it finds them, if that lists only ready pods."""
-    is_ordered: bool
-    """Whether OrderedReady creates them only after the first pod is ready."""
+    """The Service through which it finds them, if that lists only ready pods. With None, OrderedReady holds them up.
+
+    A workload with both signs gets the second guess only after the first, because either may be true alone.
+    """
 
     @property
-    def targets(self) -> str:
+    def target(self) -> str:
         """What a declaration names before its colon."""
-        names = [self.service.metadata.name] if self.service else []
-        return ", ".join([*names, QUORUM] if self.is_ordered else names)
+        return self.service.metadata.name if self.service else QUORUM
 
-    def needs(self) -> Iterator[Need]:
-        """The needs that it would have with that declaration."""
+    @property
+    def need(self) -> Need:
+        """The need that it would have with that declaration."""
         if self.service:
-            yield Need(target=service_name(self.service), effect="readiness")
-        if self.is_ordered:
-            majority = (replicas_of(self.workload) or 0) // 2 + 1
-            yield Need(target=full_name(self.workload), effect="readiness", pods=majority)
+            return Need(target=service_name(self.service), effect="readiness")
+        return Need(
+            target=full_name(self.workload), effect="readiness", pods=(replicas_of(self.workload) or 0) // 2 + 1
+        )
 
 
 def guessed_waits(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[GuessedWait]:
@@ -59,9 +60,8 @@ def guessed_waits(manifests: api.Manifests, dependencies: Dependencies) -> Itera
         if any(e.publish_not_ready_addresses or (name, service_name(e)) in dependencies.declared for e in named):
             service = None
         has_peers = bool(named) or quorum_of(workload, manifests.pod_disruption_budgets) > 1
-        is_ordered = has_peers and _may_need_later_pods(workload, dependencies)
-        if service or is_ordered:
-            yield GuessedWait(workload=workload, service=service, is_ordered=is_ordered)
+        if service or (has_peers and _may_need_later_pods(workload, dependencies)):
+            yield GuessedWait(workload=workload, service=service)
 
 
 def _is_for_peers(service: api.Service, workload: Workload) -> bool:
@@ -75,6 +75,8 @@ def _names(workload: WrittenObject, service: api.Service, configurations: Config
     pattern = rf"(?<![\w-]){name}(?![\w-])"
     if service.metadata.name == workload.metadata.name:
         pattern = rf"[\d)}}]\.{name}(?![\w-])|(?<![\w-]){name}(?::\d+(?![\w.])|\.[^\s.]{{1,80}}\.svc)"
+    if workload.value("spec.serviceName") == service.metadata.name:  # it is part of each pod's full host name
+        pattern += r"|\bhostname (?:-[fd]|--fqdn)\b"
     settings = (one for each in configurations.of(workload) for one in (*each.variables, *each.files, each.command))
     return any(re.search(pattern, each.text) for each in settings)
 

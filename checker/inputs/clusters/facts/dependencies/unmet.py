@@ -13,6 +13,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Doubt
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import merged_manifests
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import finds_unready_peers
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.data_classes import define
@@ -58,6 +59,8 @@ class Release:
         yield from (each for each in self._blocked if each.about.kind == ADDRESS or str(each.about) in objects)
         yield from self._expired()
         for need in self._needs:
+            if finds_unready_peers(need, self._manifests, self.dependencies):
+                continue  # they need only its addresses, and none of its ports
             if need.workload in objects and self._is_down(need.service, set()):
                 detail = f"its dependency on {need.service} ({need.why}), which may never answer"
                 yield unmet_need(Ref.named(need.workload), detail, pods_stay_ready=need.purpose is Purpose.REQUESTS)
