@@ -33,8 +33,9 @@ def _extent(outcome: ReportData) -> Iterator[str]:
         yield f"Searched: {listed(searched)}."
     if unchanged := {each.workload for each in cells} - searched.keys():
         yield f"Unchanged, and so not searched: {counted(len(unchanged), 'workload')}."
-    chosen = (each for each in (*request.declarations, *request.rendered.values()) if len(each.environments) > 1)
-    if name := next((each.environment for each in chosen), ""):
+    chosen = [each.environment for each in request.declarations if len(each.environments) > 1]
+    chosen += (each.environment for each in request.rendered.values() if len(each.environments) > 1)
+    if name := next(filter(None, chosen), ""):
         yield f"This is only about the environment {name}."
 
 

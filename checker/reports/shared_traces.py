@@ -71,7 +71,7 @@ def as_file(trace: Trace, directory: Path) -> Trace:
 
 def without_manifests(trace: Trace) -> Trace:
     """The trace for `--json`, which CI uploads and compares: without the texts and the fields of manifests."""
-    run = {key: {} if key == "manifests" else value for key, value in trace.run.items()}
+    run: dict[str, Any] = {key: {} if key == "manifests" else value for key, value in trace.run.items()}
     if run.get("request", {}).get("texts"):
         run |= {"request": {**run["request"], "texts": {}}, WITHOUT_TEXTS: True}
     return attrs.evolve(trace, run=run)

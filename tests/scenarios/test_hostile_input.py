@@ -103,7 +103,6 @@ def changed(old: str, new: str) -> str:
         ("{{ .Values.web }}\n", "1: YAML: a key must be a string, not a list or mapping; this looks like a template, render it first (for example: helm template)"),
         # errors that kubectl and the API server refuse
         ("apiVersion: v1\nkind: List\nitems:\n- apiVersion: v1\n  kind: List\n  items:\n  - kind: List\n    items: [5]\n", "8: items[0]: must be an object; write a mapping"),
-        (WEB + "---\n" + changed("replicas: 1", "replicas: 2"), "21: metadata.name: Deployment/web in namespace default is given twice, first at web.yaml:1; remove one"),
         (changed("matchLabels: {app: web}", "matchLabels: {app: wev}"), "7: spec.selector: does not match the labels of the template (app=web); write the same labels in both"),
         (changed("replicas: 1", "strategy: {rollingUpdate: {maxUnavailable: 101%}}"), '6: spec.strategy.rollingUpdate.maxUnavailable: is "101%"; write at most 100%'),
         (changed("replicas: 1", "replicas: -1"), "6: spec.replicas: is -1; write a number at least 0"),
@@ -113,7 +112,6 @@ def changed(old: str, new: str) -> str:
         (changed("  name: web", '  name: web\n  annotations: {"\\e[31m": 1}'), '5: metadata.annotations["\\x1b[31m"]: must be a string'),
         (changed("  name: web", '  name: "web\\n\\e]0;x\\a"'), '4: metadata.name: "web\\n\\x1b]0;x\\x07" is not a valid name; write lower-case letters, digits and dashes'),
         (changed("containerPort: 80", "containerPort: 70000"), "16: spec.template.spec.containers[0].ports[0].containerPort: is 70000; write a number between 1 and 65535"),
-        (WEB + SERVICE.replace("NAME", "a") + SERVICE.replace("NAME", "b"), "32: spec.ports[0].nodePort: 30080 belongs to Service/a (web.yaml:18); write another port"),
         # more than can be checked
         (changed("replicas: 1", "replicas: 1000000"), "6: spec.replicas: is 1000000, and at most 250 can be checked; write fewer"),
         ("---\n".join(changed("name: web", f"name: web-{n}") .replace("replicas: 1", "replicas: 100") for n in range(5)), "52: spec: with it there are 800 pods, counting those that replace others, and 600 at most can be checked; write fewer replicas, or check fewer objects"),
@@ -125,6 +123,23 @@ def test_manifests_are_refused(refused: Callable[..., str], text: str | bytes, l
     write("web.yaml", text)
 
     assert refused("check", "-f", "web.yaml").startswith(f"web.yaml:{line}")
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("refused")
+@pytest.mark.parametrize(
+    ("text", "line"),
+    [
+        (WEB + "---\n" + changed("replicas: 1", "replicas: 2"), "21: metadata.name: Deployment/web in namespace default is given twice, first at web.yaml:1; remove one"),
+        (WEB + SERVICE.replace("NAME", "a") + SERVICE.replace("NAME", "b"), "32: spec.ports[0].nodePort: 30080 belongs to Service/a (web.yaml:18); write another port"),
+    ],
+)  # fmt: skip
+def test_the_second_of_two_is_refused(capsys: pytest.CaptureFixture[str], text: str, line: str) -> None:
+    """Its line comes first, and the run fails although the rest is proved."""
+    write("web.yaml", text)
+
+    assert main(["check", "-f", "web.yaml", "--event", "container-crash", "--cores", "1"]) == 2
+    assert capsys.readouterr().out.startswith(f"NOT READ  web.yaml:{line}\n")
 
 
 @pytest.mark.parametrize("text", ["", "# nothing\n---\n# here\n", "---\n...\n", "\ufeff", "null\n"])  # fmt: skip

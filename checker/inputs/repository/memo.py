@@ -35,6 +35,10 @@ class Memo:
     _results: dict[Hashable, Any] = Factory(dict)
     _at_end: ExitStack | None = None
 
+    def __reduce__(self) -> tuple[type[Memo], tuple[set[Path]]]:
+        """Other processes only search, and cannot end the block of this one."""
+        return Memo, (self.roots,)
+
     @contextmanager
     def in_use(self) -> Generator[None]:
         """Keep results and downloads at least until the end of the block."""

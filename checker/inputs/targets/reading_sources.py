@@ -24,8 +24,8 @@ def rendered_for_trace(request: Request, *, fetch: bool, commands: bool) -> Requ
     """The request of a trace with its sources rendered. fetch, commands: what the user allows. Raises UsageError."""
     named = request.sources
     if named.needs_commands and not commands:
-        files = ", ".join(named.check_files)
-        raise UsageError(f"a trace cannot run commands; if you trust those in {files}, add --run-commands")
+        where = ", ".join(named.check_files)
+        raise UsageError(f"a trace cannot run commands; if you trust those in {where}, add --run-commands")
     if named.needs_fetch and not fetch:
         raise UsageError("a trace downloads nothing, and this one was made with --fetch; add --fetch")
     settings = Settings(

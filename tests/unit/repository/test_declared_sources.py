@@ -232,14 +232,14 @@ def test_kinds_are_relative_to_the_file(drill):
 
 
 @pytest.mark.slow
-def test_a_trace_needs_no_command():
-    """A counterexample contains what the command printed."""
+def test_a_trace_names_its_command():
+    """A counterexample replays only if the user allows the command again."""
     write({OWN: "sources: [{command: cat web.in}]", "web.in": workload("web")})
     words = ["--run-commands", "--property", "service-available", "--out", "../out", "--cores", "1"]
     assert main(["check", *words]) == 1
-    Path("web.in").unlink()
+    (trace,) = Path("../out").glob("*.json")
 
-    assert [main(["replay", str(each)]) for each in Path("../out").glob("*.json")] == [0]
+    assert [main(["replay", str(trace), *consent]) for consent in ([], ["--run-commands"])] == [2, 0]
 
 
 @needs_helm

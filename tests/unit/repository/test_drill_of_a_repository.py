@@ -123,13 +123,16 @@ def test_a_change_of_a_chart_names_its_key(drill):
 
 @pytest.mark.slow
 @needs_helm
-def test_a_trace_of_a_chart_needs_no_helm(monkeypatch):
-    """A counterexample of a rendered folder replays without the programs."""
+def test_a_trace_of_a_chart_is_rendered_again(monkeypatch, capsys):
+    """A counterexample of a rendered folder replays, and without helm it says what is missing."""
     write(chart("chart"))
     assert main(["check", "-f", "chart", "--property", "service-available", "--out", "../out", "--cores", "1"]) == 1
+    (trace,) = Path("../out").glob("*.json")
+    assert main(["replay", str(trace)]) == 0
     monkeypatch.setenv("PATH", "")
 
-    assert [main(["replay", str(each)]) for each in Path("../out").glob("*.json")] == [0]
+    assert main(["replay", str(trace)]) == 2
+    assert "helm" in capsys.readouterr().err
 
 
 @pytest.mark.slow
