@@ -183,7 +183,8 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     }
 
     in_the_key = {"ports.environment", "ports.data", "missing_keys.data"}  # the variable PORT, and names of keys
-    assert found == in_the_key | {"guessed_waits.facts", "guessed_waits.described"}  # the guess and its Service
+    in_the_key |= {"guessed_waits.facts", "guessed_waits.described"}  # the guess and its Service
+    assert found == in_the_key | {"excused.described"}  # for a line of the report, and no cell
 
 
 def test_only_a_new_finding_fails() -> None:

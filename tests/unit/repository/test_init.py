@@ -290,7 +290,7 @@ def test_copies_of_a_workload_count_once(drill, capsys):
     _, source, to_do, error, *_ = capsys.readouterr().out.splitlines()
 
     assert source == "  path: k8s/  1 workload: web"
-    assert to_do.startswith("TODO: `check` stops")
+    assert to_do.startswith("TODO: `check` fails")
     assert main(["check"]) == 2
     assert error.strip() in capsys.readouterr().err
     screen = " ".join(drill("--event", "rollout")[1].split())
