@@ -292,7 +292,7 @@ def test_copies_of_a_workload_count_once(drill, capsys):
     assert source == "  path: k8s/  1 workload: web"
     assert to_do.startswith("TODO: `check` fails")
     assert main(["check"]) == 2
-    assert error.strip() in capsys.readouterr().err
+    assert capsys.readouterr().out.startswith(f"NOT READ{error}")
     screen = " ".join(drill("--event", "rollout")[1].split())
     assert screen.count("is used") == 1
     assert "k8s/c.yaml:1: Deployment/web in namespace default is given 3 times, first at k8s/a.yaml:1" in screen
