@@ -1,4 +1,4 @@
-"""Groups values by a key, in the order in which they come."""
+"""Groups values by a key, in the order in which they come, and follows such groups as a graph."""
 
 from collections.abc import Iterable, Mapping
 from typing import TypeVar
@@ -19,13 +19,13 @@ def grouped(pairs: Iterable[tuple[Key, Value]]) -> dict[Key, list[Value]]:
     return found
 
 
-def reachable(successors: Mapping[Key, Iterable[Key]], start: Key) -> set[Key]:
-    """A key, its values, their values, and so on.
+def reachable(successors: Mapping[Key, Iterable[Key]], *starts: Key) -> set[Key]:
+    """Some keys, their values, the values of those, and so on.
 
     >>> reachable(grouped([(1, 2), (2, 3), (4, 1)]), 1)
     {1, 2, 3}
     """
-    found, todo = {start}, [start]
+    found, todo = {*starts}, [*starts]
     while todo:
         new = set(successors.get(todo.pop(), ())) - found
         found |= new

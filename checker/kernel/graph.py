@@ -117,9 +117,8 @@ class Graph:
                     order = order_of_timers(state)
                     others = (each for each in state.fields if not isinstance(each.value, Timer))
                     facts = {(order, each.path, exact(each.value)) for each in others}
-                    is_related = order != order_of_timers(node.state) or is_awaited(
-                        self.semantics.system, node.state, edge.step.call
-                    )
+                    holds_up_clock = is_awaited(self.semantics.system, node.state, edge.step.call)
+                    is_related = holds_up_clock or order != order_of_timers(node.state)
                     heapq.heappush(queue, (facts <= known, unrelated + (not is_related), len(seen), edge.target))
                     known |= facts
 

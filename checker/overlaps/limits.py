@@ -8,7 +8,7 @@ from clusterproof.checker.drill.rules.rule import Facts
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.inputs.clusters.facts.commands import OVERLAPS
-from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_api_needs
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_always_followed_needs
 from clusterproof.checker.inputs.clusters.facts.finding import facts_in
 from clusterproof.checker.overlaps.clusters import has_room_for_two_events, with_needed
 from clusterproof.checker.overlaps.sweep import is_replicated
@@ -49,7 +49,7 @@ def _limits(facts: Facts) -> Iterator[tuple[str, Limit]]:
 
 def _elections(facts: Facts) -> Iterator[tuple[str, Limit]]:
     """They are no facts, because they matter only to the commands that stop the control plane."""
-    for workload in workloads_of(with_api_needs(facts.manifests, facts.dependencies)):
+    for workload in workloads_of(with_always_followed_needs(facts.manifests, facts.dependencies)):
         about = full_name(workload)
         for role, name in other_programs(template_of(workload).spec):
             if role == "leader-election":

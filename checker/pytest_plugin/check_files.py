@@ -141,9 +141,8 @@ class CheckFile(pytest.File):
         else:
             subject = with_only_properties(self.subject, {name for name, _ in wanted})
         workers = 1 if hasattr(self.config, "workerinput") else cores()  # pytest-xdist uses the other cores itself
-        return check_subject(subject, ProgressLine(), OneCheck(workers=workers, expects_findings=bool(self.accepted)))[
-            0
-        ]
+        check = OneCheck(workers=workers, expects_findings=bool(self.accepted))
+        return check_subject(subject, ProgressLine(), check)[0]
 
     @cached_property
     def answered(self) -> Sequence[Answered]:
@@ -230,9 +229,9 @@ class EventItem(PropertyItem):
         """The answers of its cell. A failure that belongs to no cell has no test of its own, so it fails them all."""
 
         def is_own(answer: Answer) -> bool:
-            return (
-                (answer.about, answer.after) == self.key if answer.after else answer.state in ("finding", "no answer")
-            )
+            if answer.after:
+                return (answer.about, answer.after) == self.key
+            return answer.state in ("finding", "no answer")
 
         return [each for each in self.parent.answered if is_own(each.answer)]
 

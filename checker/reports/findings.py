@@ -128,6 +128,13 @@ def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
             yield f"also change {what} of {named(elsewhere)}"
 
 
+def _objects_of(found: Iterable[tuple[str, Trace | None]]) -> tuple[str, ...]:
+    names: list[str] = []
+    for about, trace in found:
+        names += trace.shown_objects if trace and trace.cells else [about]
+    return tuple(dict.fromkeys(filter(None, names)))
+
+
 def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
     """The refuted claims, grouped by property and claim: first those that need the fewest faults."""
     groups: dict[tuple[str, str, object], list[tuple[str, Trace | None]]] = {}
@@ -140,14 +147,7 @@ def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
         Finding(
             property_name=name,
             says=says,
-            objects=tuple(
-                {
-                    e: None
-                    for about, trace in found
-                    for e in (trace.shown_objects if trace and trace.cells else [about])
-                    if e
-                }
-            ),
+            objects=_objects_of(found),
             traces=tuple(trace for _, trace in found if trace is not None),
         )
         for (name, says, _), found in groups.items()

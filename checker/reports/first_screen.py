@@ -24,7 +24,6 @@ from clusterproof.checker.reports.proof_basis import (
 )
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import in_files
-from clusterproof.checker.results.cell import NOT_ASKED
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import PropertyResult, but
@@ -57,7 +56,7 @@ def first_screen(outcome: ReportData) -> str:
         *finding_sections(findings(outcome.judgement.unexpected), outcome.terminal, outcome.subject.applied),
         *_errors(outcome),
         *_undetermined(outcome),
-        [*(_above_table(outcome) if _has_table(outcome) else _others(outcome))],
+        [*(_above_table(outcome) if outcome.has_table else _others(outcome))],
         [*event_table(outcome, MAX_ROWS)],
         [*outcome.terminal.rows(_scope(outcome), COLUMN), *_next(outcome)],
         [outcome.exit_line()],
@@ -76,10 +75,6 @@ def _by_reason(outcome: ReportData, verdict: Verdict | None) -> dict[str, list[P
 
 def _without_counts(reason: str) -> str:
     return joined_reasons(part for part in parts_of(reason) if not isinstance(part, StatesSeen))
-
-
-def _has_table(outcome: ReportData) -> bool:
-    return any(each.word != NOT_ASKED for each in outcome.result.cells)
 
 
 def _errors(outcome: ReportData) -> Iterator[list[str]]:
@@ -225,9 +220,8 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "untested", [", ".join(untested)] if result.verdict else []
     yield "note", notes_on_names(result) if subject.is_cluster else []
     assumed = [line for line in outcome.assumed if line not in subject.warnings]
-    specific = [line for line in _without_details(assumed, outcome) if isinstance(line, SpecificAssumption)][
-        :MAX_ASSUMED
-    ]
+    brief = _without_details(assumed, outcome)
+    specific = [line for line in brief if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
     yield "assumed", specific
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
     limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names) and not result.cells}
@@ -255,8 +249,8 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
 
 
 def _without_details(lines: Sequence[str], outcome: ReportData) -> Sequence[str]:
-    """Beside a table, also leave out what one group assumes if another group's line says the same and more."""
-    if not _has_table(outcome):
+    """Beside a table, leave out each DetailLine, and each line if that of another group says the same and more."""
+    if not outcome.has_table:
         return lines
     words = {each: set(re.split("[,: ]+", each)) for each in lines if not isinstance(each, DetailLine)}
     return [line for line, own in words.items() if not any(own < each for each in words.values())]

@@ -28,7 +28,7 @@ from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.trace_story import trace_story
 from clusterproof.checker.reports.version import day_of_report, installed_version
 from clusterproof.checker.reports.words import in_files
-from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, NOT_ASKED, CellKey
+from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, CellKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict, combined
@@ -87,7 +87,7 @@ def check_document(outcome: ReportData) -> Document:
     stories = {id(trace): story_of(trace) for finding in found for trace in _shown_traces(finding)}
     of_cells = _traces_of_cells(outcome)
     stories |= {id(trace): story_of(trace) for trace in of_cells.values() if id(trace) not in stories}
-    has_table = any(each.word != NOT_ASKED for each in outcome.result.cells)
+    has_table = outcome.has_table
     worst = combined(outcome.judgement.verdicts) if has_table else outcome.result.verdict
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",

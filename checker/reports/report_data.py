@@ -15,7 +15,7 @@ from clusterproof.checker.reports.evidence_files import Evidence, trace_names
 from clusterproof.checker.reports.expected import Judgement
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
-from clusterproof.checker.results.cell import MAY_WAIT
+from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.trace import Trace
@@ -67,6 +67,11 @@ class ReportData:
             if one.verdict is not None:
                 verdicts.setdefault(one.name, set()).add(one.verdict)
         return verdicts
+
+    @property
+    def has_table(self) -> bool:
+        """Whether some cell has anything to show."""
+        return any(each.word != NOT_ASKED for each in self.result.cells)
 
     @property
     def has_limits(self) -> bool:

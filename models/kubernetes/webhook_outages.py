@@ -67,7 +67,7 @@ def answers_once_converged(scope: ClusterScope, webhook: WebhookScope) -> bool:
 def outlasts_any_worker(c: Cluster, webhook: WebhookScope) -> bool:
     """Whether it answers without any one worker, from a pod that the replacements of the others cannot preempt."""
     scope = c.scope
-    workers = (n for n, node in scope.nodes.items() if n not in scope.control_planes or not node.taints)
+    workers = filter(scope.is_worker, scope.nodes)
     without = (Map({**c.machines, n: evolve(c.machines[n], up=False, link=False)}) for n in workers)
     return not scope.preempting_pods and all(webhooks.answers(evolve(c, machines=each), webhook) for each in without)
 

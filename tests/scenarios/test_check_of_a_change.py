@@ -35,7 +35,7 @@ from support.kubernetes.builder import (
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.running.events.group_keys import Keys
+from clusterproof.checker.running.events.group_keys import GroupKeys
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.planning import events_subject
 
@@ -111,7 +111,7 @@ def plan_of(objects: Objects) -> EventPlan:
 def keys_of_web(objects: Objects) -> list[bytes]:
     """Return the keys of the groups with Deployment/web."""
     plan = plan_of(objects)
-    return [Keys(plan).of(each) for each in plan.groups if "Deployment/web" in each.workloads]
+    return [GroupKeys(plan).of(each) for each in plan.groups if "Deployment/web" in each.workloads]
 
 
 def checked(objects: Objects, *words: str) -> tuple[int, Any]:
@@ -159,7 +159,7 @@ def test_a_new_field_is_in_the_key() -> None:
     plan = plan_of([WEB])
     wider = attrs.make_class("Wider", ["more"], bases=(WorkloadGroup,), frozen=True, eq=False, kw_only=True)
     fields, unknown = attrs.asdict(plan.groups[0], recurse=False), object()
-    first, again, *others = (Keys(plan).of(wider(**fields, more=each)) for each in (1, 1, 2, unknown, unknown))
+    first, again, *others = (GroupKeys(plan).of(wider(**fields, more=each)) for each in (1, 1, 2, unknown, unknown))
 
     assert first == again
     assert len({first, *others}) == 4

@@ -9,7 +9,7 @@ from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.facts.applications import Application
-from clusterproof.groups import grouped
+from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import canonical
@@ -32,8 +32,9 @@ def reached(change: Change, old: DrillPlan, new: DrillPlan, *, is_whole: bool = 
     together = [(each, other) for group in groups for each in group for other in group[:1]]
     together += [(other, each) for each, other in together]
     needs = [edge for plan in (old, new) for edge in _needs(plan)]
-    callers = _closure(found, [*together, *((needed, client) for client, needed in needs)])
-    return _closure(callers, [*together, *needs])
+    clients = grouped([*together, *((needed, client) for client, needed in needs)])
+    callers = reachable(clients, *found)
+    return reachable(grouped([*together, *needs]), *callers)
 
 
 def within(plan: DrillPlan, names: Collection[str]) -> DrillPlan:
@@ -92,12 +93,3 @@ def _needs(plan: DrillPlan) -> Iterator[tuple[str, str]]:
     yield from ((each.workload, each.service) for each in plan.cluster.dependencies if each.is_certain)
     for address in (each for application in plan.facts.applications for each in application.addresses):
         yield from ((address.name, name) for name in (*address.services, *address.controllers))
-
-
-def _closure(names: Collection[str], edges: Collection[tuple[str, str]]) -> set[str]:
-    following, found, todo = grouped(edges), {*names}, [*names]
-    while todo:
-        new = {*following.get(todo.pop(), ())} - found
-        found |= new
-        todo += new
-    return found

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.model.notes import Note, note_on
 from clusterproof.checker.drill.rules.rule import Facts, assumption
 from clusterproof.checker.inputs.clusters.facts.commands import DRILL
-from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_api_needs
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_always_followed_needs
 from clusterproof.checker.inputs.clusters.facts.finding import facts_in
 from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
 from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.setup.workloads import template_of, workload
 )
 def unmodelled_program(facts: Facts) -> Iterator[Note]:
     """Another scheduler, the controller of a readiness gate, or a leader election may keep pods from answering."""
-    for workload in workloads_of(with_api_needs(facts.manifests, facts.dependencies)):
+    for workload in workloads_of(with_always_followed_needs(facts.manifests, facts.dependencies)):
         for role, name in other_programs(template_of(workload).spec):
             yield note_on(workload, case=role, name=name)
     for fact, _ in DRILL.limits(facts_in(facts.manifests, facts.dependencies)):

@@ -81,7 +81,8 @@ def scale_down_together(facts: Facts) -> Iterator[Note]:
     """The worker that keeps the pods depends on the number of workers, so workers count only if that is known."""
     reported: set[str] = set()
     are_known = facts.cluster.labels_known
-    for event, key in (*[("worker-lost", HOSTNAME)] * are_known, ("zone-lost", ZONE)):
+    of_workers = [("worker-lost", HOSTNAME)] if are_known else []
+    for event, key in (*of_workers, ("zone-lost", ZONE)):
         left = {name: count for each in facts.applications for name, count in max_left(each, facts.nodes, key).items()}
         for row in facts.services:
             most = left.get(row.workloads[0], 0) if len(row.workloads) == 1 else 0

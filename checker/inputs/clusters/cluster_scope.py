@@ -62,7 +62,7 @@ STARTS = ("deployed", "apply", "sampled")
 
 POD_REPLACING_ACTIONS = ("apply", "delete", "drain", "rollout", "rollout_undo")
 """Actions of the user after which new pods replace others."""
-REPLACING_IN_FIRST_MODEL = ("crash-node", "reboot-node")
+POD_REPLACING_FAULTS_OF_0_4 = ("crash-node", "reboot-node")
 """The only faults for which the traces of 0.4 have further names of pods."""
 
 
@@ -95,14 +95,14 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         faults=faults,
         default_faults=not request.is_on(RECOVERY),
         asks_for_recovery=request.is_on(RECOVERY),
-        keeps_unused_admission=reads_admission or request.has_first_model,
+        keeps_unused_admission=reads_admission or request.has_model_of_0_4,
         timing=request.choice("timing", "timed", "untimed"),
         start=request.choice("start", *STARTS),
         scheduler=_scheduler(request, inputs.topology),
         startup_given="startup" in request.settings,
         startup_seconds=startup_seconds(request.settings.get("startup", DEFAULT), request.place_of_setting("startup")),
         traffic=traffic_of(request, inputs.applied, default_on=needs_delays),
-        fewer_placements=not request.has_first_model,
+        fewer_placements=not request.has_model_of_0_4,
         as_in_first_release=request.older,
         reductions=request.reductions,
         **allowed,
@@ -125,7 +125,7 @@ def _may_replace_twice(request: Request) -> bool:
     replacing = sum(choice.budget for choice in request.actions if choice.action in POD_REPLACING_ACTIONS)
     replacing += upgrades_of(request)
     if request.is_on(RECOVERY):
-        counted = REPLACING_IN_FIRST_MODEL if request.has_first_model else POD_REPLACING_FAULTS
+        counted = POD_REPLACING_FAULTS_OF_0_4 if request.has_model_of_0_4 else POD_REPLACING_FAULTS
         replacing += sum(name in request.faults for name in counted)
     lost = "crash-node" in request.faults and bool(request.actions)
     return not request.older and (lost or replacing > 1)

@@ -382,9 +382,8 @@ def _group_subject(
     if is_deployment:
         properties = []
         scope = attrs.evolve(scope, start="apply", faults={}, default_faults=False, actions={})
-    subject = attrs.evolve(cluster, request=request, scope=scope, properties=[*properties, *shares]).subject(
-        preparation
-    )
+    cluster = attrs.evolve(cluster, request=request, scope=scope, properties=[*properties, *shares])
+    subject = cluster.subject(preparation)
     return attrs.evolve(subject, independence_property=shares[0].name if shares else "")
 
 

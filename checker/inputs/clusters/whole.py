@@ -16,9 +16,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import wit
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
-from clusterproof.checker.inputs.clusters.inputs import (
-    Inputs,
-)
+from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
@@ -124,11 +122,13 @@ class WholeCluster:
             return scope
         return attrs.evolve(scope, user_actions=restricted_actions(scope.user_actions, inputs.applied))
 
+    def has_given_nodes(self, request: Request) -> bool:
+        """Whether the user has given the nodes, their number or their size."""
+        return bool(self.request.nodes or self.request.cluster or request.settings.keys() & {"workers", *SIZES})
+
     def _has_own_nodes(self, request: Request) -> bool:
-        """Whether the nodes fit only the group. The user may have described them, or named one or another object."""
-        is_sized = not request.settings.keys().isdisjoint(("workers", *SIZES))
-        is_described = self.request.nodes or self.request.cluster or is_sized
-        if request.has_first_model or is_described or not request.is_on(RECOVERY):
+        """Whether nodes are assumed for the group alone. An action may name a node or an object outside it."""
+        if request.has_model_of_0_4 or self.has_given_nodes(request) or not request.is_on(RECOVERY):
             return False
         actions = with_manifests(request).actions
         return all(each.action == "rollout" and objects_called(each.object_name, request.group) for each in actions)

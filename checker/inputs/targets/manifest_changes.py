@@ -28,15 +28,13 @@ def recorded_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:
     from clusterproof.models.kubernetes.api.refs import Ref
 
     unknown = {str(Ref.to(each)) for manifests in applied for each in (*manifests.others, *manifests.custom_resources)}
-    return {
-        name: {
-            path: value
-            if _is_amount(path, value) and name.split()[0] not in unknown
-            else _hash(value)[: 1 + HASH_DIGITS]
-            for path, value in fields.items()
-        }
-        for name, fields in _masked_fields(applied).items()
-    }
+    found = _masked_fields(applied)
+    for name, fields in found.items():
+        is_unknown = name.split()[0] in unknown
+        for path, value in fields.items():
+            if is_unknown or not _is_amount(path, value):
+                fields[path] = _hash(value)[: len("#") + HASH_DIGITS]
+    return found
 
 
 def _masked_fields(applied: Sequence[Any]) -> dict[str, dict[str, object]]:

@@ -181,7 +181,7 @@ class Request:
     as_in_0_3: bool = False
     """Whether it is for steps of 0.3 or before, which had no needs of the API server and no minimums of scalers."""
     as_in_0_4: bool = False
-    """Whether it is for steps of 0.4 or before, which had all hooks; and in checks no dumped Nodes and no operators."""
+    """Whether files are read as up to 0.4: with all hooks, and in checks without dumped Nodes and operators."""
     simulated: bool = True
     """Whether the simulator finds the placements. Traces and tests that do not say so count those found on rows."""
     places: Mapping[str, str] = Factory(dict)
@@ -209,7 +209,7 @@ class Request:
         return self.choice(key, "on", "off") == "on" if key in self.settings else default
 
     @property
-    def has_first_model(self) -> bool:
+    def has_model_of_0_4(self) -> bool:
         """Whether all groups share their assumed nodes, and no unused webhook or equal placement is left out."""
         return bool(self.choice(MODEL, *MODELS) == MODELS[0])
 

@@ -18,7 +18,7 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import cells_of
-from clusterproof.checker.running.events.group_keys import Keys
+from clusterproof.checker.running.events.group_keys import GroupKeys
 from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.running.events.proving import check_events
 from clusterproof.checker.running.events.selection import with_only_cells
@@ -61,8 +61,8 @@ class EarlierVersion:
             return set()
         old_plan, plan = EventPlan.of(self.subject), EventPlan.of(new)
         with chdir(self.directory):
-            known = set(map(Keys(old_plan).of, old_plan.groups))
-        keys = Keys(plan)
+            known = set(map(GroupKeys(old_plan).of, old_plan.groups))
+        keys = GroupKeys(plan)
         return {*cells_of(plan)} - {*cells_of(plan.only(lambda group, _: keys.of(group) not in known))}
 
     def same_errors(self, new: Subject) -> list[Omission]:

@@ -31,7 +31,7 @@ from clusterproof.checker.running.events.cells import (
     with_one_trace_for_each_cell,
     without_bystanders,
 )
-from clusterproof.checker.running.events.guessed_waits import hints
+from clusterproof.checker.running.events.guessed_waits import guessed_wait_limits
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_its_guards
 from clusterproof.checker.running.events.questions import Question
@@ -113,7 +113,7 @@ class _Scenarios:
         variants = Variants(self.plan, group, lambda: not self._cut(end))
         variants.try_other_sizes(() if found else group.questions)
         found += ((each.question, each.result) for each in variants.refuted)
-        variants.limits += hints(self.plan, group, variants.may_go_on)
+        variants.limits += guessed_wait_limits(self.plan, group, variants.may_go_on)
         self.has_finding |= bool(found)
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
         cut = self._cut(end) or (quoting("", problem) if problem else None)
@@ -128,7 +128,7 @@ class _Scenarios:
         """The parts of the cells for the properties that no scenario has broken."""
         owners = _owners(simulation)
         for question in group.questions:
-            asked = set(map(dashed, self.plan.request_for(group, [question]).properties))
+            asked = self.plan.properties_for(group, [question])
             own = [one for one in results if dashed(one.name) in asked and not one.traces]
             yield from with_cells(group, question, own, owners)[1]
 
@@ -146,10 +146,11 @@ class _Scenarios:
 
         def broken_by(drawn: tuple[Scenario, int]) -> list[Counterexample]:
             """A scenario judges only the properties of its own events."""
-            actions = {move.action for move in drawn[0].moves}
-            request = self.plan.request_for(group, [each for each in group.questions if action_of(each) in actions])
-            broken = simulation.broken_by(drawn[0], known, drawn[1], judges_steps=is_named)
-            return [each for each in broken if dashed(each.instance.prop.name) in map(dashed, request.properties)]
+            scenario, placement = drawn
+            actions = {move.action for move in scenario.moves}
+            asked = self.plan.properties_for(group, [each for each in group.questions if action_of(each) in actions])
+            broken = simulation.broken_by(scenario, known, placement, judges_steps=is_named)
+            return [each for each in broken if dashed(each.instance.prop.name) in asked]
 
         found = minimal_failure(
             _scenarios(simulation),

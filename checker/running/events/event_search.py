@@ -14,7 +14,6 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.shared_traces import with_relative_paths
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
@@ -167,7 +166,7 @@ class EventSearch:
 
     def portable(self) -> EventSearch:
         """See `Search`."""
-        return attrs.evolve(self, plan=attrs.evolve(self.plan, request=with_relative_paths(self.plan.request)))
+        return attrs.evolve(self, plan=self.plan.portable())
 
     def _without_system(self, properties: Sequence[PropertyResult], *explorations: Exploration) -> EventResult:
         result = CheckResult(

@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.assumption_kinds import DetailLine
-from clusterproof.checker.inputs.targets.request import (
-    Request,
-)
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.running.events.questions import (
@@ -31,7 +29,7 @@ MAX_JOBS = 3
 
 def shared_control_planes(scope: ClusterScope) -> list[str]:
     """The control-plane nodes that also take ordinary pods. No fault of a worker strikes them."""
-    return [f"Node/{n}" for n, node in scope.nodes.items() if n in scope.control_planes and not node.taints]
+    return [f"Node/{n}" for n in scope.nodes if n in scope.control_planes and scope.is_worker(n)]
 
 
 def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
@@ -56,7 +54,8 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     """The workloads of a plan that need not recover, with the reasons."""
     if not plan.groups:
         return
-    request = with_questions(plan.request, [*{each: None for group in plan.groups for each in group.questions}])
+    asked = dict.fromkeys(each for group in plan.groups for each in group.questions)
+    request = with_questions(plan.request, [*asked])
     if CONVERGE not in map(dashed, request.properties):
         return
     losing = [each.constants for each in plan.groups if each.constants.excuses_lost_workers]

@@ -52,7 +52,7 @@ _READ_WHILE_PLANNING: Mapping[type, Collection[str]] = {
 
 
 @define(eq=False)
-class Keys:
+class GroupKeys:
     """The keys of the groups of one plan."""
 
     plan: EventPlan
@@ -76,7 +76,7 @@ class Keys:
 class _Hasher:
     """Hashes the values of one group."""
 
-    keys: Keys
+    keys: GroupKeys
     namespaces: Collection[str]
     """Those of its objects. Pods use no claim, Secret or limit of another."""
     _records: dict[int, tuple[object, bytes]] = attrs.field(init=False, factory=dict)

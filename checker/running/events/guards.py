@@ -14,7 +14,6 @@ from attrs import field
 
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation
-from clusterproof.checker.reports.shared_traces import with_relative_paths
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
@@ -95,7 +94,7 @@ class _WebhookSearch:
         )
 
     def portable(self) -> _WebhookSearch:
-        return attrs.evolve(self, plan=attrs.evolve(self.plan, request=with_relative_paths(self.plan.request)))
+        return attrs.evolve(self, plan=self.plan.portable())
 
 
 @define(eq=False)
@@ -109,7 +108,9 @@ class Guarantees:
 
     def divided_plan(self) -> EventPlan:
         """The plan in which each group says how its searches allow for its guards. Joined groups come last."""
-        searched = {each: [*self._groups_for(each)] for each in self.plan.searched if each.guards or each.holders}
+        searched = {
+            each: [*self._groups_for(each)] for each in self.plan.searched if each.guards or each.drain_blockers
+        }
         groups = (part for each in self.plan.groups for part in searched.get(each, [each]))
         return attrs.evolve(self.plan, groups=tuple(sorted(groups, key=lambda each: bool(each.joined_by))))
 
@@ -122,10 +123,9 @@ class Guarantees:
         if others := tuple(each for each in refusals if each not in alone):
             yield with_its_guards(self.plan, attrs.evolve(group, questions=others))
         for drain in (each for each in group.questions if each.start == DRAIN):
-            for webhook, objects in group.holders.items():
-                if self._may_hold_its_own_uncordon(
-                    Guard(webhook=webhook, server=group, client=()), drain, refusals[drain]
-                ):
+            for webhook, objects in group.drain_blockers.items():
+                guard = Guard(webhook=webhook, server=group, client=())
+                if self._may_hold_its_own_uncordon(guard, drain, refusals[drain]):
                     yield joined_group(self.plan, attrs.evolve(group, questions=(drain,)), objects, [webhook])
 
     def _may_hold_its_own_uncordon(self, guard: Guard, drain: Question, own: _Refusal) -> bool:
@@ -140,22 +140,18 @@ class Guarantees:
         """waiting: the objects of the groups whose proofs would rest on this one."""
         found, waiting = _Refusal.NEVER, (*waiting, client.objects)
         for guard in (each for each in guards if each.client == client.objects):
-            if guard.server.exceeds_the_model or not outages.answers_once_converged(
-                guard.server.constants, guard.webhook
-            ):
+            server = guard.server
+            if server.exceeds_the_model or not outages.answers_once_converged(server.constants, guard.webhook):
                 return _Refusal.UNKNOWN
             if not (at_rest := self._guarantee(guard, None)).answers_in_the_end:
                 return _Refusal.UNKNOWN
             if _spares(question, guard, at_rest):
                 continue
-            is_circle = guard.server.objects in waiting
-            if (
-                is_circle
-                or _is_excused(guard, question)
-                or not outages.only_delays_creations(guard.webhook, client.constants)
-            ):
+            is_cycle = server.objects in waiting
+            only_delays = outages.only_delays_creations(guard.webhook, client.constants)
+            if is_cycle or _is_excused(guard, question) or not only_delays:
                 return _Refusal.UNKNOWN
-            own = self._refusal(guard.server, guards, question, waiting)
+            own = self._refusal(server, guards, question, waiting)
             if own is _Refusal.UNKNOWN or not self._guarantee(guard, question, own).answers_in_the_end:
                 return _Refusal.UNKNOWN
             if question.start == DRAIN and self._may_hold_its_own_uncordon(guard, question, own):

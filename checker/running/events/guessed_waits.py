@@ -23,7 +23,7 @@ _RESTARTS = tuple(
 )
 
 
-def hints(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> Iterator[EventCell]:
+def guessed_wait_limits(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> Iterator[EventCell]:
     """For each guess that would hang, a limit on the cells in which its workload may lose all pods."""
     guesses = plan.whole.facts.guessed_waits if asks_for_convergence(plan.request) else {}
     for name in (each for each in group.workloads if each in guesses):

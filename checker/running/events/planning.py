@@ -25,7 +25,7 @@ from clusterproof.checker.inputs.targets.request import (
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.running.events.excused import excused_lines
-from clusterproof.checker.running.events.group_keys import Keys
+from clusterproof.checker.running.events.group_keys import GroupKeys
 from clusterproof.checker.running.events.plan import EventPlan, EventSubject, Guard, WorkloadGroup
 from clusterproof.checker.running.events.questions import (
     JOB_KINDS,
@@ -71,7 +71,12 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         if whole.facts.cycles.workloads or not all(each.is_added for each in further):
             with_needs, joined = _divided(whole, title, request, further)
             plan = attrs.evolve(plan, groups=(*plan.groups, *_plan(with_needs, request, further, joined).groups))
-    plan = plan.only(lambda group, e: not e.is_added or not whole.facts.cycles.workloads.isdisjoint(group.workloads))
+
+    def is_asked(group: WorkloadGroup, question: Question) -> bool:
+        """`all` adds its event for circular waits only to the groups that have one."""
+        return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
+
+    plan = plan.only(is_asked)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         inputs=inputs,
@@ -142,7 +147,7 @@ def _plan(
         title=cluster.title,
         request=request,
         whole=cluster.whole,
-        groups=tuple(each for each in _with_holders([*_with_guards([*planned], groups)]) if each.questions),
+        groups=tuple(each for each in _with_drain_blockers([*_with_guards([*planned], groups)]) if each.questions),
     )
 
 
@@ -171,16 +176,16 @@ def _with_guards(planned: Sequence[WorkloadGroup], groups: Sequence[Group]) -> I
         yield attrs.evolve(group, guards=tuple(guards), is_idle=is_idle, joined_by=by_objects[group.objects].joined_by)
 
 
-def _with_holders(groups: Sequence[WorkloadGroup]) -> Iterator[WorkloadGroup]:
+def _with_drain_blockers(groups: Sequence[WorkloadGroup]) -> Iterator[WorkloadGroup]:
     """A budget waits for replacements, and a drain for deletions."""
-    holders: dict[tuple[str, ...], dict[WebhookScope, frozenset[str]]] = {each.objects: {} for each in groups}
+    drain_blockers: dict[tuple[str, ...], dict[WebhookScope, frozenset[str]]] = {each.objects: {} for each in groups}
     for client in groups:
         webhooks = (*client.constants.webhooks, *(each.webhook for each in client.guards))
         if client.constants.budgets or any(map(guards_deletions, webhooks)):
             for guard in client.guards:
-                own = holders[guard.server.objects]
+                own = drain_blockers[guard.server.objects]
                 own[guard.webhook] = own.get(guard.webhook, frozenset()).union(client.with_guarding_objects)
-    return (attrs.evolve(each, holders=holders[each.objects]) for each in groups)
+    return (attrs.evolve(each, drain_blockers=drain_blockers[each.objects]) for each in groups)
 
 
 def with_its_guards(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
@@ -243,15 +248,15 @@ def _changed_subject(
 ) -> Subject:
     """The subject for the trial of a fix. It has only the groups that the fix changes."""
     patched = patched_inputs(inputs, builtins.with_manifests(request), changes)
-    # A fix that breaks a circle must still stand the event, and all workloads of the circle with it.
-    touched = [e for e in plan.groups if not e.objects or not patched_objects(changes).isdisjoint(e.objects)]
+    changed, before = patched_objects(changes), {each.objects for each in plan.groups}
+    # A fix that breaks a cycle must still pass the event, and all workloads of the cycle with it.
+    touched = [each for each in plan.groups if not each.objects or not changed.isdisjoint(each.objects)]
     if not request.properties:
         added = {each.event: None for group in touched for each in group.questions if each.is_added}
         request = attrs.evolve(request, events=(*request.events, *added))
     subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))
-    changed, before = patched_objects(changes), {each.objects for each in plan.groups}
     if not changed <= subject.plan.whole.names:  # such as a claim or a webhook, which no group lists
-        known, keys = {*map(Keys(plan).of, plan.groups)}, Keys(subject.plan)
+        known, keys = {*map(GroupKeys(plan).of, plan.groups)}, GroupKeys(subject.plan)
         touched += [each for each in subject.plan.groups if keys.of(each) not in known] or subject.plan.groups
     changed.update(name for each in touched for name in each.workloads)
 

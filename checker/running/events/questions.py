@@ -30,9 +30,9 @@ from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed
 
-ROLLOUT, DRAIN, LOSS, REBOOT, OUTAGE = "rollout", "drain", "crash-node", "reboot-node", "stop-control-plane"
-"""The faults and commands among `Event.starts` that need more than a budget."""
-CRASH = "crash-container"
+# The faults and commands among `Event.starts` that have a rule of their own. Any other needs no entry.
+ROLLOUT, DRAIN = "rollout", "drain"
+CRASH, LOSS, REBOOT, OUTAGE = "crash-container", "crash-node", "reboot-node", "stop-control-plane"
 JOB_KINDS = ("Job", "CronJob")
 UNASKED_KINDS = ("Pod", *JOB_KINDS)
 """The default question does not ask that these run again, so they get no proof."""
@@ -80,7 +80,8 @@ def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Questio
         if is_added and not asks_for_convergence(request):
             continue
         for start in event.starts:
-            yield from (Question(event.name, start, each, is_added) for each in (rolled if start == ROLLOUT else [""]))
+            workloads = rolled if start == ROLLOUT else [""]
+            yield from (Question(event.name, start, each, is_added) for each in workloads)
 
 
 def asks_for_convergence(request: Request) -> bool:

@@ -9,6 +9,7 @@ import attrs
 from clusterproof.checker.inputs.targets.division import share_of_part
 from clusterproof.checker.inputs.targets.object_names import the_object
 from clusterproof.checker.inputs.targets.subject import Part, Subject
+from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.running.events.cells import cells_of
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_plan
@@ -20,8 +21,8 @@ def with_only(subject: Subject, keep: Callable[[WorkloadGroup, Question], bool])
     return with_plan(subject, EventPlan.of(subject).only(keep))
 
 
-def with_only_cells(subject: Subject, cells: Collection[tuple[str, str]]) -> Subject:
-    """The subject with the questions that decide these cells, each a workload and an event."""
+def with_only_cells(subject: Subject, cells: Collection[CellKey]) -> Subject:
+    """The subject with the questions that decide these cells."""
     return with_only(subject, lambda group, each: any((row, each.event) in cells for row in group.rows(each)))
 
 

@@ -31,7 +31,7 @@ UNTRIED = tuple(
     for name, each in CHECKED_EVENTS.items()
     if not each.is_for_cycles and not DEFAULT_FAULTS.keys() >= set(each.starts)
 )
-"""The events that the default faults leave out. The proof names the needs that it ignores by itself."""
+"""The events that the default faults leave out, except for circular waits: a proof names the needs that it ignores."""
 
 
 def with_unasked_events(result: CheckResult, subject: Subject, request: Request) -> CheckResult:

@@ -13,7 +13,6 @@ from attrs import field
 
 from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, SPARE_WORKERS
@@ -111,7 +110,8 @@ class Variants:
 
         def is_open(question: Question) -> bool:
             own = (one for by, one in found if by is None or by.column == question.column)
-            return not {name for one in own for name in workloads_behind(one, owners)} >= {*self.group.rows(question)}
+            refuted = {name for one in own for name in workloads_behind(one, owners)}
+            return not refuted.issuperset(self.group.rows(question))
 
         questions = [*filter(is_open, self.group.questions)]
         self.try_other_sizes(questions)
@@ -136,8 +136,7 @@ class Variants:
     def _judge(self, failure: Failure, size: str) -> None:
         """`maxReplicas` may be more than ever runs, and nodes that the user describes may be added under load."""
         pods = series(f"{counted(getattr(of, size), 'pod')} of {name}" for name, of in self.group.sizes.items())
-        request = self.plan.whole.request
-        has_given_nodes = request.nodes or request.cluster or request.settings.keys() & {"workers", *SIZES}
+        has_given_nodes = self.plan.whole.has_given_nodes(self.plan.whole.request)
         if size == "max" and (failure.question is None or has_given_nodes):
             self.limit(failure, LimitKind.LARGEST_SIZE, pods)
         else:

@@ -23,7 +23,7 @@ class UnrenamableError(Exception):
     """A slot holds ids in a way that keys cannot rename."""
 
 
-class _Cell(NamedTuple):
+class _Slot(NamedTuple):
     """A slot, and what it means whatever the names are."""
 
     slot: int
@@ -32,7 +32,7 @@ class _Cell(NamedTuple):
     """The place that it is about, if it belongs to an object."""
 
 
-class _Looks(NamedTuple):
+class _Signature(NamedTuple):
     """The state of an object, a place or a region."""
 
     own: int
@@ -44,10 +44,10 @@ class _Looks(NamedTuple):
 class _Owner:
     """The slots of one object, place or region."""
 
-    def __init__(self, name: Any, first: Hashable, cells: Sequence[_Cell]) -> None:
-        self.name, self.first, self.cells = name, first, cells
-        self.text = itemgetter(*(each.slot for each in cells))
-        self.known: dict[object, _Looks] = {}
+    def __init__(self, name: Any, first: Hashable, slots: Sequence[_Slot]) -> None:
+        self.name, self.first, self.slots = name, first, slots
+        self.text = itemgetter(*(each.slot for each in slots))
+        self.known: dict[object, _Signature] = {}
 
 
 class StateKeys:
@@ -59,19 +59,19 @@ class StateKeys:
         self._types = [equal.object_type, equal.place_type, *([equal.region_type] if equal.region_of else [])]
         self._first = {(of, name): ids[0] for of, classes in equal.classes.items() for ids in classes for name in ids}
         self._holding = {slot for slot, held in schema.ids_in.items() if equal.place_type in held}
-        cells = defaultdict[tuple[Any, Any], list[_Cell]](list)
+        slots = defaultdict[tuple[Any, Any], list[_Slot]](list)
         for slot, meaning, ids in self._slots(schema.root, (), {}):
             if slot not in unread and (owner := self._owner(slot, ids)):
                 place = ids.get(equal.place_type) if owner[0] is equal.object_type else None
-                cells[owner].append(_Cell(slot, self._number(meaning), place))
+                slots[owner].append(_Slot(slot, self._number(meaning), place))
         owners = defaultdict[Any, list[_Owner]](list)
-        for (of, name), own in cells.items():
+        for (of, name), own in slots.items():
             owners[of].append(_Owner(name, self.class_of(of, name), own))
         self._objects = [*owners[equal.object_type], *owners[None]]
         self._places, self._regions = owners[equal.place_type], owners[equal.region_type]
-        owned = {each.slot for own in cells.values() for each in own}
+        owned = {each.slot for own in slots.values() for each in own}
         # Such slots say which place is which, also if no object lies there.
-        self._may_forget = all(each.place is None for own in cells.values() for each in own)
+        self._may_forget = all(each.place is None for own in slots.values() for each in own)
         self._rest = itemgetter(*(n for n in range(len(schema.slots)) if n not in owned and n not in unread))
 
     def class_of(self, hint: Any, name: Any) -> Hashable:
@@ -81,10 +81,8 @@ class StateKeys:
 
     def of(self, row: str, *, forgets_places: bool = False) -> Key:
         """The key of a row."""
-        objects = self._all_looks(self._objects, row)
-        places = {
-            at.name: looks.own for at, looks in zip(self._places, self._all_looks(self._places, row), strict=True)
-        }
+        objects = self._signatures(self._objects, row)
+        places = self._own_signatures(self._places, row)
         if self._regions:
             places = self._with_regions(row, places, objects)
         names = places if forgets_places and self._may_forget else _distinct_names(places, objects)
@@ -126,12 +124,15 @@ class StateKeys:
     def _number(self, value: Hashable) -> int:
         return self._numbers.setdefault(value, len(self._numbers))
 
-    def _all_looks(self, owners: Sequence[_Owner], row: str) -> list[_Looks]:
-        return [each.known.get(each.text(row)) or self._looks(each, row) for each in owners]
+    def _signatures(self, owners: Sequence[_Owner], row: str) -> list[_Signature]:
+        return [each.known.get(each.text(row)) or self._signature(each, row) for each in owners]
 
-    def _looks(self, owner: _Owner, row: str) -> _Looks:
+    def _own_signatures(self, owners: Sequence[_Owner], row: str) -> dict[Any, int]:
+        return {each.name: found.own for each, found in zip(owners, self._signatures(owners, row), strict=True)}
+
+    def _signature(self, owner: _Owner, row: str) -> _Signature:
         values, links = [], []
-        for slot, meaning, place in owner.cells:
+        for slot, meaning, place in owner.slots:
             value = self._schema.value_at(row, slot)
             if place is not None:
                 links.append((self._number(("about", meaning, value)), place))
@@ -139,27 +140,25 @@ class StateKeys:
                 links.append((self._number(("at", meaning)), value))
             else:
                 values.append((meaning, value))
-        found = owner.known[owner.text(row)] = _Looks(self._number((owner.first, *values)), tuple(links))
+        found = owner.known[owner.text(row)] = _Signature(self._number((owner.first, *values)), tuple(links))
         return found
 
-    def _with_regions(self, row: str, places: dict[Any, int], objects: Sequence[_Looks]) -> dict[Any, int]:
-        """The looks of the places, each with the new name and the looks of its region."""
+    def _with_regions(self, row: str, places: dict[Any, int], objects: Sequence[_Signature]) -> dict[Any, int]:
+        """The signatures of the places, each with the new name and the signature of its region."""
         region_of, held = self._equal.region_of, defaultdict[Any, list[tuple[int, ...]]](list)
-        for at, looks in places.items():
-            held[region_of.get(at)].append((looks,))
+        for at, signature in places.items():
+            held[region_of.get(at)].append((signature,))
         for own, links in objects:
             for kind, at in links:
                 held[region_of.get(at)].append((places[at], own, kind))
-        regions = {
-            r.name: looks.own for r, looks in zip(self._regions, self._all_looks(self._regions, row), strict=True)
-        }
+        regions = self._own_signatures(self._regions, row)
         order = sorted(regions, key=lambda region: (regions[region], sorted(held[region])))
         names = {region: (number, regions[region]) for number, region in enumerate(order)}
-        return {at: self._number(("in", names.get(region_of.get(at)), looks)) for at, looks in places.items()}
+        return {at: self._number(("in", names.get(region_of.get(at)), signature)) for at, signature in places.items()}
 
 
-def _distinct_names(places: dict[Any, int], objects: Sequence[_Looks]) -> dict[Any, int]:
-    """A negative number for each place, in the order of their looks, and then of what lies on them."""
+def _distinct_names(places: dict[Any, int], objects: Sequence[_Signature]) -> dict[Any, int]:
+    """A negative number for each place, in the order of their signatures, and then of what lies on them."""
     held: dict[Any, list[tuple[int, int]]] = {at: [] for at in places}
     for own, links in objects:
         for kind, at in links:

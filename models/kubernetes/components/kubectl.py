@@ -279,7 +279,7 @@ def _is_upgraded(c: Cluster, n: NodeId) -> bool:
         return False
     if n not in scope.nodes or scope.nodes[n].unschedulable:
         return False
-    return n not in scope.control_planes or not scope.nodes[n].taints  # without a taint, it is a worker, too
+    return scope.is_worker(n)
 
 
 def _may_drain(c: Cluster, n: NodeId) -> bool:

@@ -20,9 +20,9 @@ def holder(c: Cluster, p: PodId) -> PodId | None:
 
 def is_standby(c: Cluster, p: PodId) -> bool:
     """Whether a pod runs, and waits for a lock."""
-    return (
-        p in c.scope.lock_rivals and p in c.pods and not c.pods[p].deleting and runs(c, p) and holder(c, p) is not None
-    )
+    if p not in c.scope.lock_rivals or p not in c.pods or c.pods[p].deleting:
+        return False
+    return runs(c, p) and holder(c, p) is not None
 
 
 def is_ready_or_standby(c: Cluster, p: PodId, pod: Pod) -> bool:

@@ -52,13 +52,11 @@ def other_programs(spec: PodSpec) -> Iterator[OtherProgram]:
 
 def has_election_switch(spec: PodSpec) -> bool:
     """Whether a flag or a variable turns the election of a leader on or off."""
-    return any(
-        _ANY_FLAG.search(each.command_line)
-        or any(
-            _VARIABLE.fullmatch(name) and value.lower() in ("true", "false") for name, value in each.environment.items()
-        )
-        for each in (*spec.containers, *spec.init_containers)
-    )
+    containers = (*spec.containers, *spec.init_containers)
+    if any(_ANY_FLAG.search(each.command_line) for each in containers):
+        return True
+    variables = (item for each in containers for item in each.environment.items())
+    return any(_VARIABLE.fullmatch(name) and value.lower() in ("true", "false") for name, value in variables)
 
 
 def _election_switch(container: Container) -> str:

@@ -74,5 +74,5 @@ def _by_host_only(pod: PlacedPod) -> PlacedPod:
 def has_twin_for_each_node(scope: ClusterScope) -> bool:
     """Whether a pod can always take another worker in place of one that is away, with the same key."""
     twins = {n for nodes in equal_nodes(scope) for n in nodes}
-    workers = (n for n, node in scope.nodes.items() if n not in scope.control_planes or not node.taints)
+    workers = filter(scope.is_worker, scope.nodes)
     return twins.issuperset((*workers, *scope.user.drains)) and not hosts_matter(scope)

@@ -56,7 +56,7 @@ CALLS_API = probe("readiness", "kubectl", "get", "pods")
 @pytest.mark.parametrize(
     ("manifests", "correction"),
     [
-        (as_text(app("web", CALLS_API)), "facts.dependencies.checks.with_api_needs"),
+        (as_text(app("web", CALLS_API)), "facts.dependencies.checks.with_always_followed_needs"),
         (as_text(app("web", requests(cpu=3)), autoscaler(2, 2)), "presets.with_autoscaled_replicas"),
         (as_text(app(), scaled_object(minReplicaCount=2)), "whole.with_minimum_of_keda"),
     ],

@@ -43,7 +43,7 @@ def list_unready_pods(service: api.Service) -> Fix:
 
 
 def do_without(target: Target, need: Need) -> Fix:
-    """Break a circle at one need. If that takes a change of the application, the patch declares its result."""
+    """Break a cycle at one need. If that takes a change of the application, the patch declares its result."""
     workload = target.workload
     if need.effect == "init-waits":
         fix = pod_fix(workload, {"initContainers": [{"name": need.container, "$patch": "delete"}]})

@@ -65,8 +65,8 @@ def pods_without_dependencies(
         for need in _unmet_needs(c, p):
             if (c.pods[p].owner, need) not in reported:
                 reported.add((c.pods[p].owner, need))
-                circle, fixes = _circle(c, p, need, targets)
-                happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}{circle}"
+                cycle, fixes = _cycle(c, p, need, targets)
+                happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}{cycle}"
                 yield about_pod(c, p, happened, advice(*fixes) or _change(need))
 
 
@@ -79,8 +79,8 @@ def _unmet_needs(c: Cluster, p: PodId) -> list[Need]:
     return [need for need in affecting if need.target in unavailable(c, p, spec, need.effect, need.container)]
 
 
-def _circle(c: Cluster, p: PodId, need: Need, targets: Targets) -> tuple[str, list[Fix | None]]:
-    """The words for how a need leads back to its pod, and the fixes to make together; none without a circle."""
+def _cycle(c: Cluster, p: PodId, need: Need, targets: Targets) -> tuple[str, list[Fix | None]]:
+    """The words for how a need leads back to its pod, and the fixes to make together; none without a cycle."""
     needed = c.scope.needed.get(NeededId(need.target))
     if needed is None:
         return "", []
@@ -94,10 +94,10 @@ def _circle(c: Cluster, p: PodId, need: Need, targets: Targets) -> tuple[str, li
             fixes.append(start_in_parallel(target) if target else None)
         return words, fixes
     awaited = {each: _awaited_pods(c, each) for each in c.pods}
-    circle = [each for each in sorted(reachable(awaited, p)) if p in reachable(awaited, each)]
-    if waiting := [each for each in circle if each in needed.pods]:
+    cycle = [each for each in sorted(reachable(awaited, p)) if p in reachable(awaited, each)]
+    if waiting := [each for each in cycle if each in needed.pods]:
         words = f", which answers only when {pods_text(c, waiting[:1])} is ready"
-        if c.pods[circle[0]].owner == c.pods[p].owner:  # one change breaks a circle
+        if c.pods[cycle[0]].owner == c.pods[p].owner:  # one change breaks a cycle
             fixes.append(do_without(target, need) if target else None)
     return words, fixes
 
