@@ -103,6 +103,16 @@ def test_groups(nodes, groups, local):
     assert (there, written_traces()) == local
 
 
+def test_events(nodes, groups):
+    """Each search of an event is a task, and the table is that of one machine."""
+    words = [*groups, "--event=container-crash", "--try-fixes=off", "--bound=seconds=600"]
+
+    there, said = ended(start(nodes, *words, "--ray=auto"))
+
+    assert "3 tasks ran on the cluster" in said, said
+    assert there["cells"] == ended(start(nodes, *words))[0]["cells"]
+
+
 def test_a_drill(nodes, groups):
     """A drill has the same answers when its simulations run on the cluster."""
     words = [*groups, "--event=worker-lost", "--placements=1"]
