@@ -86,10 +86,9 @@ NODES = "{nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: NotIn, v
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 FAST = "{weight: 7, preference: {matchExpressions: [{key: disk, operator: Exists}]}}"
-SPEC = f"""nodeSelector: {{kubernetes.io/os: linux}}, priorityClassName: high, priority: 7,
-    terminationGracePeriodSeconds: 5,
+SPEC = f"""nodeSelector: {{kubernetes.io/os: linux}}, priority: 7, terminationGracePeriodSeconds: 5,
   affinity: {{nodeAffinity: {{{REQUIRED}: {NODES}, {PREFERRED}: [{FAST}]}}, podAntiAffinity: {{{REQUIRED}: [{TERM}]}},
-    podAffinity: {{{PREFERRED}: [{{weight: 100, podAffinityTerm: {TERM}}}]}}}},
+    priorityClassName: high, podAffinity: {{{PREFERRED}: [{{weight: 100, podAffinityTerm: {TERM}}}]}}}},
   topologySpreadConstraints: [{SPREAD}],
   tolerations: [{{key: a, operator: Exists, effect: NoExecute, tolerationSeconds: 9}}],
   volumes: [{{name: settings, configMap: {{name: settings}}}}],
