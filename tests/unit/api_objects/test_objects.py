@@ -88,8 +88,8 @@ PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 FAST = "{weight: 7, preference: {matchExpressions: [{key: disk, operator: Exists}]}}"
 SPEC = f"""nodeSelector: {{kubernetes.io/os: linux}}, priority: 7, terminationGracePeriodSeconds: 5,
   affinity: {{nodeAffinity: {{{REQUIRED}: {NODES}, {PREFERRED}: [{FAST}]}}, podAntiAffinity: {{{REQUIRED}: [{TERM}]}},
-    priorityClassName: high, podAffinity: {{{PREFERRED}: [{{weight: 100, podAffinityTerm: {TERM}}}]}}}},
-  topologySpreadConstraints: [{SPREAD}],
+    podAffinity: {{{PREFERRED}: [{{weight: 100, podAffinityTerm: {TERM}}}]}}}},
+  topologySpreadConstraints: [{SPREAD}], priorityClassName: high,
   tolerations: [{{key: a, operator: Exists, effect: NoExecute, tolerationSeconds: 9}}],
   volumes: [{{name: settings, configMap: {{name: settings}}}}],
   initContainers: [{{name: init, image: init}}, {{name: side, image: side, restartPolicy: Always}}]"""
