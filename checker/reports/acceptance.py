@@ -58,7 +58,12 @@ class Accepted:
         """Whether this entry accepts the finding, apart from its date."""
         name = answer.after if self.is_for_cells else answer.name
         is_named = bool(answer.event) if self.name == ANY else self.name == name
-        return is_named and (not self.about or self.about in _names(answer.objects)) and answer.seconds <= self.seconds
+        return is_named and (not self.about or self._is_about(answer)) and answer.seconds <= self.seconds
+
+    def _is_about(self, answer: Answer) -> bool:
+        """`web:upgrade` means the row of web, and not those that fail because of web or of a budget of that name."""
+        means_row = self.is_for_cells and not self.about.startswith("PodDisruptionBudget/")
+        return self.about in _names([answer.about] if means_row else answer.objects)
 
     def lacks_duration_for(self, answer: Answer) -> bool:
         """Whether it names the event and the object of an outage, but is written for a check."""

@@ -11,7 +11,7 @@ from clusterproof.checker.inputs.targets.request import RECOVERY
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.verdict_answers import place_of_object, verdict_answer
-from clusterproof.checker.results.cell import UNCHANGED, EventCell
+from clusterproof.checker.results.cell import SIMULATED, UNCHANGED, EventCell
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined
@@ -32,9 +32,11 @@ def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterat
     """
     by_key = {one.key: one for one in result.properties}
     for cell in result.cells:
-        if cell.is_unchanged:
-            answer = Answer(name=RECOVERY, about=cell.workload, after=cell.event, state="not checked", text=UNCHANGED)
-            yield Answered(answer, PropertyResult(name=RECOVERY, object_name=cell.workload, untested=True))
+        if cell.word in (UNCHANGED, SIMULATED):
+            why = UNCHANGED if cell.is_unchanged else "only simulated, because the search is large"
+            answer = Answer(name=RECOVERY, about=cell.workload, after=cell.event, state="not checked", text=why)
+            one = PropertyResult(name=RECOVERY, object_name=cell.workload, reason=why, untested=cell.is_unchanged)
+            yield Answered(answer, one)
         assert cell.parts or cell.verdict is None, f"{cell.key} does not come from joined_cell"
         for part in cell.parts:
             for one in _results_of(part, by_key):

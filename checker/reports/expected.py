@@ -20,6 +20,11 @@ from clusterproof.checker.results.verdict import FailOn, Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 
+_WITHOUT_TABLE = (
+    "The baseline has no table, so its findings count under every event and may hide new ones; "
+    "write it again with --json."
+)
+
 
 @frozen(kw_only=True)
 class Judgement:
@@ -85,7 +90,10 @@ class ExpectedFindings:
         """Describe the changes since the baseline; empty without one. complete: see `baseline.differences`."""
         if not self.baseline:
             return ""
-        return differences(answers, self.earlier, self.baseline, complete=complete).text(terminal, is_whole=True) + "\n"
+        is_vague = self.refuted_earlier is None and any(each.after and each.state == "known" for each in answers)
+        footer = _WITHOUT_TABLE if is_vague else ""
+        summary = differences(answers, self.earlier, self.baseline, complete=complete, footer=footer)
+        return summary.text(terminal, is_whole=True) + "\n"
 
 
 def findings_of(result: CheckResult, subject: Subject) -> EarlierFindings:

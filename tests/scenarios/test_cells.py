@@ -193,6 +193,32 @@ def test_the_same_property_is_another_finding_under_another_event(run):
     assert [run(f"check --workers 2 --event rollout {each}")["exit_code"] for each in options] == [1, 1, 0]
 
 
+def test_an_accepted_cell_is_not_that_of_a_neighbour_under_the_same_budget(run):
+    """Charts give a budget the name of their first workload."""
+    shared = thing("PodDisruptionBudget", "a", "policy/v1", spec={"selector": {}, "maxUnavailable": 0})
+
+    assert run("check --event upgrade --accept a:upgrade", workload("a"), workload("b"), shared)["exit_code"] == 1
+    assert run("check --event upgrade --accept PodDisruptionBudget/a:upgrade")["exit_code"] == 0
+
+
+def test_an_accepted_finding_is_not_the_first_to_stop_at(run):
+    """The other cell would be UNDETERMINED, which a check file may allow."""
+    command = "check --event upgrade --accept a:upgrade --stop-at-first"
+
+    assert run(command, *blocked("a"), *blocked("b"))["exit_code"] == 1
+
+
+def test_a_baseline_without_a_table_says_what_it_may_hide(run):
+    """`explore` of 0.4 wrote one finding for all events, so it must still cover them all."""
+    command = "check --event worker-lost"
+    old = as_released(run(command, workload(pod=STAYS)))
+    for data in (old, {"findings": old["findings"]}):
+        Path("old.json").write_text(json.dumps(data))
+        found = run(f"{command} --baseline old.json")
+
+        assert (found["exit_code"], "may hide new ones" in found["text"]) == (0, "cells" not in data)
+
+
 def test_an_accepted_outage_is_no_accepted_cell(run):
     """A drill's entry for the same event accepts an outage, and not that the pods stay away."""
     assert run("check --event upgrade --accept upgrade<=1h --accept any<=1h", *blocked())["exit_code"] == 1

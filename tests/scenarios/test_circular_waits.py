@@ -110,9 +110,10 @@ def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
     monkeypatch.setattr(event_search, "MAX_ADDED_STATES", 10)
     sound = members("quorum: readiness", podManagementPolicy="Parallel")
 
-    code, cells, screen = run("check --event all", sound)
+    code, cells, screen = run("check --event all --junit out.xml", sound)
 
     assert (code, cells["db", RESTART]) == (0, "simulated")
+    assert '<skipped message="only simulated' in Path("out.xml").read_text()
     assert f"--event {RESTART} searches it" in screen
     assert run(f"check --event {RESTART}", sound)[1] == {("db", RESTART): "PROVED"}
 

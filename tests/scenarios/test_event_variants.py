@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
-from support.kubernetes.builder import apart, as_text, autoscaler, budget, quota, requests, workload
+from support.kubernetes.builder import apart, as_text, autoscaler, budget, quota, requests, thing, workload
 
 from clusterproof.checker.cli import main
 
@@ -62,6 +62,25 @@ def test_a_fixed_size_agrees_with_the_autoscaler(run, least, verdict):
 def test_an_autoscaler_that_cannot_shrink_keeps_the_written_size(run):
     """Without CPU requests it has no metric, so a budget that one pod would block raises no alarm."""
     assert run("check --event upgrade", workload(replicas=2), autoscaler(1, 3), budget(minAvailable=1))[0] == "PROVED"
+
+
+def test_requests_from_a_limit_range_let_an_autoscaler_shrink(run):
+    """The autoscaler reads the admitted pods, not the template."""
+    defaults = thing("LimitRange", "cpu", "v1", spec={"limits": [{"type": "Container", "defaultRequest": {"cpu": 1}}]})
+    objects = workload(replicas=2), budget(minAvailable=1), defaults
+
+    assert [run("check --event upgrade", *objects, autoscaler(n, 2))[0] for n in (1, 2)] == ["REFUTED", "PROVED"]
+
+
+@pytest.mark.parametrize("size", ["min", "max"])
+def test_recovery_beside_another_property_keeps_its_sizes(run, size):
+    """A further property must not make a failing check pass."""
+    event, objects, flawed, mended = SIZES[size]
+    command = f"check --event {event} --property recovery --property replicas-converge"
+
+    assert run(f"{command} --out traces", *objects, flawed)[0] == "REFUTED"
+    assert main(["replay", str(next(Path("traces").glob("*.json")))]) == 0
+    assert run(command, *objects, mended)[0] == "PROVED"
 
 
 def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):

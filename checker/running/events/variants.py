@@ -22,7 +22,7 @@ from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.running.events.alone import played_alone, simulation_of
 from clusterproof.checker.running.events.cells import owners_in, workloads_behind
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.running.events.questions import DRAIN, LOSS, OUTAGE, ROLLOUT, Question
+from clusterproof.checker.running.events.questions import DRAIN, LOSS, OUTAGE, ROLLOUT, Question, means_recovery
 from clusterproof.data_classes import define
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -132,6 +132,23 @@ class Variants:
                     for failure in failures:
                         self._judge(failure, size)
         self.assumed += map(SpecificAssumption, self._lines_on_sizes(complete))
+        self._try_sizes_for_named_recovery([each for each in questions if each.start != OUTAGE])
+
+    def _try_sizes_for_named_recovery(self, questions: Sequence[Question]) -> None:
+        """Other properties keep the autoscalers in the search, at the written size. `recovery` also asks the others."""
+        request, whole = self.plan.request, self.plan.whole
+        is_asked = any(means_recovery(each, request) for each in request.properties)
+        if not is_asked or request.actions or AUTOSCALED in request.settings:
+            return
+        sizes = {name: whole.sizes[name] for name in self.group.workloads if name in whole.sizes}
+        plan = attrs.evolve(self.plan, request=attrs.evolve(request, properties=(), own_properties=()))
+        alone = Variants(plan, attrs.evolve(self.group, sizes=sizes), self.may_go_on)
+        for size in ("min", "max"):
+            if any(getattr(each, size) != each.written for each in sizes.values()):
+                for failure in alone.play(questions, {AUTOSCALED: size}).failures:
+                    alone._judge(failure, size)
+        self.refuted += alone.refuted
+        self.limits += alone.limits
 
     def _judge(self, failure: Failure, size: str) -> None:
         """`maxReplicas` may be more than ever runs, and nodes that the user describes may be added under load."""

@@ -12,6 +12,8 @@ from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.decisions.admission.pod_creation import with_defaults
+from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -33,14 +35,16 @@ _NOT_SCALABLE = ("DaemonSet", "Pod")
 
 
 def idle_autoscalers(manifests: api.Manifests) -> Iterator[tuple[HorizontalPodAutoscaler, Workload]]:
-    """Autoscalers that need the CPU requests of a workload that has none, and have no other metric."""
+    """Autoscalers that need the CPU requests of pods that get none, and have no other metric."""
+    around = Surroundings([manifests])
     workloads = {full_name(each): each for each in workloads_of(manifests)}
     for autoscaler in manifests.autoscalers:
         workload = workloads.get("/".join(target_of(autoscaler)))
         needs_requests = any(metric.average_utilization is not None for metric in autoscaler.metrics)
         if workload is None or not needs_requests or autoscaler.other_metrics:
             continue
-        if calculate_pod_requests(template_of(workload).spec) is None:
+        admitted = with_defaults(template_of(workload).spec, workload.metadata.namespace, around)
+        if calculate_pod_requests(admitted) is None:
             yield autoscaler, workload
 
 
