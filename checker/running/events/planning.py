@@ -240,7 +240,8 @@ def _has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
     model = group.constants
     if model.budgets or model.quotas or model.webhooks or model.has_needs:
         return False
-    return all(each.is_cluster_wide for each in whole.facts.limits(group.scope, group.workloads))
+    limits = whole.facts.limits(group.scope, group.workloads)
+    return all(each.is_cluster_wide or each.limit.is_minor for each in limits)
 
 
 def _changed_subject(
