@@ -59,9 +59,8 @@ def answers_once_converged(scope: ClusterScope, webhook: WebhookScope) -> bool:
     """Whether it answers in every converged state if it does in the deployed ones, wherever its pods have moved."""
     kinds = {Ref.named(name).kind for name in serving_workloads(scope, webhook)}
     is_local = scope.services[webhook.service].internal_traffic_policy == "Local"
-    return kinds.isdisjoint(("Pod", "Job", "CronJob")) and not (
-        is_local or scope.needed or scope.lock_rivals or scope.autoscalers
-    )
+    may_differ = is_local or scope.needed or scope.lock_rivals or scope.autoscalers
+    return kinds.isdisjoint(("Pod", "Job", "CronJob")) and not may_differ
 
 
 def outlasts_any_worker(c: Cluster, webhook: WebhookScope) -> bool:

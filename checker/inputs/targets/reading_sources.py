@@ -13,8 +13,14 @@ from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.check_file import read_check_file
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
-from clusterproof.checker.inputs.targets.request import DrillChoice, Request, merged
-from clusterproof.checker.inputs.targets.resolving import own_request, refuse_links, with_rendered, with_target
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.inputs.targets.resolving import (
+    own_request,
+    refuse_links,
+    with_own_files,
+    with_rendered,
+    with_target,
+)
 from clusterproof.models.kubernetes.manifests.files import read_text
 
 _DECLARES = re.compile(r"\b(sources|environments)[\"']? *:")
@@ -48,14 +54,7 @@ def rendered_for_test(request: Request) -> Request:
     target, request = request.target, with_target(attrs.evolve(request, manifests=tuple(names)))
     if target in request.manifests and Path(target).is_dir():
         names.append(target)
-    typed = [each for each in names if each not in request.texts]
-    for name in tuple(typed):
-        if found := own_request(name, request) or _declared_in(name, request):
-            if found.declarations or found.manifests:
-                typed.remove(name)
-                request = attrs.evolve(request, manifests=tuple(each for each in request.manifests if each != name))
-            request = merged(_cluster_of(found), request)
-    return with_rendered(request, typed)
+    return with_own_files(request, [each for each in names if each not in request.texts], _cluster_in)
 
 
 def _declared_in(name: str, request: Request) -> Request | None:
@@ -65,7 +64,11 @@ def _declared_in(name: str, request: Request) -> Request | None:
     return read_check_file(Path(name), request.rendering.environment if request.rendering else "")
 
 
-def _cluster_of(file: Request) -> Request:
+def _cluster_in(name: str, request: Request) -> Request | None:
+    """What the check file of a manifest says about the cluster; None if it has none."""
+    file = own_request(name, request) or _declared_in(name, request)
+    if file is None:
+        return None
     return Request(
         manifests=file.manifests,
         declarations=file.declarations,

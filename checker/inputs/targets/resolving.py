@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import shlex
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import cache, partial
 from pathlib import Path
 
@@ -37,9 +37,14 @@ def expanded(request: Request) -> Request:
         return with_rendered(with_target(request), ())
     refuse_links(request)
     request = _with_folder_as_manifests(request)
-    typed, request = [*request.manifests], with_target(request)
-    for name in tuple(typed):
-        if found := own_request(name, request):
+    return with_own_files(with_target(request), request.manifests, own_request)
+
+
+def with_own_files(request: Request, names: Sequence[str], read: Callable[[str, Request], Request | None]) -> Request:
+    """Render some typed manifests. read: gives the check file of one, whose sources then replace it."""
+    typed = [*names]
+    for name in names:
+        if found := read(name, request):
             if found.declarations or found.manifests:  # otherwise the file has only answers
                 typed.remove(name)
                 request = attrs.evolve(request, manifests=tuple(each for each in request.manifests if each != name))

@@ -108,9 +108,8 @@ class Guarantees:
 
     def divided_plan(self) -> EventPlan:
         """The plan in which each group says how its searches allow for its guards. Joined groups come last."""
-        searched = {
-            each: [*self._groups_for(each)] for each in self.plan.searched if each.guards or each.drain_blockers
-        }
+        with_webhooks = (each for each in self.plan.searched if each.guards or each.drain_blockers)
+        searched = {each: [*self._groups_for(each)] for each in with_webhooks}
         groups = (part for each in self.plan.groups for part in searched.get(each, [each]))
         return attrs.evolve(self.plan, groups=tuple(sorted(groups, key=lambda each: bool(each.joined_by))))
 

@@ -41,9 +41,8 @@ class GuessedWait:
         """The need that it would have with that declaration."""
         if self.service:
             return Need(target=service_name(self.service), effect="readiness")
-        return Need(
-            target=full_name(self.workload), effect="readiness", pods=(replicas_of(self.workload) or 0) // 2 + 1
-        )
+        majority = (replicas_of(self.workload) or 0) // 2 + 1
+        return Need(target=full_name(self.workload), effect="readiness", pods=majority)
 
 
 def guessed_waits(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[GuessedWait]:
@@ -73,7 +72,7 @@ def _names(workload: WrittenObject, service: api.Service, configurations: Config
     """A Service with the name of its workload counts only as part of a host name, because that word is everywhere."""
     name = re.escape(service.metadata.name)
     pattern = rf"(?<![\w-]){name}(?![\w-])"
-    if service.metadata.name == workload.metadata.name:
+    if service.metadata.name == workload.metadata.name:  # as in db-0.db, $(POD).db, db:5432 or db.shop.svc
         pattern = rf"[\d)}}]\.{name}(?![\w-])|(?<![\w-]){name}(?::\d+(?![\w.])|\.[^\s.]{{1,80}}\.svc)"
     if workload.value("spec.serviceName") == service.metadata.name:  # it is part of each pod's full host name
         pattern += r"|\bhostname (?:-[fd]|--fqdn)\b"
