@@ -114,8 +114,8 @@ def test_round_trip_is_exact(trace):
 
 @pytest.mark.parametrize("kind", FIELDS, ids=lambda kind: kind.__name__)
 def test_round_trip_covers_every_field(kind):
-    """The generated traces have every field of a trace, so that a new field is tested, too."""
-    assert {field.name for field in attrs.fields(kind)} == set(FIELDS[kind])
+    """The generated traces have every field that counts in a trace, so that a new field is tested, too."""
+    assert {field.name for field in attrs.fields(kind) if field.eq} == set(FIELDS[kind])
 
 
 def test_files_round_trip(example, tmp_path):

@@ -23,12 +23,12 @@ from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.components import faults
 
-MANUAL = Path(__file__).parents[3] / "docs" / "drill.md"
+MANUAL = Path(__file__).parents[3] / "docs" / "events.md"
 
 
 def test_the_manual_and_the_help_list_every_event() -> None:
     """The table of events has a row for each event and no other, and --help a line."""
-    section = MANUAL.read_text().partition("\n## Events\n")[2].partition("\n#")[0]
+    section = MANUAL.read_text().partition("\n## What happens\n")[2].partition("\n#")[0]
 
     assert set(re.findall(r"^\| `([\w-]+)` \|", section, re.MULTILINE)) == BY_NAME.keys()
     assert all(f"\n  {event.name} " in drill_help() for event in EVENTS)

@@ -170,11 +170,11 @@ def test_a_removed_version_is_refused(refusal):
 def test_config_maps_are_read(load):
     """The data of a ConfigMap is read as text, null as an empty text, and binary data is listed as not modelled."""
     manifests = load(
-        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\ndata: {A: '1', 5: x, B: }\nimmutable: true\n"
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: c}\ndata: {A: '1', 5: x, B: }\nbinaryData: {C: YQ==}\n"
     )
 
     assert manifests.config_maps[0].data == {"A": "1", "5": "x", "B": ""}
-    assert "ConfigMap/c immutable is not modelled" in manifests.not_modelled[0]
+    assert "ConfigMap/c binaryData is not modelled" in manifests.not_modelled[0]
 
 
 @pytest.mark.parametrize(
