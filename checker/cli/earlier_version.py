@@ -52,6 +52,9 @@ def _read(versions: Versions, progress: ProgressLine) -> EarlierVersion:
         old = versions.old and in_environment_of(new, versions.old)
         if old is None:
             return version
+        shared = (each for each in old.manifests if each in new.manifests and Path(each).is_absolute())
+        if not versions.is_path and (path := next(shared, "")):
+            return attrs.evolve(version, problem=f"{path} is the file of today; write a relative path")
         if versions.is_path and not old.declarations and not old.places:  # it has no check file of its own
             old = attrs.evolve(new, manifests=old.manifests, texts=old.texts, rendered=old.rendered)
         old = attrs.evolve(old, events=new.events, bounds=new.bounds)

@@ -29,6 +29,8 @@ def change_summary(outcome: ReportData, since: str, gaps: Sequence[Gap]) -> Summ
 def _extent(outcome: ReportData) -> Iterator[str]:
     cells, request = outcome.result.cells, outcome.subject.request
     searched = dict.fromkeys(each.workload for each in cells if not each.is_unchanged)
+    if outcome.subject.omits_recovery:
+        yield f'This covers only {listed(outcome.subject.named)}; add "recovery" to the properties.'
     if searched:
         yield f"Searched: {listed(searched)}."
     if unchanged := {each.workload for each in cells} - searched.keys():

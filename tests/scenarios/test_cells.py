@@ -290,3 +290,15 @@ def test_a_long_table_counts_the_rows_that_need_no_attention(run):
 
     assert [line.split()[0] for line in lines] == ["container-", "rollout", f"Deployment/{name}", "UNDETERMINED", "15"]
     assert max(map(len, lines)) <= 100
+
+
+def test_a_workload_that_was_not_read_is_not_called_gone(run, capsys):
+    """Neither a baseline nor --workload may say that it does not exist."""
+    run("check --event upgrade", *blocked("a"))
+    Path("out.json").rename("old.json")
+
+    found = run("check --event upgrade --baseline old.json", *blocked("a", replicas=-1), workload("b"))
+
+    assert (found["exit_code"], "gone" in found["text"]) == (2, False)
+    assert main(["check", "-f", "app.yaml", "--event=upgrade", "--workload=a"]) == 2
+    assert "spec.replicas" in capsys.readouterr().err

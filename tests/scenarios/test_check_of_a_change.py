@@ -225,3 +225,22 @@ def test_after_a_broken_revision_all_is_new(capsys: pytest.CaptureFixture[str]) 
 
     assert checked([WEB, BLOCKING], "--from=HEAD", "--event=upgrade")[0] == 1
     assert "everything counts as new" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+def test_an_absolute_path_is_not_compared_with_itself() -> None:
+    """The check file of the revision names the file of today."""
+    Path("own.yaml").write_text(json.dumps({"manifests": [str(Path("app.yaml").resolve())], "events": ["upgrade"]}))
+    commit()
+    Path("app.yaml").write_text(as_text(WEB, BLOCKING))
+
+    assert main(["check", "own.yaml", "--from=HEAD", "--cores=1", "--try-fixes=off"]) == 1
+
+
+@pytest.mark.slow
+def test_the_comment_says_if_recovery_was_not_asked() -> None:
+    """Otherwise its headline would vouch for a drain that hangs."""
+    Path("old.yaml").write_text(as_text(WEB))
+    checked([WEB, BLOCKING], "--from=old.yaml", "--event=upgrade", "--property=replicas-converge", "--comment=out.md")
+
+    assert "covers only replicas-converge" in Path("out.md").read_text()

@@ -7,6 +7,7 @@ from collections.abc import Callable, Collection, Sequence
 import attrs
 
 from clusterproof.checker.inputs.targets.division import share_of_part
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.object_names import the_object
 from clusterproof.checker.inputs.targets.subject import Part, Subject
 from clusterproof.checker.results.cell import CellKey
@@ -29,7 +30,12 @@ def with_only_cells(subject: Subject, cells: Collection[CellKey]) -> Subject:
 def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
     """The subject with the questions that the rows of `--workload` need. Raises UsageError."""
     cells = cells_of(EventPlan.of(subject))
-    rows = {the_object("workload", name, {row for row, _ in cells}, "--workload") for name in names}
+    try:
+        rows = {the_object("workload", name, {row for row, _ in cells}, "--workload") for name in names}
+    except UsageError:
+        if subject.inputs is not None:
+            subject.inputs.refuse_errors()  # it may be the object that was left out
+        raise
     return with_only_cells(subject, {cell for cell in cells if cell[0] in rows})
 
 
