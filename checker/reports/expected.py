@@ -27,7 +27,7 @@ _WITHOUT_TABLE = (
 
 
 @frozen(kw_only=True)
-class Judgement:
+class JudgedResult:
     """What a result means for a run. The exit code and all outputs come from it."""
 
     result: CheckResult
@@ -77,14 +77,14 @@ class ExpectedFindings:
         """Mark the expected findings as accepted or known."""
         return [*with_known(with_accepted(answers, self.accepted), self.earlier)]
 
-    def judge(self, result: CheckResult, subject: Subject, fail_on: FailOn = "undetermined") -> Judgement:
+    def judge(self, result: CheckResult, subject: Subject, fail_on: FailOn = "undetermined") -> JudgedResult:
         """The answers of a check or a random search. fail_on: as for the exit code."""
         found = [*answers_of(result, subject, fail_on)]
         answers = [each.answer for each in found]
         earlier = in_cells(self.earlier, self.refuted_earlier, answers)
         marked = evolve(self, earlier=earlier).marked(answers)
         answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]
-        return Judgement(result=result, answered=answered, earlier=earlier)
+        return JudgedResult(result=result, answered=answered, earlier=earlier)
 
     def changes(self, answers: Sequence[Answer], terminal: Terminal, *, complete: bool = True) -> str:
         """Describe the changes since the baseline; empty without one. complete: see `baseline.differences`."""

@@ -279,7 +279,8 @@ def extent(outcome: ReportData) -> str:
         return f"{found}, until every property was decided"
     if outcome.cut:
         return f"{found}, not all: {outcome.cut}"
-    return f"{found}, which cover every order of steps" if result.reduced else f"all {found}"
+    cover = "covers" if result.states == 1 else "cover"
+    return f"{found}, which {cover} every order of steps" if result.reduced else f"all {found}"
 
 
 def _next(outcome: ReportData) -> Iterator[str]:

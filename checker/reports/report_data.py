@@ -12,7 +12,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, trace_names
-from clusterproof.checker.reports.expected import Judgement
+from clusterproof.checker.reports.expected import JudgedResult
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED
@@ -39,7 +39,7 @@ class ReportData:
     evidence: Evidence
     exit_code: int
     terminal: Terminal
-    judgement: Judgement
+    judgement: JudgedResult
     command: str = "check"
     more: Sequence[str] = ()
     """The arguments that repeat the command and are not part of the request, such as `--part 1/4`."""

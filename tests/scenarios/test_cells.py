@@ -13,7 +13,7 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from support.harness.effort import scaled
-from support.kubernetes.builder import apart, as_text, budget, claim, mounts, thing, workload
+from support.kubernetes.builder import apart, as_text, budget, claim, mounts, thing, webhook, workload
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.pytest_plugin import check_files
@@ -302,3 +302,10 @@ def test_a_workload_that_was_not_read_is_not_called_gone(run, capsys):
     assert (found["exit_code"], "gone" in found["text"]) == (2, False)
     assert main(["check", "-f", "app.yaml", "--event=upgrade", "--workload=a"]) == 2
     assert "spec.replicas" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("policy", "is_shown"), [("Fail", True), ("Ignore", False)])
+def test_a_webhook_without_its_service_is_named_if_it_can_block_pods(run, policy, is_shown):
+    """That it answers is an assumption which users can check; one that fails open needs -v."""
+    found = run("check --event rollout", workload(), webhook("missing", failurePolicy=policy))
+    assert ("policy.example.com" in found["text"]) is is_shown

@@ -269,7 +269,7 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
         lines += [f"{who}: {resource} is assumed to be within the quota" for resource in quota.other_resources]
     for manifests in applied:
         for configuration in manifests.webhook_configurations:
-            lines += [DetailLine(_webhook_assumption(scope, configuration, each)) for each in configuration.webhooks]
+            lines += [_webhook_assumption(scope, configuration, each) for each in configuration.webhooks]
         for limit_range in manifests.limit_ranges:
             who = _placed(limit_range)
             lines.append(f"{who}: exists from the beginning")
@@ -281,12 +281,14 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
 
 
 def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:
-    who = f"{_placed(configuration)}: {webhook.name}"
+    """It is a detail, unless the webhook could keep pods from being created, and nothing here says who answers it."""
+    who, requests = f"{_placed(configuration)}: {webhook.name}", _matched_requests(webhook)
     if can_refuse(webhook, scope.services):
-        return f"{who} accepts everything when it answers; it is asked when {', '.join(_matched_requests(webhook))}"
+        return DetailLine(f"{who} accepts everything when it answers; it is asked when {', '.join(requests)}")
     if webhook.failure_policy == "Ignore":
-        return f"{who} accepts everything, even when it fails"
-    return f"{who} always answers and accepts everything"
+        return DetailLine(f"{who} accepts everything, even when it fails")
+    line = f"{who} always answers and accepts everything"
+    return line if requests else DetailLine(line)
 
 
 def _matched_requests(webhook: Webhook) -> list[str]:
