@@ -25,7 +25,11 @@ from clusterproof.checker.search.engines.termination import engine, random_runs
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.components import replicaset_controller, statefulset_controller
+from clusterproof.models.kubernetes.components import (
+    daemonset_controller,
+    replicaset_controller,
+    statefulset_controller,
+)
 from clusterproof.models.kubernetes.recovery.first_steps import Conditions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
@@ -112,6 +116,13 @@ def test_delayed_creations_lose_no_resting_state(workload: str) -> None:
     proof = proof_of(attrs.evolve(system, delayed=creations))
     assert compared(proof).mistakes == {}
     assert len(proof.rests) > len(proof_of(system).rests)
+
+
+def test_a_rollout_with_delayed_creations_is_declined() -> None:
+    """There, a pod that is gone early holds up the deletion of the next one."""
+    system = system_of(small("daemon 2 two-at-once"), "rollout")
+    with pytest.raises(DeclinedError, match="delayed"):
+        proof_of(attrs.evolve(system, delayed=frozenset({daemonset_controller.create_pod})))
 
 
 @pytest.mark.parametrize("workload", ["deployment 1 budget", "ordered 1 disk", "daemon 1"])
