@@ -11,7 +11,6 @@ from clusterproof.checker.drill.fixes.patching import patched
 from clusterproof.checker.drill.fixes.rules import FIX_RULES, FixRule
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
-from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS, Event
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.data_classes import define
@@ -27,7 +26,7 @@ MUCH_SHORTER = 0.5
 
 
 def find_fixes(
-    application: Application, rows: Rows, drill: Try, wanted: Container[str]
+    application: Application, rows: Rows, drill: Try, wanted: Container[str], locked: Container[str] = ()
 ) -> tuple[list[ProposedFix], Rows]:
     """Return the fixes that end or clearly shorten outages and make nothing worse, and the rows with all of them.
 
@@ -37,8 +36,9 @@ def find_fixes(
     rows: the rows without fixes.
     drill: a function that drills a fixed application.
     wanted: the workloads that may get fixes.
+    locked: those of which one pod at a time is ready.
     """
-    search = _Search(application, application, rows, drill)
+    search = _Search(application, application, rows, drill, locked)
     for only_ends in (True, False):
         for rule in FIX_RULES:
             for workload in (name for name in map(full_name, application.workloads) if name in wanted):
@@ -54,6 +54,7 @@ class _Search:
     application: Application
     rows: Rows
     drill: Try
+    locked: Container[str]
     found: list[ProposedFix] = Factory(list)
     _rejected: set[object] = Factory(set)
     """The fixes that were of no use, each with the situation of its workload then."""
@@ -65,6 +66,8 @@ class _Search:
         if key in self._rejected or any((each.rule, each.workload) == (rule.name, workload) for each in self.found):
             return
         events = _targeted(rule, workload, self.rows)
+        if workload in self.locked and _keeps_old_pods(events):
+            return
         is_its_kind = rule.is_for_operators == (workload in self.application.makers)
         fix = rule.fix_for(self.application, workload) if events and is_its_kind else None
         if not (fix and (fixed := patched(self.application, workload, fix))):
@@ -74,7 +77,7 @@ class _Search:
         if only_ends and helping and not any(helps(each, only_ends=True) for each in helping):
             return  # it is for the second pass
         result = _evaluate(rule, fix, self.rows, tried, partial(self.drill, fixed), is_repeated=is_repeated)
-        if result is None or _repeats_question(fix, result[0], self.found) or self._locks_out(fix, fixed, events):
+        if result is None or _repeats_question(fix, result[0], self.found):
             self._rejected.add(key)
             return
         cause = cause_of(fix, workload, self.written, fixed)
@@ -82,13 +85,6 @@ class _Search:
         self.found.append(attrs.evolve(proposed, is_stacked=self.application is not self.written))
         if not fix.question:
             self.application, self.rows = fixed, result[1]
-
-    def _locks_out(self, fix: Fix, fixed: Application, events: Sequence[Event]) -> bool:
-        """Whether a question about bad releases makes good ones wait for a lock. No other trial would show that."""
-        if not fix.question or {each.release for each in events} - {"none"} != {"bad"}:
-            return False
-        rows = self.drill(fixed, [each for each in EVENTS if each.release == "good"])
-        return any(each.stuck and each.stuck.why.kind is Why.LOCKED_OUT for r in rows for each in r.outcomes.values())
 
     def _situation(self, workload: str) -> object:
         """The fixes of a workload and the harm to its Services. Fixes of other workloads count if they change that."""
@@ -100,6 +96,11 @@ class _Search:
 def is_harm(outcome: Outcome) -> bool:
     """Whether a fix is wanted for an outcome."""
     return outcome.is_outage or outcome.lacks_pods or outcome.partly_seconds == FOREVER
+
+
+def _keeps_old_pods(events: Sequence[Event]) -> bool:
+    """A fix for bad releases keeps the old pods until new ones are ready. With a lock, no release would ever end."""
+    return {each.release for each in events} - {"none"} == {"bad"}
 
 
 def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[ProposedFix]) -> bool:

@@ -141,7 +141,9 @@ class _Search:
             return _extrapolated_rows(small.rows(changed, some), baselines[part], part.rows)
 
         baselines = {part: small.rows(part.application, events) for part in parts}
-        return [find_fixes(part.application, part.rows, partial(tried, part), self._wanted) for part in parts]
+        needs = self._player.cluster.needs
+        locked = {name for name, own in needs.items() if any(each.effect == "lock" for each in own)}
+        return [find_fixes(part.application, part.rows, partial(tried, part), self._wanted, locked) for part in parts]
 
     def small_cluster(self, part: _Part, events: Sequence[Event]) -> _SmallCluster:
         """The cluster for the trials. It has the other pods if the outages depend on them. Raises LimitError."""
