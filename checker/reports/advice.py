@@ -35,8 +35,13 @@ def next_steps(outcome: ReportData, limit: int = MAX_COMMANDS) -> list[tuple[str
     """Useful next commands, each with a reason. The one for events comes first, and takes no other's place."""
     steps = _after_exploring if outcome.command == "explore" else _steps
     others = dict(chain(_with_more_workers(outcome), steps(outcome)))
-    others.pop(outcome.command_line(), None)
+    if not _stopped_at_first(outcome):  # which the command line leaves out
+        others.pop(outcome.command_line(), None)
     return [*_with_events(outcome), *list(others.items())[:limit]]
+
+
+def _stopped_at_first(outcome: ReportData) -> bool:
+    return any(FIRST_REFUTATION in parts_of(one.reason) for one in outcome.result.properties)
 
 
 def _with_events(outcome: ReportData) -> Iterator[tuple[str, str]]:
@@ -138,7 +143,7 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
         undecided = False  # only a fix decides the neighbours of a blocked drain
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
         yield from _with_a_drill(subject, asked)
-    if any(FIRST_REFUTATION in parts_of(one.reason) for one in result.properties):
+    if _stopped_at_first(outcome):
         yield command_of(asked), "check the rest, without --stop-at-first"
     elif StoppedBy.SECONDS in stops:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": 3600.0})
