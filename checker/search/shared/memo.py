@@ -112,6 +112,11 @@ class Memo:
             )
         return node  # type: ignore[no-any-return]
 
+    def take_over(self, finished: Memo) -> None:
+        """Begin with the evaluations of another memo, for the instances that both have."""
+        for instance in set(self.compiled.instances).intersection(finished.compiled.instances):
+            self._actions[instance.number] = finished._actions[instance.number]
+
     def enabled(self, row: str) -> list[tuple[Instance, Evaluation]]:
         """The instances with an outcome on a row, or with an exhausted pool, in order."""
         found: list[tuple[Instance, Evaluation]] = []

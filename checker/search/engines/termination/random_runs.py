@@ -34,6 +34,7 @@ class RandomRuns:
         copy.starts = whole.initial_rows()
         self.count = 0
         self._search, self._starts, self._context = search, Starts(whole, poll), WalkContext(copy, [], poll)
+        self._context.memo.take_over(search.reduced.memo)
         self._broken = set(map(search.class_of, search.bad_ends))
         event = next(each for each in whole.instances if each.budget_slot >= 0)
         self._chance = random.Random(str(event))  # noqa: S311  (a sample, not a secret)
