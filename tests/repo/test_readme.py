@@ -46,7 +46,7 @@ def test_readme_has_the_two_commands(checkout: Checkout) -> None:
     assert {mark: len(lines) for mark, lines in commands.items()} == {"try": 1, "test": 1}
     assert commands["try"][0].startswith("python3 -m venv .venv && ")
     assert commands["try"][0].endswith(
-        "clusterproof check -f docs/examples/rollout/edge.yaml --event all; test $? = 1)"
+        "clusterproof check -f docs/examples/rollout/edge.yaml --event all || test $? = 1)"
     )
     assert " .venv/bin/python -m pytest" in commands["test"][0]
 
