@@ -184,6 +184,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
 
     in_the_key = {"ports.environment", "ports.data", "missing_keys.data"}  # the variable PORT, and names of keys
     in_the_key |= {"guessed_waits.facts", "guessed_waits.described"}  # the guess and its Service
+    in_the_key |= {"variants.written"}  # one of the sizes of the group, and not the written objects
     assert found == in_the_key | {"excused.described"}  # for a line of the report, and no cell
 
 
