@@ -6,7 +6,6 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.model.causes import Harm
-from clusterproof.checker.drill.model.codes import CODES
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.documents import key_of
@@ -14,6 +13,7 @@ from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.parameters import hiding_parameter
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.results.codes import CODES
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, head_of_workload
 from clusterproof.models.kubernetes.manifests.patches import MERGE_KEYS

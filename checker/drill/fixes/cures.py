@@ -13,10 +13,10 @@ import attrs
 from clusterproof.checker.drill.fixes.search import helps
 from clusterproof.checker.drill.fixes.trials import JointTrials
 from clusterproof.checker.drill.model.causes import Cause, Cure, Harm
-from clusterproof.checker.drill.model.codes import CODES
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.model.proposals import Effect, ProposedFix
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.results.codes import CODES
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 

@@ -8,9 +8,9 @@ from typing import Any
 
 import yaml
 
-from clusterproof.checker.drill.model.codes import CODES
 from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.results.codes import CODES
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.yaml_writing import short_lines
 

@@ -1,6 +1,6 @@
 # An example for each code. It changes a healthy application; `BASE` and `PARTS` in entries.py say which, and how.
 #
-#   explanation  for a rule, when it applies; a cause has its explanation in model/codes.py
+#   explanation  for a rule, when it applies; a cause has its explanation in results/codes.py
 #   objects      further objects
 #   without      the kinds that are left out
 #   certificate_ends  the end date of the TLS Secret of an Ingress for web.example.com

@@ -5,7 +5,6 @@ from collections.abc import Iterable, Iterator, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.causes import Cause, Cure, Harm
-from clusterproof.checker.drill.model.codes import CODES
 from clusterproof.checker.drill.model.outcome import FOREVER, HOUR, ServiceResult
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.model.story import Reason
@@ -19,6 +18,7 @@ from clusterproof.checker.inputs.clusters.diffs import diffs_of, quoted_field
 from clusterproof.checker.reports.acceptance import FOR_GOOD
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, OtherSubject
+from clusterproof.checker.results.codes import CODES
 from clusterproof.checker.results.diff import Diff
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref

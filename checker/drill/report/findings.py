@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Sequence
 
 from clusterproof.checker.drill.model.causes import Cause, Harm
-from clusterproof.checker.drill.model.codes import CODES, Rank
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
 from clusterproof.checker.drill.model.story import Reason
 from clusterproof.checker.drill.report.running import is_add_on, urgency
@@ -12,6 +11,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHANG
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
 from clusterproof.checker.reports.answers import Answer, findings, is_expected
 from clusterproof.checker.reports.diagnostic import Level
+from clusterproof.checker.results.codes import CODES, Rank
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref

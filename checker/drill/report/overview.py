@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
-from clusterproof.checker.drill.model.codes import Rank
 from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import Grade
 from clusterproof.checker.drill.report.coverage import read_text, unsimulated
@@ -23,6 +22,7 @@ from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.reports.answers import all_findings, findings
 from clusterproof.checker.reports.comment import Summary
 from clusterproof.checker.reports.diagnostic import Diagnostic, Level
+from clusterproof.checker.results.codes import Rank
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.wording import counted

@@ -13,7 +13,6 @@ from support.harness.effort import scaled
 
 from clusterproof.checker.drill.fixes.rules import RULES_BY_NAME
 from clusterproof.checker.drill.model.causes import Cause, Harm
-from clusterproof.checker.drill.model.codes import CODES
 from clusterproof.checker.drill.model.outcome import Likelihood, Outcome, ServiceResult, Stuck, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.report.answers import drill_answers
@@ -25,6 +24,7 @@ from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, EVENTS
 from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject, block_lines, markdown_block
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.results.codes import CODES
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref
 
