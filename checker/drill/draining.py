@@ -10,7 +10,7 @@ from clusterproof.checker.drill.drain.records import Drain
 from clusterproof.checker.drill.drain.snapshot import Snapshot
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.report.drain_data import acceptable_answers
-from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.reports.acceptance import with_accepted
 

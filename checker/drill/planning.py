@@ -7,14 +7,13 @@ import attrs
 from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too_large, with_dead_ends
-from clusterproof.checker.drill.plan.annotations import check_annotations
 from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
 from clusterproof.checker.drill.plan.present import present_of
 from clusterproof.checker.drill.plan.real_workloads import container_uses
 from clusterproof.checker.drill.plan.running_pods import with_injections, with_stand_ins
 from clusterproof.checker.drill.rules import certificates
-from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.building import drilled_cluster
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -48,6 +47,8 @@ from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.inputs.targets.resolving import is_cluster
 from clusterproof.checker.inputs.targets.startup import DEFAULT as DEFAULT_STARTUP
 from clusterproof.checker.inputs.targets.startup import startup_seconds
+from clusterproof.checker.mistakes.annotations import check_annotations
+from clusterproof.checker.mistakes.rules.certificates import certificate_expired
 from clusterproof.checker.reports.acceptance import accepted_by
 from clusterproof.checker.stages import stage
 from clusterproof.models.kubernetes.api import Manifests
@@ -146,7 +147,7 @@ def _cut_by(block: Block) -> Cut:
 
 def _expired(plan: DrillPlan, addresses: Sequence[str]) -> Iterator[Cut]:
     """A cut for each address whose host has no other certificate than expired ones."""
-    expired = {each.objects for each in plan.failures(certificates.certificate_expired)}
+    expired = {each.objects for each in plan.failures(certificate_expired)}
     for address in addresses if expired else ():
         served = certificates.served_at(address, plan.facts)
         if served and expired.issuperset(served):

@@ -8,13 +8,13 @@ from attrs import Factory, evolve
 
 from clusterproof.checker.drill.drain.records import Drain
 from clusterproof.checker.drill.model.causes import Cause, Cure, Harm
-from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import Outcome, ServiceResult
 from clusterproof.checker.drill.model.proposals import Effect, MissingPause, ProposedFix
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.mistakes.notes import Note
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped

@@ -19,7 +19,6 @@ from clusterproof.checker.drill.fixes.confirmation import (
 from clusterproof.checker.drill.fixes.cures import cures_of
 from clusterproof.checker.drill.fixes.pause_fixes import missing_pauses
 from clusterproof.checker.drill.fixes.trials import ApplicationFixes, JointTrials, tried_fixes
-from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.story import Cut
 from clusterproof.checker.drill.outcomes.cluster_drill import ClusterResult, Drill, with_feared, with_scenes
@@ -34,8 +33,8 @@ from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.report.running import by_urgency
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.rules.present import down_now
-from clusterproof.checker.drill.rules.rule import Facts, Rule
 from clusterproof.checker.drill.rules.table import notes_of
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -44,6 +43,8 @@ from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.second_pods import may_run_twice
 from clusterproof.checker.inputs.targets.errors import unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
+from clusterproof.checker.mistakes.notes import Note, Severity
+from clusterproof.checker.mistakes.rule import Rule
 from clusterproof.checker.reports.acceptance import with_accepted
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.data_classes import frozen
@@ -83,7 +84,7 @@ class DrillPlan:
         drilled = (subject.name for subject in all_subjects(self.facts.applications))
         return [*dict.fromkeys((*(row.name for row in self.cluster.unsimulated), *drilled))]
 
-    def failures(self, rule: Rule, **facts: Any) -> list[Note]:
+    def failures(self, rule: Rule[Any], **facts: Any) -> list[Note]:
         """The notes of a rule that fail the run. A note that the user accepts changes no cell."""
         notes = rule.notes(attrs.evolve(self.facts, **facts))
         answers = with_accepted(map(note_answer, notes), self.facts.accepted)

@@ -11,7 +11,7 @@ from clusterproof.checker.drill.model.outcome import Origin, Placement, Source
 from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.planning import planned_drill
 from clusterproof.checker.drill.report.story import reason_text
-from clusterproof.checker.drill.report.words import short_names, some_names
+from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number
 from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.itf import TraceFileError, write_trace
 from clusterproof.checker.reports.shared_traces import as_file, embedding_warning, with_relative_paths

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import all_subjects, subjects_of
 from clusterproof.checker.inputs.clusters.facts.commands import OVERLAPS

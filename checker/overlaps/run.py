@@ -10,7 +10,7 @@ import attrs
 from clusterproof.checker import work_clock
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.planning import planned_drill
-from clusterproof.checker.drill.rules.rule import Facts
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects, subjects_of
 from clusterproof.checker.inputs.targets.errors import UsageError

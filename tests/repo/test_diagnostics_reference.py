@@ -18,9 +18,9 @@ from support.kubernetes.builder import app
 from support.kubernetes.drills import drill
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.reference.entries import BASE, MESSAGES, entries, is_dump
 from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.results.codes import CODES
 from clusterproof.models.kubernetes.manifests.patches import merged
 

@@ -51,6 +51,7 @@ ABOUT_CLUSTERS = (
     "checker/running/events/",
     "checker/search/cluster_simulator/",
     "checker/search/outages/",
+    "checker/mistakes/",
     "checker/drill/",
     "checker/overlaps/",
 )
@@ -94,6 +95,7 @@ LAYERS = {
         inputs
         logs
         reports
+        mistakes
         drill running
         overlaps
         testing

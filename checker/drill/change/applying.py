@@ -7,15 +7,15 @@ import attrs
 
 from clusterproof.checker.drill.model.outcome import ServiceResult, permanent_outage
 from clusterproof.checker.drill.model.story import Reason, Why
-from clusterproof.checker.drill.plan.appliers import Delivery
-from clusterproof.checker.drill.plan.comparison import Change, with_objects
-from clusterproof.checker.drill.plan.deployers import ref_to
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.events.script import Transition, Wave
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.selecting import selects
+from clusterproof.checker.mistakes.changes.appliers import Delivery
+from clusterproof.checker.mistakes.changes.comparison import Change, with_objects
+from clusterproof.checker.mistakes.changes.deployers import ref_to
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -9,7 +9,6 @@ from clusterproof.checker.drill.change.headline import environment_name
 from clusterproof.checker.drill.change.judging import ROLLOUT
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.drill.change.unchecked import unread_before
-from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.report.coverage import missing_part
 from clusterproof.checker.drill.report.diagnostics import diagnostics_of
@@ -17,6 +16,7 @@ from clusterproof.checker.drill.report.note_diagnostics import note_diagnostic
 from clusterproof.checker.drill.report.notes import joined
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.reports.answers import Answer, alerts, findings
 from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject
 from clusterproof.groups import grouped

@@ -11,7 +11,6 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.comparison import Change, differing, overlaps
 from clusterproof.checker.drill.planning import as_drilled, plan_of
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
@@ -19,6 +18,7 @@ from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.parameters import with_parameters
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.mistakes.changes.comparison import Change, differing, overlaps
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref

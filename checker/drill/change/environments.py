@@ -13,7 +13,6 @@ from attrs import Factory
 from clusterproof.checker.drill.change.ledger import Claim, Entry, belongs, claims_of, ledger_of
 from clusterproof.checker.drill.change.reading import Side, Versions
 from clusterproof.checker.drill.change.run import ChangePlan, ChangeResult, planned_change
-from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.planning import nothing_to_drill
 from clusterproof.checker.drill.result import NO_ANSWER, OUTAGE, WRONG_INPUT
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -21,6 +20,7 @@ from clusterproof.checker.inputs.repository.environments import named
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.manifests.errors import ManifestError

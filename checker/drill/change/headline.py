@@ -7,9 +7,10 @@ from clusterproof.checker.drill.change.judging import ROLLOUT
 from clusterproof.checker.drill.change.ledger import Use
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade, Outcome, ServiceResult
-from clusterproof.checker.drill.plan.lost_names import pods_in
-from clusterproof.checker.drill.report.words import short_names, some_names
+from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
+from clusterproof.checker.inputs.clusters.facts.named_objects import pods_in
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.reports.answers import alerts, findings
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref

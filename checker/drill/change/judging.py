@@ -6,12 +6,12 @@ from pathlib import Path
 
 import attrs
 
-from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, LONGER_SECONDS, ServiceResult
 from clusterproof.checker.drill.report.notes import note_answer
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHANGE
 from clusterproof.checker.inputs.targets.request import DrillChoice
+from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.reports.answers import Answer, all_findings
 from clusterproof.checker.reports.baseline import Baseline, with_known
 from clusterproof.groups import grouped

@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterator
 
 import attrs
 
-from clusterproof.checker.drill.plan.comparison import Change
-from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
 from clusterproof.checker.drill.run import DrillPlan
 from clusterproof.checker.drill.simulate.subjects import subjects_of
 from clusterproof.checker.inputs.clusters.facts.applications import Application
+from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
+from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -9,8 +9,6 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.change.ledger import Footprint, Trees, footprint_of
-from clusterproof.checker.drill.plan.comparison import Change, compare
-from clusterproof.checker.drill.plan.version import REVISION, Version
 from clusterproof.checker.drill.planning import drilled_inputs, plan_of
 from clusterproof.checker.inputs.clusters.facts.second_pods import ALL
 from clusterproof.checker.inputs.clusters.inputs import Inputs
@@ -20,6 +18,8 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.mistakes.changes.comparison import Change, compare
+from clusterproof.checker.mistakes.changes.version import REVISION, Version
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason

@@ -13,16 +13,16 @@ from clusterproof.checker.drill.change.headline import Rollout, environment_name
 from clusterproof.checker.drill.change.ledger import Use
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.drill.change.unchecked import MAX_LISTED, listed_objects, not_checked, why_unread
-from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade
-from clusterproof.checker.drill.plan.appliers import Delivery
-from clusterproof.checker.drill.plan.comparison import Change
 from clusterproof.checker.drill.report.coverage import coverage_text
 from clusterproof.checker.drill.report.notes import says
-from clusterproof.checker.drill.report.words import some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.mistakes.changes.appliers import Delivery
+from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.mistakes.notes import Severity
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Answer, all_findings, findings
 from clusterproof.checker.reports.baseline import Baseline, differences

@@ -17,20 +17,15 @@ from clusterproof.checker.drill.change.judging import (
 )
 from clusterproof.checker.drill.change.reach import reached, within
 from clusterproof.checker.drill.change.reading import Side
-from clusterproof.checker.drill.model.notes import Note
 from clusterproof.checker.drill.model.outcome import FOREVER, Outcome, ServiceResult
-from clusterproof.checker.drill.model.story import Reason, Why
+from clusterproof.checker.drill.model.story import Cut, Reason, Why
 from clusterproof.checker.drill.outcomes.cluster_drill import with_scenes
 from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.outcomes.replays import with_questions
-from clusterproof.checker.drill.plan.comparison import Change
-from clusterproof.checker.drill.plan.deployer_names import lost_by_deployers
-from clusterproof.checker.drill.plan.lost_names import LostName, lost_names
 from clusterproof.checker.drill.planning import plan_of
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.rules import changes
 from clusterproof.checker.drill.rules.invented import disk_kind
 from clusterproof.checker.drill.rules.table import notes_of_change
 from clusterproof.checker.drill.run import DrillPlan
@@ -38,13 +33,17 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import DrillChoice
+from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.mistakes.changes.deployer_names import lost_by_deployers
+from clusterproof.checker.mistakes.changes.lost_names import LostName, lost_names
+from clusterproof.checker.mistakes.notes import Note
+from clusterproof.checker.mistakes.rules.changes import is_resolved, lost_name, refused_update
 from clusterproof.checker.reports.acceptance import with_accepted
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.status import ClusterStatus
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
@@ -89,7 +88,7 @@ class ChangePlan:
         self, runner: Runner, *, has_scenes: bool = False, needs_fixes: bool = False, is_whole: bool = False
     ) -> ChangeResult:
         """Drill. Fixes are searched only if something fails, or if they are needed. is_whole: simulate everything."""
-        refused = [each.objects[0] for each in self.new.failures(changes.refused_update, change=self.change)]
+        refused = [each.objects[0] for each in self.new.failures(refused_update, change=self.change)]
         judged = {*(each.lost for each in self.missing), *refused}
         differing = differences(self.change, self.old, self.new, self.inputs, judged)
         names = reached(self.change, self.old, self.new, is_whole=is_whole)
@@ -123,7 +122,7 @@ class ChangePlan:
         plan = self.new
         if manifests is not change.after:
             plan = plan_of(plan.facts.request, attrs.evolve(self.inputs, applied=(manifests,)))
-            plan = plan.with_cuts(each.cut for each in lost)
+            plan = plan.with_cuts(map(_cut_by, lost))
         answered = [row for row in earlier.all_rows if not row.broken]
         dead = applying.dead_services(change, manifests, answered)
         missing = [str(each.lost) for each in lost if each.case in ("route", "new")]
@@ -160,7 +159,7 @@ class ChangePlan:
         notes = [
             each
             for each in ordinary.notes
-            if each.rule != "missing-backend" or not _is_resolved(each, explained, self.change.after)
+            if each.rule != "missing-backend" or not is_resolved(each, explained, self.change.after)
         ]
         result = plan.with_notes(attrs.evolve(result, answers=[*applied, *answers], notes=notes), own)
         new = new_notes(result.notes, ((each.rule, [*map(str, each.objects)]) for each in earlier.notes))
@@ -197,7 +196,7 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
         )
     plan = plan_of(request, attrs.evolve(inputs, applied=(change.after,)))
     lost = lost_names(change, request, lost_by_deployers(change))
-    failing = {each.objects[:2] for each in plan.failures(changes.lost_name, change=change, lost=lost)}
+    failing = {each.objects[:2] for each in plan.failures(lost_name, change=change, lost=lost)}
     missing = [each for each in lost if (each.user, each.lost) in failing]
     status = change.before.status
     if not (change.after.status.pods or change.after.status.workloads):  # only a dump has a state to compare with
@@ -208,11 +207,18 @@ def planned_change(old: Side, new: Side, change: Change, since: str) -> ChangePl
         since=since,
         inputs=inputs,
         old=plan_of(earlier, attrs.evolve(old.inputs, topology=inputs.topology, applied=(before,))),
-        new=plan.with_cuts(each.cut for each in missing),
+        new=plan.with_cuts(map(_cut_by, missing)),
         missing=missing,
         lost=lost,
         named_events=choice.events,
     )
+
+
+def _cut_by(name: LostName) -> Cut | None:
+    """What a lost name means for the simulation."""
+    if name.purpose is None or not name.is_certain:
+        return None
+    return Cut(str(name.user), name.purpose, Reason(Why.DELETED, (name.lost,)))
 
 
 def _with_column(
@@ -264,12 +270,3 @@ def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:
     text = f"{answer.text}; {found.text}" if is_explained else answer.text
     placed = attrs.evolve(answer, file=found.file, line=found.line, change_has_place=found.change_has_place)
     return attrs.evolve(placed, text=text, change=found.change, help=found.help)
-
-
-def _is_resolved(note: Note, explained: Collection[tuple[Ref, str]], after: Manifests) -> bool:
-    """Whether a note on a missing backend is superseded: a lost name says more, or the Service stays in the cluster."""
-    route, name = note.objects[0], note.objects[1].name
-    has_ports = any(each.part == name and each.flaw is Flaw.MISSING_PORT for each in after.remarks)
-    return (route, name) in explained or (
-        not has_ports and Ref("Service", name, route.namespace) in map(Ref.to, after.services)
-    )

@@ -5,8 +5,8 @@ from collections.abc import Iterable, Iterator
 from clusterproof.checker.drill.change.environments import Review, Scope
 from clusterproof.checker.drill.change.ledger import Claim, Use
 from clusterproof.checker.drill.change.run import ChangeResult
-from clusterproof.checker.drill.plan.deployers import ref_to
 from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.mistakes.changes.deployers import ref_to
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref

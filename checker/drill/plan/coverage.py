@@ -9,14 +9,13 @@ import attrs
 from clusterproof.checker.drill.plan.provenance import units_of_workloads
 from clusterproof.checker.inputs.clusters.facts.applications import Application, runs_permanently
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
-from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import Rendered
+from clusterproof.checker.mistakes.unread import Unread, unread_in
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.operators import UnreadField
-from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.kinds import READERS
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload, full_name, workloads_of
 
@@ -25,23 +24,17 @@ WITHOUT_PODS = {kind for _, kind in READERS} - {*FIELDS.values()}
 
 
 @frozen(kw_only=True)
-class Coverage:
+class Coverage(Unread):
     """The workloads that were drilled, and those that were not."""
 
     drilled: int = 0
     """The number of drilled workloads."""
     in_part: int = 0
     """The number of those that lack some answers after an interruption."""
-    omitted: Sequence[Omission] = ()
-    """The objects that should have been drilled."""
-    unknown_kinds: Sequence[str] = ()
-    """The kinds of objects that may make pods."""
     jobs: Sequence[str] = ()
     """The kind of each Job, CronJob and pod that runs to completion. No drill includes them."""
     idle: Sequence[Workload] = ()
     """The load generators and the workloads without replicas. No drill includes them."""
-    folders: Sequence[Deployed] = ()
-    """The contents of the folders that the user named."""
     units: Mapping[str, Rendered] = attrs.Factory(dict)
     """The unit of each workload, which says why it counts as deployed. One in a file that the user named has none."""
     open_counts: Mapping[str, UnreadField] = attrs.Factory(dict)
@@ -89,24 +82,13 @@ class Coverage:
 
 def coverage_of(manifests: Manifests, applications: Sequence[Application], folders: Sequence[Deployed]) -> Coverage:
     """The coverage of a drill of some applications."""
-    omitted, unknown = [*manifests.omitted], list[str]()
-    for each, has_pods in other_owners(manifests):
-        if has_pods:
-            name = each.metadata.name
-            omitted.append(Omission(kind=each.kind, name=name, reason=Reason.OPERATOR, source=each.source))
-        else:
-            unknown.append(each.kind)
-    dumped = {Ref.to(each) for each in manifests.written if each.is_stored}
-    for field in dict.fromkeys(each.other_pods for each in manifests.made.values()):
-        if field and field.owner not in dumped:
-            name = f"{field.owner.name} ({field.path})"
-            omitted.append(Omission(kind=field.owner.kind, name=name, reason=Reason.OPERATOR, source=field.source))
+    unread = unread_in(manifests, folders)
     drilled = {full_name(each) for one in applications for each in one.workloads}
     once = (each for each in manifests.pods if not runs_permanently(each))
     return Coverage(
         drilled=len(drilled),
-        omitted=omitted,
-        unknown_kinds=[*dict.fromkeys(unknown)],
+        omitted=unread.omitted,
+        unknown_kinds=unread.unknown_kinds,
         jobs=[type(each).__name__ for each in (*manifests.jobs, *manifests.cron_jobs, *once)],
         idle=[e for e in workloads_of(manifests) if full_name(e) not in drilled and runs_permanently(e)],
         folders=folders,

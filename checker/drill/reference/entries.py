@@ -8,8 +8,8 @@ from typing import Any
 
 import yaml
 
-from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.results.codes import CODES
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.manifests.yaml_writing import short_lines

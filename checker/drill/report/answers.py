@@ -11,9 +11,10 @@ from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.outcomes.excuses import same_outage
 from clusterproof.checker.drill.report.diagnostics import Describer
 from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text
-from clusterproof.checker.drill.report.words import cell, outage_text, short_names, some_names
+from clusterproof.checker.drill.report.words import cell, outage_text, short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.repository import in_repository
 from clusterproof.groups import grouped

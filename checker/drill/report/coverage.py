@@ -7,12 +7,12 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.drill.plan.coverage import Coverage
-from clusterproof.checker.drill.plan.version import is_one_object
 from clusterproof.checker.drill.report.words import workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.programs import is_load_generator
 from clusterproof.checker.inputs.targets import omissions
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary, unit_rows
+from clusterproof.checker.mistakes.changes.version import is_one_object
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Reason

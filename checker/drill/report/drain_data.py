@@ -11,7 +11,7 @@ from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.report.drain_text import assumptions_of, drain_command, hang_text, headline, outage_text
 from clusterproof.checker.drill.result import NO_ANSWER, OUTAGE
 from clusterproof.checker.drill.rules import drains
-from clusterproof.checker.drill.rules.rule import Rule
+from clusterproof.checker.mistakes.rule import Rule
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.wording import dashed
 

@@ -3,13 +3,14 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.drain.records import Drain, DrainVerdict
-from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.report.notes import joined, says, with_namespaces
-from clusterproof.checker.drill.report.words import short_names, some_names
+from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import OUTAGE, DrillResult
 from clusterproof.checker.drill.rules import drains, present
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.mistakes.notes import Severity
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.wording import limited
 
 MAX_REMARKS = 4

@@ -8,7 +8,8 @@ from math import ceil
 from clusterproof.checker.drill.drain.factors import Factor, Obstacle
 from clusterproof.checker.drill.drain.records import Drain, DrainVerdict, Hang, Outage, PodRecord, Treatment
 from clusterproof.checker.drill.model.outcome import FOREVER
-from clusterproof.checker.drill.report.words import short_names, some_names
+from clusterproof.checker.drill.report.words import short_names
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.diagnostic import wrapped
 from clusterproof.checker.reports.terminal import PLAIN_WIDTH, Terminal

@@ -13,10 +13,11 @@ from clusterproof.checker.drill.report.overview import Entry, entries_of, full_d
 from clusterproof.checker.drill.report.service_map import service_map
 from clusterproof.checker.drill.report.story import line_text
 from clusterproof.checker.drill.report.table import harmful
-from clusterproof.checker.drill.report.words import MAX_NAMES, outage_text, short_names, some_names
+from clusterproof.checker.drill.report.words import outage_text, short_names
 from clusterproof.checker.drill.result import NO_ANSWER, DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.mistakes.wording import MAX_NAMES, some_names
 from clusterproof.checker.render.html.document import Card, Cell, Document, Frame, Snippet, Story, Table
 from clusterproof.checker.render.html.document import Grade as Colour
 from clusterproof.checker.render.maps.service_map import Level, ServiceMap

@@ -5,8 +5,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResult
 from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.table import harmful
-from clusterproof.checker.drill.report.words import how_often, some_names
+from clusterproof.checker.drill.report.words import how_often
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.wording import duration, series
 
 

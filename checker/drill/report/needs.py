@@ -3,9 +3,9 @@
 from collections.abc import Collection, Iterator, Mapping
 
 from clusterproof.checker.drill.model.outcome import ServiceResult
-from clusterproof.checker.drill.report.words import some_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.proposals import MissingPause
 from clusterproof.checker.drill.report.coverage import missing_part
 from clusterproof.checker.drill.report.notes import fix, note_answer, says, with_namespaces
@@ -11,6 +10,7 @@ from clusterproof.checker.drill.report.words import workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.diffs import diffs_of
 from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject
 from clusterproof.wording import duration
 

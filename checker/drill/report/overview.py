@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
-from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import Grade
 from clusterproof.checker.drill.report.coverage import read_text, unsimulated
 from clusterproof.checker.drill.report.diagnostics import Describer
@@ -16,9 +15,11 @@ from clusterproof.checker.drill.report.note_diagnostics import (
 )
 from clusterproof.checker.drill.report.notes import joined
 from clusterproof.checker.drill.report.story import reason_text
-from clusterproof.checker.drill.report.words import short_names, some_names
+from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.mistakes.notes import Note, Severity
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.reports.answers import all_findings, findings
 from clusterproof.checker.reports.comment import Summary
 from clusterproof.checker.reports.diagnostic import Diagnostic, Level

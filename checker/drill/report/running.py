@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 
-from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.drains import replacement_fails
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.programs import named
+from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.models.kubernetes.api.refs import Ref
 
 WRONG_NOW, NO_REPLACEMENT, FAULT, RELEASE = range(4)

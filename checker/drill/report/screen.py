@@ -5,7 +5,6 @@ from functools import cached_property
 
 import attrs
 
-from clusterproof.checker.drill.model.notes import Severity
 from clusterproof.checker.drill.report.coverage import (
     coverage_lines,
     coverage_notes,
@@ -25,6 +24,7 @@ from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
 from clusterproof.checker.inputs.targets.omissions import choices, fixtures
+from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.diagnostic import (
     Diagnostic,

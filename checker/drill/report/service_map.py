@@ -11,10 +11,11 @@ from clusterproof.checker.drill.report.findings import findings_of
 from clusterproof.checker.drill.report.legend import legend
 from clusterproof.checker.drill.report.needs import NEEDED_FOR, needs_of
 from clusterproof.checker.drill.report.story import reason_text
-from clusterproof.checker.drill.report.words import cell, how_often, short_names, some_names
+from clusterproof.checker.drill.report.words import cell, how_often, short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Purpose
+from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.maps.service_map import Box, Fate, Level, Link, MapEvent, Role, ServiceMap, Status
 from clusterproof.wording import counted
 

@@ -2,8 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from datetime import UTC, datetime, timedelta
-from math import ceil, inf
+from math import inf
 
 from clusterproof.checker.drill.model.outcome import Grade, Likelihood, Outcome
 from clusterproof.checker.drill.model.story import Premise
@@ -11,39 +10,7 @@ from clusterproof.checker.drill.report.story import assuming, reason_text
 from clusterproof.checker.inputs.clusters.events.catalogue import Event, Kind
 from clusterproof.checker.render.escape import printable
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
-from clusterproof.wording import duration, listed, series
-
-MAX_NAMES = 3
-
-
-def age(seconds: int) -> str:
-    """Format seconds in their largest unit, as kubectl does.
-
-    >>> age(100), age(7300), age(200_000)
-    ('100s', '2h', '2d')
-    """
-    units = ((86_400, "d"), (3600, "h"), (60, "m"))
-    return next((f"{seconds // size}{unit}" for size, unit in units if seconds >= 2 * size), f"{seconds}s")
-
-
-def date(time: int) -> str:
-    """Format seconds since 1970 as a day in UTC."""
-    return moment(time).partition("T")[0]
-
-
-def moment(time: int) -> str:
-    """Format seconds since 1970 as `--now` takes them."""
-    return (datetime.fromtimestamp(0, UTC) + timedelta(seconds=time)).isoformat().replace("+00:00", "Z")
-
-
-def amount(size: int) -> str:
-    """Format bytes as a manifest would have them, to the next Mi.
-
-    >>> amount(0), amount(2**31), amount(1_600_000_000)
-    ('0', '2Gi', '1526Mi')
-    """
-    mebibytes = ceil(size / 2**20)
-    return f"{mebibytes}Mi" if mebibytes % 1024 else f"{mebibytes // 1024}Gi" if size else "0"
+from clusterproof.wording import duration
 
 
 def circumstances(event: Event, outcomes: Sequence[Outcome]) -> str:
@@ -140,9 +107,3 @@ def workload_names(names: Iterable[str]) -> dict[str, str]:
         name: printable(name if kinds[e.qualified_name] > 1 else e.qualified_name if spaces[e.name] > 1 else e.name)
         for name, e in refs.items()
     }
-
-
-def some_names(names: Iterable[str]) -> str:
-    """The first few different names, and the number of the others."""
-    found = [*dict.fromkeys(names)]
-    return series(found) if 0 < len(found) <= MAX_NAMES else listed(found, MAX_NAMES)

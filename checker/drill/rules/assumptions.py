@@ -2,10 +2,9 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.story import Premise
-from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.simulate.timeline import SWITCHOVER_SECONDS
 from clusterproof.checker.inputs.clusters.assumed_labels import asked_keys
 from clusterproof.checker.inputs.clusters.assumed_storage import (
@@ -20,6 +19,8 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import O
 from clusterproof.checker.inputs.clusters.invented import missing_claims
 from clusterproof.checker.inputs.clusters.selecting import services_of_members, services_without_workload
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
+from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import assumption, unchecked
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import API_SERVER
 from clusterproof.models.kubernetes.api.operators import FAILOVER, QUORUM, QUORUM_GROUP

@@ -4,133 +4,28 @@ import re
 from collections.abc import Iterator
 from functools import partial
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.plan.appliers import Delivery
-from clusterproof.checker.drill.plan.comparison import Change
-from clusterproof.checker.drill.plan.deployers import ref_to
-from clusterproof.checker.drill.plan.lost_names import named_by, pods_in
-from clusterproof.checker.drill.rules.rule import Facts, error, question, warning
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
+from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.checker.inputs.clusters.selecting import selects, services_by_workload
+from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.mistakes.changes.deployers import ref_to
+from clusterproof.checker.mistakes.notes import Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import error, question, warning
+from clusterproof.checker.mistakes.rules.changes import (
+    note_on_field,
+)
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, StatefulSet
 from clusterproof.models.kubernetes.api.refs import ADDRESS, PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, plain
 from clusterproof.models.kubernetes.manifests.routes import routes
-from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, keeps_rolling_update
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of, workloads_of
 
 _RELOADERS = ("reloader.stakater.com/", "wave.pusher.com/")
 """The annotations of controllers that restart a workload when its settings change."""
-
-
-def _on_field(update: RefusedUpdate, written: WrittenObject, case: str = "") -> Note:
-    return note_on(
-        Ref.to(written),
-        Ref(PART, update.path),
-        source=written.place(update.path),
-        case=case,
-        origin=Basis.ASSUMED if case in ("job", "recreate") else Basis.READ,
-        instead=update.instead,
-    )
-
-
-def may_be_gone(job: Delivery) -> bool:
-    """Whether a Job may not exist any more, or has another name in each release, so that nothing updates it."""
-    has_revision = job.tool in ("helm", "flux-helm") and job.written.metadata.name.endswith("-1")
-    return job.tool == "kubectl" or has_revision or job.written.value("spec.ttlSecondsAfterFinished") is not None
-
-
-@error(
-    "The API server refuses an update",
-    {
-        "": "The API server refuses the update of {0:kind}, because {1} cannot be changed.",
-        "instead": "The API server refuses the update of {0:kind}, because {1} cannot be changed like this.",
-        "job": "{0:Is|Are} {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
-        "recreate": "{0:Is|Are} {0:kind} applied on the server, as by Helm 4 and Flux? Then the default rollingUpdate "
-        "stays, and the API server refuses Recreate as {1}.",
-    },
-    {
-        "": "Keep the old value, or delete the object and create it again.",
-        "instead": "Write {instead}.",
-        "job": "[[If not, write {instead}.]]",
-        "recreate": "[[If so, write rollingUpdate with a maxSurge first, and Recreate in a later release.]]",
-    },
-)
-def refused_update(facts: Facts) -> Iterator[Note]:
-    """A Job counts only if a tool keeps it in the cluster."""
-    for each in facts.change.refused if facts.change else ():
-        assert facts.change is not None
-        is_open = (
-            each.new.kind == "Job"
-            and not each.old.is_stored
-            and may_be_gone(facts.change.old.objects[Ref.to(each.old)])
-        )
-        yield _on_field(each, each.new, "job" if is_open else "instead" if each.instead else "")
-    for ref in facts.change.updated if facts.change else ():
-        assert facts.change is not None
-        old, new = facts.change.old.objects[ref].written, facts.change.new.objects[ref]
-        if new.may_apply_on_server and keeps_rolling_update(old, new.written):
-            yield _on_field(RefusedUpdate(old, new.written, "spec.strategy.type"), new.written, "recreate")
-
-
-_NO_START = "Running pods go on, but no new pod can start."
-_KEEP = "Keep it until nothing names it, or change the name."
-
-
-@error(
-    "A name no longer resolves",
-    {
-        "start": "{1:kind} is deleted, but {0} still {0:names|name} it. " + _NO_START,
-        "key": "{1:kind} loses the key {2}, but {0} still {0:reads|read} it. " + _NO_START,
-        "host": "{1:kind} is deleted, but {0} still {0:calls|call} it ({evidence}).",
-        "port": "{1:kind} loses the port {2}, but {0} still {0:calls|call} it ({evidence}).",
-        "certificate": "{1:kind} is deleted, but {0:kind} still {0:takes|take} a certificate from it.",
-        "route": "{1:kind} is deleted, but {0:kind} still {0:sends|send} requests to it.",
-        "webhook": "{1:kind} is deleted, but {0:kind} still {0:needs|need} it, and refuses requests without it.",
-        "new": "{0:kind} now {0:sends|send} requests to {1:kind}, which does not exist.",
-        "stays": "Does {1:kind} stay, or does something else create it? It leaves the files, but {0:kind} still "
-        "{0:needs|need} it.",
-        "elsewhere": "Does something else create {1:kind}? {0:kind} now {0:sends|send} requests to it.",
-        "unknown": "Does something else create {1:kind}? It is not in the files, and the new pods of {0} do not start "
-        "without it.",
-        "pull": "Can {0} pull {0:its|their} images without {1:kind}? It is deleted.",
-        "no-key": "{1:kind} has no key {2}, but {0} now {0:reads|read} it. " + _NO_START,
-        "no-port": "{1:kind} has no port {2}, but {0} now {0:calls|call} it ({evidence}).",
-        "account": "{1:kind} is deleted, but the pods of {0} keep its name, because the API server restores a removed "
-        "serviceAccountName. " + _NO_START,
-        "image": 'The image "{1}" of {0} lacks its name or its tag. ' + _NO_START,
-        "variable": "{0} {0:loses|lose} the variable {1}: it was listed twice, and a client-side apply removes both.",
-        "mention": "{0:Does|Do} {0:kind} still need {1:kind}? It is deleted, and its name is in {evidence}.",
-        "flux": "Flux cannot apply {0:kind}: {evidence} names {1:kind}, which does not exist after this change.",
-        "flux-elsewhere": "Does something else create {1:kind}? Flux does not apply {0:kind} without it ({evidence}).",
-        "namespace": "Does {1:kind} exist? Nothing in the files creates it, and {0:kind} cannot be applied without it.",
-    },
-    dict.fromkeys(("start", "key", "host", "certificate", "route", "webhook"), _KEEP)
-    | {
-        "flux": "Correct {evidence}, or add {1:kind}.",
-        "namespace": "If not, add the Namespace.",
-        "new": "Write the name of an existing Service.",
-        "port": "Keep both ports until nothing calls the old one.",
-        "no-key": "Write one of its keys, or add this one.",
-        "no-port": "Write one of its ports, or add this one.",
-        "account": "Write serviceAccountName: default.",
-        "image": "Write the whole image.",
-        "variable": "Keep both entries, or apply the change twice.",
-    },
-)
-def lost_name(facts: Facts) -> Iterator[Note]:
-    """One note for each object and name."""
-    for each in {(each.user, each.lost, each.key): each for each in reversed(facts.lost)}.values():
-        yield Note(
-            objects=(each.user, each.lost, *([Ref(PART, each.key)] if each.key else [])),
-            source=each.source,
-            data={"evidence": each.evidence} if each.evidence else {},
-            case=each.case,
-            origin=Basis.READ if each.is_certain else Basis.ASSUMED,
-        )
 
 
 @warning(
@@ -278,7 +173,7 @@ def lost_host(facts: Facts) -> Iterator[Note]:
 @warning("The change cannot be reverted", "A revert would be refused, because {1} of {0:kind} cannot be changed back.")
 def no_way_back(facts: Facts) -> Iterator[Note]:
     """Such as a claim that grows, or a ConfigMap that becomes immutable."""
-    return (_on_field(each, each.old) for each in (facts.change.irreversible if facts.change else ()))
+    return (note_on_field(each, each.old) for each in (facts.change.irreversible if facts.change else ()))
 
 
 @error(

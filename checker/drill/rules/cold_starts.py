@@ -4,11 +4,12 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve
 
-from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Note, note_on
-from clusterproof.checker.drill.rules.rule import Facts, question, warning
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import dns_service
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import guessed_waits
+from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Note, note_on
+from clusterproof.checker.mistakes.rule import question, warning
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule

@@ -2,11 +2,12 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.story import Why
-from clusterproof.checker.drill.rules.rule import Facts, assumption, warning
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.events.catalogue import Kind
 from clusterproof.checker.inputs.clusters.facts.quorums import is_protected
+from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import assumption, warning
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 

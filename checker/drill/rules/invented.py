@@ -2,15 +2,16 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import Outcome
 from clusterproof.checker.drill.model.story import Premise, Why
-from clusterproof.checker.drill.rules.rule import Facts, question
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.assumed_storage import assumed_disks
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM, disk_users
 from clusterproof.checker.inputs.clusters.invented import LABEL
 from clusterproof.checker.inputs.clusters.selecting import services_without_workload
+from clusterproof.checker.mistakes.notes import Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import question
 from clusterproof.models.kubernetes.api import Deployment
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME

@@ -2,11 +2,12 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Note, note_on
-from clusterproof.checker.drill.rules.rule import Facts, assumption
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.facts.commands import DRILL
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_always_followed_needs
 from clusterproof.checker.inputs.clusters.facts.finding import facts_in
+from clusterproof.checker.mistakes.notes import Note, note_on
+from clusterproof.checker.mistakes.rule import assumption
 from clusterproof.models.kubernetes.explain.other_programs import ASSUMED_TO, other_programs
 from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
 

@@ -3,11 +3,12 @@
 from collections.abc import Iterator, Sequence
 from math import ceil
 
-from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.rules.pods_left import max_left
-from clusterproof.checker.drill.rules.rule import Facts, assumption, question, warning
 from clusterproof.checker.inputs.clusters.capacity import shortage
 from clusterproof.checker.inputs.clusters.workers import workers_of, zones_of
+from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import assumption, question, warning
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE

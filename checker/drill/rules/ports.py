@@ -2,8 +2,7 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.rules.rule import Facts, question, unchecked, warning
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.facts.ports import (
     PortGuess,
     UndeclaredPort,
@@ -15,6 +14,8 @@ from clusterproof.checker.inputs.clusters.facts.ports import (
 from clusterproof.checker.inputs.clusters.programs import probed_sidecars
 from clusterproof.checker.inputs.clusters.selecting import selected, services_by_workload
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.mistakes.notes import Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import question, unchecked, warning
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes

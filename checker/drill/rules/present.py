@@ -4,12 +4,13 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
-from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.model.outcome import DAY, HOUR, WEEK, Grade, ServiceResult
 from clusterproof.checker.drill.plan.real_workloads import CRASHING, why_unready
-from clusterproof.checker.drill.rules.rule import Facts, assumption, unchecked, warning
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import assumption, unchecked, warning
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
 from clusterproof.models.kubernetes.api.versions import NEWEST, OLDEST

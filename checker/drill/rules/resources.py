@@ -6,14 +6,15 @@ from collections.abc import Iterator
 from contextlib import suppress
 from math import ceil
 
-from clusterproof.checker.drill.model.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.drill.plan.present import memory_use_of
-from clusterproof.checker.drill.rules.rule import Facts, assumption, mistake, unchecked, warning
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import DNS_SERVICES
-from clusterproof.checker.inputs.clusters.facts.resource_limits import DISK, unusable_limit
+from clusterproof.checker.inputs.clusters.facts.resource_limits import DISK
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.selecting import selects
+from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import assumption, mistake, unchecked, warning
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -29,21 +30,6 @@ NEAR_LIMIT = 90
 _JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
 _NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")
 _UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
-
-
-@mistake(
-    "A limit within which no pod runs",
-    {
-        "memory": "The pods of {0} are killed again and again, because their limit of memory is {limit} B.",
-        DISK: "The pods of {0} are evicted again and again, because their limit of ephemeral-storage is {limit} B.",
-    },
-    "Write an amount such as 512Mi.",
-)
-def tiny_limit(facts: Facts) -> Iterator[Note]:
-    """The simulation runs such pods all the same."""
-    for workload in workloads_of(facts.manifests):
-        if found := unusable_limit(template_of(workload).spec):
-            yield note_on(workload, case=found[0], limit=found[1])
 
 
 @assumption(

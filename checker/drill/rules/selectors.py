@@ -2,35 +2,14 @@
 
 from collections.abc import Iterator
 
-from clusterproof.checker.drill.model.notes import Basis, Note, note_on
-from clusterproof.checker.drill.rules.rule import Facts, mistake, question, warning
-from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers
-from clusterproof.checker.inputs.clusters.selecting import budgets_without_workload
+from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
+from clusterproof.checker.mistakes.notes import Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import question, warning
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import matches, matches_labels, selects_a_leader
+from clusterproof.models.kubernetes.api.selectors import matches, matches_labels
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
-
-
-@mistake(
-    "A PodDisruptionBudget protects no pod",
-    {
-        "": "{0:kind} {0:protects|protect} no pod, because no workload in the namespace has the selected labels.",
-        "operator": "{0:Does|Do} {0:kind} select pods of an operator? They are not known to have the selected labels.",
-    },
-    "Compare the selector with the labels of the pods.",
-)
-def idle_budget(facts: Facts) -> Iterator[Note]:
-    """Pods that were not read may have the labels, and an operator may set more labels than its table lists."""
-    with_operators = {each.metadata.namespace for each in facts.manifests.made.values()}
-    for budget in () if facts.coverage.omitted else budgets_without_workload(facts.manifests):
-        if selects_a_leader(budget.selector.match_labels if budget.selector else ()):
-            continue
-        if budget.metadata.namespace in with_operators:
-            yield note_on(budget, case="operator", origin=Basis.ASSUMED)
-        else:
-            yield note_on(budget, origin=facts.absence)
 
 
 @question(
@@ -45,16 +24,6 @@ def unwritten_namespace(facts: Facts) -> Iterator[Note]:
         labels = template_of(workload).labels
         for service in [e for e in facts.manifests.services if e.selector and matches_labels(e.selector, labels)][:1]:
             yield note_on(workload, Ref.to(service), origin=Basis.ASSUMED, namespace=service.metadata.namespace)
-
-
-@mistake(
-    "An autoscaler cannot scale",
-    "{0:kind} cannot scale by load, because a container of {1} requests no CPU.",
-    "Request CPU in every container.",
-)
-def idle_autoscaler(facts: Facts) -> Iterator[Note]:
-    """They scale by CPU utilization alone."""
-    return (note_on(autoscaler, Ref.to(workload)) for autoscaler, workload in idle_autoscalers(facts.manifests))
 
 
 @warning(

@@ -2,7 +2,6 @@
 
 from collections.abc import Mapping
 
-from clusterproof.checker.drill.model.notes import Note, Severity
 from clusterproof.checker.drill.rules import (
     assumptions,
     certificates,
@@ -20,7 +19,11 @@ from clusterproof.checker.drill.rules import (
     selectors,
     traffic,
 )
-from clusterproof.checker.drill.rules.rule import Facts, Rule
+from clusterproof.checker.drill.rules.facts import Facts
+from clusterproof.checker.mistakes.notes import Note, Severity
+from clusterproof.checker.mistakes.rule import Rule, rules_in
+from clusterproof.checker.mistakes.rules import changes as refusals
+from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
 
 _MODULES = (
     changes,
@@ -41,8 +44,8 @@ _MODULES = (
 )
 """Every rule that one of them defines is in the table."""
 
-RULES: Mapping[str, Rule] = {
-    each.name: each for module in _MODULES for each in vars(module).values() if isinstance(each, Rule)
+RULES: Mapping[str, Rule[Facts]] = {
+    each.name: each for each in (*rules_in(refusals), *OF_ONE_VERSION, *rules_in(*_MODULES))
 }
 """By name. Among notes of the same severity, those of earlier rules come first."""
 
@@ -55,4 +58,4 @@ def notes_of(facts: Facts) -> list[Note]:
 
 def notes_of_change(facts: Facts) -> list[Note]:
     """The notes of the rules that compare two versions."""
-    return [note for each in vars(changes).values() if isinstance(each, Rule) for note in each.notes(facts)]
+    return [note for each in rules_in(refusals, changes) for note in each.notes(facts)]

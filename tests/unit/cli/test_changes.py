@@ -14,9 +14,9 @@ from support.kubernetes.dumps import tls
 
 from clusterproof.checker.drill.change.reading import new_side
 from clusterproof.checker.drill.change.run import planned_change
-from clusterproof.checker.drill.plan.comparison import compare
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.mistakes.changes.comparison import compare
 from clusterproof.checker.reports.answers import findings
 
 QUICK = ("--event", "change", "--placements", "0", "--cores", "1")

@@ -6,8 +6,8 @@ import pytest
 import yaml
 from support.kubernetes.builder import Object, read, service, workload
 
-from clusterproof.checker.drill.outcomes.unsimulated import wrong_selectors
 from clusterproof.checker.inputs.clusters.selecting import pods_selected, services_of_members, services_of_peers
+from clusterproof.checker.mistakes.rules.services import wrong_selectors
 from clusterproof.models.kubernetes.api import Manifests
 
 KAFKA = {"app": "kafka"}

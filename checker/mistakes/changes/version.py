@@ -10,11 +10,11 @@ from typing import NamedTuple
 
 from attrs import Factory
 
-from clusterproof.checker.drill.plan.appliers import Delivery, deliveries
-from clusterproof.checker.drill.plan.deployers import GitOpsObject, deployers_in, lineage, ref_to
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.checker.inputs.repository.units import BASE, Rendered, Skipped, Unit
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
+from clusterproof.checker.mistakes.changes.appliers import Delivery, deliveries
+from clusterproof.checker.mistakes.changes.deployers import GitOpsObject, deployers_in, lineage, ref_to
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason

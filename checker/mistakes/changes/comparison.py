@@ -12,10 +12,10 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.plan.appliers import Delivery
-from clusterproof.checker.drill.plan.deployers import Lifecycle, is_protected, ref_to
-from clusterproof.checker.drill.plan.render_errors import RenderErrors, render_errors
-from clusterproof.checker.drill.plan.version import Version
+from clusterproof.checker.mistakes.changes.appliers import Delivery
+from clusterproof.checker.mistakes.changes.deployers import Lifecycle, is_protected, ref_to
+from clusterproof.checker.mistakes.changes.render_errors import RenderErrors, render_errors
+from clusterproof.checker.mistakes.changes.version import Version
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason

@@ -7,17 +7,16 @@ from functools import cached_property, partial
 
 import attrs
 
-from clusterproof.checker.drill.model.story import Cut, Reason, Why
-from clusterproof.checker.drill.plan.comparison import Change, Path, with_objects
-from clusterproof.checker.drill.plan.deployers import ref_to
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.simplifying import keys_in
-from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.mistakes.changes.comparison import Change, Path, with_objects
+from clusterproof.checker.mistakes.changes.deployers import ref_to
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api import Manifests, PodSpec, Service, Source
+from clusterproof.models.kubernetes.api import Manifests, Service, Source
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.certificates import served_secrets
@@ -25,8 +24,6 @@ from clusterproof.models.kubernetes.manifests.filled_keys import keys_written_by
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
-from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
-from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
 _OWNERS_OF_SECRETS = ("ExternalSecret", "SealedSecret")
 """Their Secrets are deleted with them. That of a Certificate stays."""
@@ -58,33 +55,6 @@ class LostName:
     """What certainly fails in the pods of the user; None if that is unknown."""
     is_certain: bool = True
     """False if the object may stay, or if something that was not read may create it."""
-
-    @property
-    def cut(self) -> Cut | None:
-        """What it means for the simulation."""
-        if self.purpose is None or not self.is_certain:
-            return None
-        return Cut(str(self.user), self.purpose, Reason(Why.DELETED, (self.lost,)))
-
-
-def pods_in(manifests: Manifests) -> Iterator[tuple[Ref, Source, PodSpec]]:
-    """The objects that create pods, unless they are scaled to zero or suspended."""
-    for workload in workloads_of(manifests):
-        if replicas_of(workload) != 0:
-            yield Ref.to(workload), workload.source, template_of(workload).spec
-    yield from ((Ref.to(e), e.source, e.job.template.spec) for e in manifests.cron_jobs if not e.suspend)
-    yield from ((Ref.to(e), e.source, e.template.spec) for e in manifests.jobs if not e.suspend)
-
-
-def named_by(spec: PodSpec, namespace: str) -> list[Ref]:
-    """The objects without which a pod does not start."""
-    containers = (*spec.init_containers, *spec.containers)
-    config_maps = (*spec.config_map_volumes, *(name for each in containers for name in each.config_map_env_from))
-    found = [("ConfigMap", name) for name in config_maps] + [(each.kind, each.name) for each in spec.required_keys]
-    found += [(CLAIM, name) for name in spec.claims] + [("PriorityClass", spec.priority_class_name)]
-    found += [(kind, name) for kind, _, name in (each.partition("/") for each in spec.required_objects)]
-    named = (each for each in dict.fromkeys(found) if each not in MADE_IN_EACH_NAMESPACE)
-    return [Ref(kind, name, "default" if kind.endswith("Class") else namespace) for kind, name in named]
 
 
 def lost_names(change: Change, request: Request, of_deployers: Iterable[LostName]) -> list[LostName]:

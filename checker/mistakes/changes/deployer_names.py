@@ -5,11 +5,11 @@ Source: fluxcd/kustomize-controller (checkDependencies)
 
 from collections.abc import Collection, Iterator
 
-from clusterproof.checker.drill.plan.comparison import Change
-from clusterproof.checker.drill.plan.deployers import SOURCE_FIELDS
-from clusterproof.checker.drill.plan.lost_names import LostName
-from clusterproof.checker.drill.plan.version import Version
 from clusterproof.checker.inputs.repository.flux import artifacts_of
+from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.mistakes.changes.deployers import SOURCE_FIELDS
+from clusterproof.checker.mistakes.changes.lost_names import LostName
+from clusterproof.checker.mistakes.changes.version import Version
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.refs import Ref

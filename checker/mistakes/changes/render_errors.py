@@ -3,10 +3,10 @@
 import re
 from collections.abc import Sequence
 
-from clusterproof.checker.drill.plan.deployers import lineage, ref_to
-from clusterproof.checker.drill.plan.version import UnitKey, Version
 from clusterproof.checker.inputs.repository.helm import asks_for_values
 from clusterproof.checker.inputs.repository.units import FILES, Rendered
+from clusterproof.checker.mistakes.changes.deployers import lineage, ref_to
+from clusterproof.checker.mistakes.changes.version import UnitKey, Version
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 

@@ -1,0 +1,66 @@
+"""The facts that the rules of a drill look at."""
+
+from collections.abc import Mapping, Sequence
+
+from attrs import Factory
+
+from clusterproof.checker.drill.drain.records import Drain
+from clusterproof.checker.drill.model.outcome import ServiceResult
+from clusterproof.checker.drill.model.story import Reason
+from clusterproof.checker.drill.plan.coverage import Coverage
+from clusterproof.checker.drill.simulate.cluster import DrilledCluster
+from clusterproof.checker.inputs.clusters.events.catalogue import Event
+from clusterproof.checker.inputs.clusters.facts.applications import Application
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.present import Eviction, Present
+from clusterproof.checker.inputs.targets.request import DrillChoice, Request
+from clusterproof.checker.mistakes.rule import ManifestFacts
+from clusterproof.checker.reports.acceptance import Accepted
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api import NodeSpec
+from clusterproof.models.kubernetes.setup.workloads import Workload
+
+
+@frozen(kw_only=True)
+class Facts(ManifestFacts):
+    """Everything that rules look at. Planning sets the inputs, and the run adds the results."""
+
+    request: Request
+    applications: Sequence[Application]
+    cluster: DrilledCluster
+    nodes: Sequence[NodeSpec]
+    """The nodes as they were given or assumed, before any shortcut."""
+    sizes_known: bool
+    """Whether the nodes have a size. Otherwise they have capacity for everything."""
+    dependencies: Dependencies
+    coverage: Coverage
+    accepted: Sequence[Accepted] = ()
+    events: Sequence[Event] = ()
+    """The events that were played, including the conditional ones that the table leaves out."""
+    rows: Mapping[str, ServiceResult] = Factory(dict)
+    """The rows of all addresses, Services and workloads by name, with a cell for each of `events`."""
+    evictions: Sequence[Eviction] = ()
+    failing_replacements: Mapping[str, Reason] = Factory(dict)
+    """By workload, why a running pod could not be replaced."""
+    drains: Sequence[Drain] = ()
+    """The drains that `--node` or `--zone` asks about."""
+
+    @property
+    def choice(self) -> DrillChoice:
+        """The options of the drill."""
+        return self.request.drill or DrillChoice()
+
+    @property
+    def present(self) -> Present:
+        """The state of the real cluster; empty unless a dump shows it."""
+        return self.cluster.present
+
+    @property
+    def services(self) -> list[ServiceResult]:
+        """The rows of Services and workloads."""
+        return [row for row in self.rows.values() if not row.is_address]
+
+    @property
+    def workloads(self) -> list[Workload]:
+        """The workloads that were drilled."""
+        return [each for application in self.applications for each in application.workloads]

@@ -1,0 +1,1 @@
+"""Compares two versions of the manifests: what is applied, what is refused, and which names get lost."""

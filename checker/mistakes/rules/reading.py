@@ -1,0 +1,93 @@
+"""Rules on the text of the input: names that lead nowhere, and fields and annotations that have no effect."""
+
+from collections.abc import Iterator
+from difflib import get_close_matches
+from typing import Any
+
+from attrs import evolve
+
+from clusterproof.checker.mistakes.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
+from clusterproof.checker.mistakes.notes import Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
+from clusterproof.models.kubernetes.api.operators import LEADER
+from clusterproof.models.kubernetes.api.refs import PART, Ref
+from clusterproof.models.kubernetes.api.remarks import Flaw
+
+QUOTED = "{text}"
+"""The reader of manifests words its own warnings, because `check` prints them too."""
+
+
+def notes_of_remarks(facts: ManifestFacts, flaw: Flaw, origin: Basis = Basis.READ) -> Iterator[Note]:
+    """What the reader of manifests has noticed, in its own words."""
+    for each in facts.manifests.remarks:
+        if each.flaw is flaw:
+            kind, namespace, name = each.about
+            about = Ref(kind, name, namespace or "default"), Ref(PART, each.part)
+            yield Note(objects=about, source=each.source, data={"text": each.text}, origin=origin)
+
+
+@mistake(
+    "A route leads to a missing Service or port",
+    {
+        "": QUOTED,
+        "unread": "{0:kind} sends requests to Service/{1}. Is that among what was not read?",
+        "operator": "{0:kind} leads to a port that Service/{1} is not known to have. Does its operator add it?",
+    },
+)
+def missing_backend(facts: ManifestFacts) -> Iterator[Note]:
+    """Ingresses and routes whose requests reach no pod."""
+    made = {Ref.to(each) for each in facts.manifests.written if each.made_by}
+    for note in notes_of_remarks(facts, Flaw.MISSING_PORT):
+        if Ref("Service", note.objects[1].name, note.objects[0].namespace) in made:  # only its main port is known
+            yield evolve(note, case="operator", origin=Basis.ASSUMED)
+        else:
+            yield note
+    for note in notes_of_remarks(facts, Flaw.MISSING_SERVICE, facts.absence):
+        route, name = note.objects[0], note.objects[1].name
+        spaces = {each.metadata.namespace for each in facts.manifests.services if each.metadata.name == name}
+        is_open = spaces and "default" in (route.namespace, *spaces)  # which stands for any that is not written down
+        case = "unread" if note.origin is Basis.ASSUMED and not spaces else ""
+        if all((each.kind, each.name) != ("Service", name) for each in facts.coverage.omitted):  # else that is reported
+            yield evolve(note, origin=Basis.ASSUMED) if is_open else evolve(note, case=case)
+
+
+@mistake("Kubernetes drops a field", QUOTED)
+def unknown_field(facts: ManifestFacts) -> Iterator[Note]:
+    """Those that would change the answers come first."""
+    yield from notes_of_remarks(facts, Flaw.MISSPELT_FIELD)
+    yield from notes_of_remarks(facts, Flaw.UNKNOWN_FIELD)
+
+
+@mistake("A field is given twice", QUOTED)
+def repeated_field(facts: ManifestFacts) -> Iterator[Note]:
+    """Only the last value counts."""
+    return notes_of_remarks(facts, Flaw.REPEATED_FIELD)
+
+
+@mistake(
+    "An annotation of clusterproof has no effect",
+    {
+        "name": "There is no annotation {1}.",
+        "kind": "{1} has no effect on a {kind}.",
+        "pods": "{1} has no effect on pods.",
+    },
+    {
+        "name": "[[Did you mean {meant}?]]",
+        "kind": "It belongs on a {wanted}.",
+        "pods": "Move it to the metadata of the {kind}.",
+    },
+)
+def idle_annotation(facts: ManifestFacts) -> Iterator[Note]:
+    """An operator's object hands its annotations on to the workloads that it makes."""
+    makers = {(each.kind, each.metadata.namespace, each.metadata.name) for each in facts.manifests.made.values()}
+    for written, path, key, _ in own_annotations(facts.manifests):
+        data: dict[str, Any] = {"kind": written.kind}
+        if key not in KINDS:
+            case, data = "name", {"meant": tuple(get_close_matches(key[:100], KINDS, 1))}
+        elif KINDS[key] and written.kind not in KINDS[key] and (written.key[1:] not in makers or key == LEADER):
+            case, data["wanted"] = "kind", KINDS[key][0] if len(KINDS[key]) == 1 else "workload"
+        elif path == OF_PODS and key not in ALSO_OF_PODS:
+            case = "pods"
+        else:
+            continue
+        yield note_on(Ref.to(written), Ref(PART, key), source=written.place(f"{path}.{key}"), case=case, **data)

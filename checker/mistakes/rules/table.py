@@ -1,0 +1,8 @@
+"""The table of the rules that need only one version of the manifests."""
+
+from collections.abc import Sequence
+
+from clusterproof.checker.mistakes.rule import ManifestFacts, Rule, rules_in
+from clusterproof.checker.mistakes.rules import certificates, policies, reading, resources, selectors
+
+OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(certificates, selectors, policies, reading, resources)
