@@ -41,6 +41,8 @@ def theirs(api_server: ControlPlane, stored: Json, namespace: str) -> Answer:
     name, template = stored["metadata"]["name"], stored["spec"]["template"]
     given = {key: template["metadata"].get(key) for key in ("annotations", "finalizers")}
     labels, spec = dict(template["metadata"].get("labels", {})), dict(template["spec"])
+    if stored["kind"] == "Deployment":
+        labels["pod-template-hash"] = "5d8f7c9b64"
     if stored["kind"] == "StatefulSet":
         labels["controller-revision-hash"] = f"{name}-5d8f7c9b64"
         claims = [each["metadata"].get("name") for each in stored["spec"].get("volumeClaimTemplates", ())]

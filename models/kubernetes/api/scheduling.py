@@ -5,6 +5,9 @@ from __future__ import annotations
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import LabelSelector, Requirement
 
+REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
+PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
+
 
 @frozen(kw_only=True)
 class NodeSelectorTerm:

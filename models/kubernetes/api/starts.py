@@ -70,6 +70,12 @@ class Stated:
     runtime_class: str = ""
     overhead: Mapping[str, int] = Factory(dict)
     node_selector: Labels = Factory(dict)
+    requests: Mapping[str, int] = Factory(dict)
+    """The pod-level requests, without defaults."""
+    container_requests: Mapping[str, int] = Factory(dict)
+    """What the containers request together, without the defaults of LimitRanges."""
+    is_admitted: bool = False
+    """Whether it is a pod from a cluster, which shows what admission has made of its manifest."""
     invalid: tuple[str, ...] = ()
     """What is valid in a template, but not in a pod."""
     gates: tuple[Unjudged, ...] = ()

@@ -19,8 +19,10 @@ Difference = Literal[
     "DelayedEndOfJobs",
     "JobStatusColumn",
     "JobSuccessPolicy",
+    "LatePodLevelDefaults",
     "LongNodeMonitorGracePeriod",
     "MatchLabelKeysInPodAffinity",
+    "MatchLabelKeysInPodTopologySpreadSelectorMerge",
     "MaxUnavailableStatefulSet",
     "MetricNames",
     "MutableRevisionHistoryLimit",
@@ -35,12 +37,15 @@ Difference = Literal[
 CHANGED_IN: Mapping[Difference, tuple[str, ...]] = {
     "JobSuccessPolicy": ("1.31",),
     "MatchLabelKeysInPodAffinity": ("1.31",),
+    "MatchLabelKeysInPodTopologySpreadSelectorMerge": ("1.34",),
     # off again: https://github.com/kubernetes/kubernetes/pull/137904 and /137926
     "MaxUnavailableStatefulSet": ("1.35", "1.35.4", "1.37"),
     # of StatefulSets
     "MutableRevisionHistoryLimit": ("1.33",),
     "OrderedNamespaceDeletion": ("1.33",),
     "PodLevelResources": ("1.34",),
+    # pod-level requests get their defaults after admission: https://github.com/kubernetes/kubernetes/pull/140514
+    "LatePodLevelDefaults": ("1.37",),
     "PodLifecycleSleepAction": ("1.30",),
     # the gate ChangeContainerStatusOnKubeletRestart is off
     "ReadinessOutlastsKubelet": ("1.35",),

@@ -37,7 +37,7 @@ def read_container(fields: Fields, *, init: bool = False) -> Container:
     if init and restart_policy != "Always":
         _refuse_in_init_container(fields)
     environment, config_map_key_refs = _read_environment(fields)
-    requests, limits = read_resources(fields)
+    requests, limits = _read_resources(fields)
     pre_stop_sleep_seconds, pre_stop_sleeps = read_pre_stop_sleep(fields)
     image = fields.required_text("image", "write the image to run")
     pull_policy = _read_pull_policy(fields, image)
@@ -105,7 +105,7 @@ def _refuse_in_init_container(fields: Fields) -> None:
             fields.fail(name, "only sidecars may have one; remove it or write restartPolicy: Always")
 
 
-def read_resources(container: Fields) -> tuple[dict[str, int], dict[str, int]]:
+def _read_resources(container: Fields) -> tuple[dict[str, int], dict[str, int]]:
     """Requests and limits. A missing request equals the limit (SetDefaults_Pod).
 
     Source: validateResourceRequirements

@@ -21,6 +21,8 @@ class Document:
     """The kind and name of the object, as far as they are known."""
     strict: bool = False
     """Whether an unknown field is an error. The API server drops such a field, but kind refuses it."""
+    kubernetes_version: str = ""
+    """The version whose API server gets the object; empty if it has accepted the object already."""
     not_modelled: dict[str, object] = field(init=False, factory=dict)
     """The values of the fields that are not modelled, by their path."""
     read_names: set[str] = field(init=False, factory=set)

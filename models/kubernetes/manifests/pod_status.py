@@ -171,7 +171,9 @@ def _with_needs(pod: PodStatus, spec: Fields) -> PodStatus:
         has_empty_dir=any(each.has("emptyDir") for each in volumes),
         required_objects=tuple(dict.fromkeys(objects)),
         required_keys=tuple(keys),
-        stated=Stated(runtime_class=spec.text("runtimeClassName", ""), gates=gates_of_fields(others, POD_SPEC)),
+        stated=Stated(
+            is_admitted=True, runtime_class=spec.text("runtimeClassName", ""), gates=gates_of_fields(others, POD_SPEC)
+        ),
     )
     return evolve(pod, spec=whole)
 

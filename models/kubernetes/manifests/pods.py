@@ -12,18 +12,25 @@ from contextlib import contextmanager
 from attrs import evolve
 
 from clusterproof.models.kubernetes.api import Container, Pod, PodSpec, PodTemplate, defaults
+from clusterproof.models.kubernetes.api.quantity import HUGE_PAGES
 from clusterproof.models.kubernetes.api.starts import Stated
 from clusterproof.models.kubernetes.api.written import plain
-from clusterproof.models.kubernetes.decisions.admission.ledger import POD_METADATA, POD_SPEC, gates_of_fields
+from clusterproof.models.kubernetes.decisions.admission.ledger import POD_METADATA, POD_SPEC, RESOURCES, gates_of_fields
+from clusterproof.models.kubernetes.decisions.admission.pod_validation import Amounts, container_requests
 from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
 from clusterproof.models.kubernetes.decisions.failing_starts import verify_run_as_non_root
 from clusterproof.models.kubernetes.decisions.pod_security import evaluate_annotations, evaluate_pod
-from clusterproof.models.kubernetes.manifests.containers import read_container, read_container_amounts, read_resources
+from clusterproof.models.kubernetes.manifests.containers import (
+    read_container,
+    read_container_amounts,
+    read_resource_amounts,
+)
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.lists import text_at
 from clusterproof.models.kubernetes.manifests.metadata import read_metadata, read_template_metadata
 from clusterproof.models.kubernetes.manifests.names import DNS_SUBDOMAIN, LABEL_KEY, read_labels
+from clusterproof.models.kubernetes.manifests.pod_validation import refuse_invalid_pod, refuse_invalid_template
 from clusterproof.models.kubernetes.manifests.priorities import POLICIES
 from clusterproof.models.kubernetes.manifests.probes import check_pre_stop_sleep
 from clusterproof.models.kubernetes.manifests.references import with_references
@@ -37,6 +44,7 @@ def read_pod(top: Fields) -> Pod:
     metadata = read_metadata(top)
     spec = top.required_fields("spec", "write the pod's spec with its containers")
     pod = Pod(metadata=metadata, spec=_read_spec(spec, metadata.annotations), source=top.source)
+    refuse_invalid_pod(spec, pod.spec, metadata.labels)
     top.close(("status",))
     return pod
 
@@ -61,6 +69,7 @@ def read_pod_template(
         spec_fields.fail("ephemeralContainers", "is not allowed in a template; remove it, and use kubectl debug")
     if spec.restart_policy == "Always" and spec_fields.has("activeDeadlineSeconds"):
         spec_fields.fail("activeDeadlineSeconds", "is allowed only for Jobs and single pods; remove it")
+    refuse_invalid_template(spec_fields, spec)
     template.close()
     if gates := gates_of_fields(plain(template.fields_or_empty("metadata").node), POD_METADATA):
         spec = evolve(spec, stated=evolve(spec.stated, gates=(*gates, *spec.stated.gates)))
@@ -76,6 +85,7 @@ def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collec
     affinity, class_name = read_affinity(spec), DNS_SUBDOMAIN.optional(spec, "priorityClassName")
     host_network = spec.boolean("hostNetwork", default=False)
     containers, init_containers = _read_containers(spec, host_network=host_network)
+    requests, limits = _read_pod_resources(spec)
     read = evolve(
         with_volumes(affinity, spec, made_claims),
         containers=containers,
@@ -91,8 +101,8 @@ def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collec
         priority_class_name=class_name,
         preemption_policy=spec.choice("preemptionPolicy", POLICIES, POLICIES[0]),
         host_network=host_network,
-        requests=_read_requests(spec, containers),
-        limits=read_resources(spec)[1],
+        requests=_requests_of_pod(requests, limits, (*containers, *init_containers)),
+        limits=limits,
         overhead=read_container_amounts(spec, "overhead"),
     )
     all_fields = (*spec.items("containers"), *spec.items("initContainers"))
@@ -102,18 +112,20 @@ def _read_spec(spec: Fields, annotations: Mapping[str, str], made_claims: Collec
     spec.fields_or_empty("os").choice("name", ("linux", "windows"), None)  # only validated, so it comes after `close`
     written = plain(spec.node)
     written = written if isinstance(written, dict) else {}
-    read = evolve(read, forbidden_root=verify_run_as_non_root(written), stated=_stated(spec, read, written))
+    read = evolve(read, forbidden_root=verify_run_as_non_root(written), stated=_stated(spec, read, requests, written))
     security = (*evaluate_pod(written), *evaluate_annotations(annotations))
     return with_references(evolve(read, not_modelled=spec.not_modelled(), security=security), spec, made_claims)
 
 
-def _stated(spec: Fields, read: PodSpec, written: object) -> Stated:
+def _stated(spec: Fields, read: PodSpec, requests: Amounts, written: object) -> Stated:
     return Stated(
         priority=spec.integer("priority", None),
         preemption_policy=read.preemption_policy if spec.has("preemptionPolicy") else None,
         runtime_class=text_at(spec.node, "runtimeClassName") or "",
         overhead=read.overhead,
         node_selector=read.node_selector,
+        requests=requests,
+        container_requests=container_requests(read),
         invalid=tuple(why for path, why in spec.document.invalid_in_pods if path == spec.path),
         gates=gates_of_fields(written, POD_SPEC),
     )
@@ -197,12 +209,18 @@ def _on_host_network(fields: Fields, container: Container) -> Container:
     return evolve(container, ports=tuple(evolve(port, host_port=port.container_port) for port in container.ports))
 
 
-def _read_requests(spec: Fields, containers: Collection[Container]) -> Mapping[str, int]:
-    """The pod-level requests. A pod-level limit is the default request if no container requests that resource.
+def _read_pod_resources(spec: Fields) -> tuple[Amounts, Amounts]:
+    """The pod-level requests and limits as they are written. Older versions drop them, whatever they are."""
+    resources = spec.fields_or_empty("resources")
+    requests, limits = read_resource_amounts(resources, "requests"), read_resource_amounts(resources, "limits")
+    resources.close(RESOURCES)
+    return requests, limits
+
+
+def _requests_of_pod(requests: Amounts, limits: Amounts, containers: Collection[Container]) -> Amounts:
+    """The pod-level requests that replace those of the containers. A limit is the default if no container has one.
 
     Source: pkg/apis/core/v1/defaults.go (defaultPodRequests)
     """
-    requests, _ = read_resources(spec)
-    explicit = set(spec.fields_or_empty("resources").fields_or_empty("requests").names())
-    by_containers = {name for container in containers for name in container.requests}
-    return {name: amount for name, amount in requests.items() if name in explicit or name not in by_containers}
+    by_containers = {name for each in containers for name in each.requests if not name.startswith(HUGE_PAGES)}
+    return {**{name: amount for name, amount in limits.items() if name not in by_containers}, **requests}

@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.api import (
     TopologySpreadConstraint,
     WeightedPodAffinityTerm,
 )
+from clusterproof.models.kubernetes.api.scheduling import PREFERRED, REQUIRED
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed
 from clusterproof.models.kubernetes.manifests.errors import quoted
 from clusterproof.models.kubernetes.manifests.fields import Fields
@@ -27,8 +28,6 @@ from clusterproof.models.kubernetes.manifests.rules import refuse_repeats
 from clusterproof.models.kubernetes.manifests.selectors import NODE_OPERATORS, read_label_selector, read_requirement
 
 EFFECTS = ("NoSchedule", "PreferNoSchedule", "NoExecute")
-REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
-PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 NODE_POLICIES = ("Honor", "Ignore")
 MAX_WEIGHT = 100
 _KEY_HINT = "write a node label such as kubernetes.io/hostname"
@@ -136,10 +135,7 @@ def _read_pod_affinity_term(term: Fields) -> PodAffinityTerm:
 
 def _read_label_keys(fields: Fields, name: str) -> tuple[str, ...]:
     """Keys whose values in the pod are added to the labelSelector. Source: validateLabelKeys"""
-    keys = tuple(LABEL_KEY.check(fields, name, key) for key in fields.texts(name))
-    if keys and not fields.has("labelSelector"):
-        fields.fail(name, "needs a labelSelector; write one, or labelSelector: {} for these keys alone")
-    return keys
+    return tuple(LABEL_KEY.check(fields, name, key) for key in fields.texts(name))
 
 
 def read_tolerations(spec: Fields) -> tuple[Toleration, ...]:

@@ -10,6 +10,7 @@ import yaml
 from support.kubernetes.texts import load_document_texts
 
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
 
 Object = dict[str, Any]
 Fields = Mapping[str, Any]
@@ -55,9 +56,9 @@ def block(fields: str) -> Object:
     return yaml.load(fields, yaml.CSafeLoader) or {}
 
 
-def read(*objects: Object | str) -> Manifests:
+def read(*objects: Object | str, version: str = DEFAULT_VERSION) -> Manifests:
     """Return what `kubectl apply -f` would read from these objects."""
-    return load_document_texts([("web.yaml", as_text(*objects))])
+    return load_document_texts([("web.yaml", as_text(*objects))], version=version)
 
 
 def thing(kind: str, name: str, api: str = "v1", marks: Fields | None = None, **fields: object) -> Object:

@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.api.storage import PersistentVolumeClaim
 from clusterproof.models.kubernetes.decisions import limit_range, pod_security_admission
 from clusterproof.models.kubernetes.decisions.admission import object_gates, priority, runtime_class
 from clusterproof.models.kubernetes.decisions.admission.default_tolerations import default_toleration_seconds
+from clusterproof.models.kubernetes.decisions.admission.pod_validation import invalid_in_pod
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.daemonset import add_or_update_daemon_pod_tolerations
 from clusterproof.models.kubernetes.decisions.statefulset import claims_of_pod, identity_labels
@@ -62,7 +63,7 @@ def create_pod(origin: PodOrigin, around: Surroundings) -> NewPod:
         labels=labels,
         spec=spec,
         claims=claims,
-        refusals=tuple(_refusals(origin, spec, around)),
+        refusals=tuple(_refusals(origin, labels, spec, around)),
         gates=tuple(dict.fromkeys(_gates(origin, labels, claims, around))),
     )
 
@@ -123,10 +124,12 @@ def _room_for_hash(origin: PodOrigin) -> int:
     return MAX_LABEL_LENGTH - len(origin.owner.name) - 1
 
 
-def _refusals(origin: PodOrigin, spec: PodSpec, around: Surroundings) -> Iterator[PodRefusal]:
-    owner = origin.owner
+def _refusals(origin: PodOrigin, labels: Labels, spec: PodSpec, around: Surroundings) -> Iterator[PodRefusal]:
+    owner, version = origin.owner, around.kubernetes_version
     invalid = [*spec.stated.invalid, *runtime_class.conflicts(spec, around.runtime_classes)]
     invalid += priority.conflicts(spec, around.priority_classes)
+    if version:
+        invalid += map(str, invalid_in_pod(spec, labels, version))
     if _room_for_hash(origin) < SHORT_HASH:
         advice = f"write at most {MAX_SET_NAME} characters"
         invalid.append(f"metadata.name is too long for the label controller-revision-hash; {advice}")
@@ -135,7 +138,7 @@ def _refusals(origin: PodOrigin, spec: PodSpec, around: Surroundings) -> Iterato
     for each in around.limit_ranges.get(owner.namespace, ()):
         violations = (*limit_range.pod_validate_limits(spec, each.items), *limit_range.ratio_violations(spec, each))
         yield from (PodRefusal(Ref.to(each), why, each.source) for why in dict.fromkeys(violations))
-    namespace, version = around.namespaces.get(owner.namespace), around.kubernetes_version
+    namespace = around.namespaces.get(owner.namespace)
     if namespace and version and (why := pod_security_admission.refusal(spec, namespace.metadata.labels, version)):
         yield PodRefusal(Ref.to(namespace), why, namespace.source)
 

@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.api.storage import PersistentVolume, Persist
 class Surroundings:
     """The last version of each such object. All of them exist before the first pod.
 
-    kubernetes_version: empty if it is not known yet. Pod Security then refuses nothing.
+    kubernetes_version: empty if it is not known yet. Rules that depend on it then refuse nothing.
     """
 
     def __init__(self, applied: Sequence[Manifests], kubernetes_version: str = "") -> None:

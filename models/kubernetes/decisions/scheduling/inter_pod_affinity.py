@@ -47,10 +47,10 @@ def term_matches(owner: PlacedPod, term: PodAffinityTerm, other: PlacedPod) -> b
     namespace_labels = {NAMESPACE_NAME_LABEL: other.namespace, **other.namespace_labels}
     if other.namespace not in namespaces and not matches(term.namespace_selector, namespace_labels):
         return False
-    return matches(_term_selector(term, owner.labels), other.labels)
+    return matches(term_selector(term, owner.labels), other.labels)
 
 
-def _term_selector(term: PodAffinityTerm, labels: Labels) -> LabelSelector | None:
+def term_selector(term: PodAffinityTerm, labels: Labels) -> LabelSelector | None:
     """The term's selector with matchLabelKeys and mismatchLabelKeys resolved from the owner's labels.
 
     Source: pkg/registry/core/pod/strategy.go, applyMatchLabelKeysAndMismatchLabelKeys

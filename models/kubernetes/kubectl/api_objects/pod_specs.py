@@ -17,10 +17,10 @@ from clusterproof.models.kubernetes.api import (
     TopologySpreadConstraint,
     WeightedPodAffinityTerm,
 )
+from clusterproof.models.kubernetes.api.scheduling import PREFERRED, REQUIRED
 from clusterproof.models.kubernetes.kubectl.api_objects.fields import given
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantities
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import label_selector, node_selector_term
-from clusterproof.models.kubernetes.manifests.scheduling import PREFERRED, REQUIRED
 
 
 def pod_spec(spec: PodSpec, node: str | None = None) -> dict[str, Any]:
