@@ -44,6 +44,8 @@ Objects = list[Object | str]
 WEB, CART, BLOCKING = workload(), workload("cart"), budget(minAvailable=1)
 READS_SECRET = workload("web", {"env": [{"name": "A", "valueFrom": {"secretKeyRef": {"name": "s", "key": "a"}}}]})
 READS_MAP = workload("web", {"env": [{"name": "A", "valueFrom": {"configMapKeyRef": {"name": "m", "key": "a"}}}]})
+READS_PORT = workload("web", {"env": [{"name": "PORT", "valueFrom": {"configMapKeyRef": {"name": "m", "key": "a"}}}]})
+GUARDED_CART = [app("web"), CART, webhook("web", objectSelector={"matchLabels": {"app": "cart"}})]
 WITH_DISK, SCALED = workload(pod=mounts("data")), workload("web", requests(cpu="100m"))
 GUARD = webhook("cart", objectSelector={"matchLabels": {"app": "web"}})
 RBAC = "rbac.authorization.k8s.io/v1"
@@ -73,6 +75,7 @@ SAME: dict[str, tuple[Objects, Objects]] = {
     "image": ([WEB, BLOCKING], [workload("web", {"image": "web:2"}), BLOCKING]),
     "texts": ([WEB], [workload("web", env(MODE="x") | {"args": ["-v"]}, marks={"team": "a"})]),
     "value of a key": ([READS_MAP, settings(a="1")], [READS_MAP, settings(a="2")]),
+    "value beside a port": ([READS_PORT, settings(a="80", b="1")], [READS_PORT, settings(a="80", b="2")]),
     "lines and a neighbour": ([WEB], [CART, budget("cart", minAvailable=1), WEB]),
     "another namespace": ([WEB], [WEB, *(with_metadata(e, namespace="b") for e in (CART, secret(a="x"), claim("c")))]),
 }
@@ -85,6 +88,11 @@ CHANGED: dict[str, tuple[Objects, Objects]] = {
     "key of a Secret": ([READS_SECRET, secret(a="x")], [READS_SECRET, secret(b="x")]),
     "key of a ConfigMap": ([READS_MAP, settings(a="1")], [READS_MAP, settings(b="1")]),
     "port in a variable": ([workload("web", env(PORT="80"))], [workload("web", env(PORT="81"))]),
+    "port under any key": ([READS_PORT, settings(a="80")], [READS_PORT, settings(a="81")]),
+    "client that may block its drain": (
+        [*GUARDED_CART, budget("cart", maxUnavailable=1)],
+        [*GUARDED_CART, budget("cart", minAvailable=1)],
+    ),
     "claim": ([WITH_DISK, claim("data")], [WITH_DISK, claim("data", accessModes=["ReadWriteOnce"])]),
     "storage class": ([WITH_DISK, claim("data")], [WITH_DISK, claim("data"), default_class("rancher.io/local-path")]),
     "largest size": ([SCALED, autoscaler(1, 2)], [SCALED, autoscaler(1, 3)]),
@@ -177,7 +185,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     found = {
         f"{file.stem}.{each.attr}"
         for file in files
-        if file.stem not in ("group_keys", "planning", "selection") and "admission" not in file.parts  # these only plan
+        if file.stem not in ("group_keys", "planning", "selection") and file.parent.name != "admission"  # they plan
         for each in ast.walk(parse(file))
         if isinstance(each, ast.Attribute) and each.attr in left_out
     }
@@ -203,6 +211,16 @@ def test_only_a_new_bad_object_fails() -> None:
 
     assert compared([WEB], [WEB, bad]) == (2, {"web": "unchanged"})
     assert compared([WEB, bad], [WEB, bad]) == (0, {"web": "unchanged"})
+    assert compared([WEB, bad], [WEB, with_metadata(bad, namespace="b")]) == (2, {"web": "unchanged"})
+
+
+@pytest.mark.slow
+def test_an_expired_acceptance_is_an_old_finding() -> None:
+    """Only the whole check fails, whether or not the group has changed."""
+    marks = said(accept="drain-is-not-blocked until 2020-01-01")
+    old, new = [workload(marks=marks), BLOCKING], [workload("web", requests(cpu="100m"), marks=marks), BLOCKING]
+
+    assert (compared(old, old)[0], compared(old, new)[0], checked(new, "--event=upgrade")[0]) == (0, 0, 1)
 
 
 @pytest.mark.slow

@@ -68,8 +68,8 @@ class EarlierVersion:
     def same_errors(self, new: Subject) -> list[Omission]:
         """The bad objects of the new version that this one has, too. A missing source may hide any change."""
 
-        def identity(error: Omission) -> tuple[str, str, Reason]:
-            return error.kind, error.name, error.reason
+        def identity(error: Omission) -> tuple[str, str, str, Reason]:
+            return error.kind, error.namespace, error.name, error.reason
 
         known = Counter(map(identity, errors_of(self.subject) if self.subject else ()))
         added = Counter(map(identity, errors_of(new))) - known

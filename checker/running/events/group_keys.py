@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from collections.abc import Set as AbstractSet
 from datetime import datetime
 from enum import Enum
@@ -25,8 +25,9 @@ from clusterproof.data_classes import define
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import PREFIX
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE
+from clusterproof.models.kubernetes.decisions.ports import PORT_VARIABLE, port_sources
 from clusterproof.models.kubernetes.explain.limits import ClusterLimits
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_specs
 from clusterproof.models.kubernetes.setup.initial.groups import names_in
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -59,7 +60,7 @@ class GroupKeys:
     _known: dict[WorkloadGroup, bytes] = attrs.field(init=False, factory=dict)
 
     def of(self, group: WorkloadGroup) -> bytes:
-        """The key of a group, which includes those of the groups whose webhooks guard it."""
+        """The key of a group, which includes those of the groups that guard it, or may block its drain."""
         if group not in self._known:
             applied = group.inputs.applied
             names = names_in(applied)
@@ -67,9 +68,23 @@ class GroupKeys:
             limits = ClusterLimits(group.constants, applied, group.scope, further).reaches
             guesses = [*map(self.plan.whole.facts.guessed_waits.get, group.workloads)]
             request = attrs.evolve(self.plan.request_for(group, group.questions), group=())
-            hasher = _Hasher(self, {Ref.named(name).namespace for name in names})
-            self._known[group] = hasher.digest([hasher.fields(group), request, limits, guesses])
+            hasher = _Hasher(self, {Ref.named(name).namespace for name in names}, _port_keys(applied))
+            clients = self._drain_blockers(group)
+            self._known[group] = hasher.digest([hasher.fields(group), request, limits, guesses, clients])
         return self._known[group]
+
+    def _drain_blockers(self, group: WorkloadGroup) -> list[WorkloadGroup]:
+        """The clients of its webhooks that a search of its drain may join. The group itself has only their names."""
+        names = frozenset[str]().union(*group.drain_blockers.values()).difference(group.objects)
+        clients = (each for each in self.plan.groups if not names.isdisjoint(each.objects))
+        return [attrs.evolve(each, drain_blockers={}) for each in clients]  # two groups may block each other
+
+
+def _port_keys(applied: Iterable[api.Manifests]) -> frozenset[str]:
+    """The keys of ConfigMaps that may hold the port of a container."""
+    specs = (spec for manifests in applied for _, spec in pod_specs(manifests))
+    containers = (each for spec in specs for each in (*spec.containers, *spec.init_containers))
+    return frozenset(key for each in containers for _, key in port_sources(each))
 
 
 @define(eq=False)
@@ -79,6 +94,7 @@ class _Hasher:
     keys: GroupKeys
     namespaces: Collection[str]
     """Those of its objects. Pods use no claim, Secret or limit of another."""
+    port_keys: Collection[str]
     _records: dict[int, tuple[object, bytes]] = attrs.field(init=False, factory=dict)
     """By `id`, with the record, which keeps that id from being used again."""
 
@@ -117,7 +133,7 @@ class _Hasher:
             case api.Container():
                 return {"environment": record.environment.get(PORT_VARIABLE)}
             case api.ConfigMap():
-                return {"data": (set(record.data), record.data.get(PORT_VARIABLE))}
+                return {"data": (set(record.data), [*map(record.data.get, sorted(self.port_keys))])}
             case api.ObjectMeta() | api.PodTemplate():
                 return {
                     "annotations": {key: text for key, text in record.annotations.items() if key.startswith(PREFIX)}

@@ -57,6 +57,8 @@ class Omission:
     """Such as HelmRelease, Keycloak, chart or file."""
     name: str
     """Empty for all objects of the kind."""
+    namespace: str = ""
+    """That of an object that could not be read, as far as it is known."""
     reason: Reason
     detail: str = ""
     """The missing requirement or the error, in one line."""

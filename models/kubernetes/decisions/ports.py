@@ -26,13 +26,15 @@ def listening_port(container: Container, config_maps: Iterable[ConfigMap]) -> in
     data = {config_map.metadata.name: config_map.data for config_map in config_maps}
     value = container.environment.get(PORT_VARIABLE)
     if value is None:
-        references = [ref for ref in container.config_map_key_refs if ref.variable == PORT_VARIABLE]
-        sources = [(ref.config_map, ref.key) for ref in references]
-        if not sources:
-            sources = [(name, PORT_VARIABLE) for name in container.config_map_env_from]
-        values = [data[name][key] for name, key in sources if key in data.get(name, {})]
+        values = [data[name][key] for name, key in port_sources(container) if key in data.get(name, {})]
         value = values[-1] if values else None
     return _port_number(value)
+
+
+def port_sources(container: Container) -> list[tuple[str, str]]:
+    """The ConfigMaps and their keys from which a container may get its port."""
+    named = [(ref.config_map, ref.key) for ref in container.config_map_key_refs if ref.variable == PORT_VARIABLE]
+    return named or [(name, PORT_VARIABLE) for name in container.config_map_env_from]
 
 
 def listens_on(container: Container, port: int, own: int | None) -> bool:
