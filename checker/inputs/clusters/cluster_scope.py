@@ -10,9 +10,9 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.release import MODEL, Release
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
-    MODEL,
     RECOVERY,
     SPARE_WORKERS,
     STORAGE_CLASSES,
@@ -95,15 +95,15 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         faults=faults,
         default_faults=not request.is_on(RECOVERY),
         asks_for_recovery=request.is_on(RECOVERY),
-        keeps_unused_admission=reads_admission or request.has_model_of_0_4,
+        keeps_unused_admission=reads_admission or request.release < Release.V0_5,
         timing=request.choice("timing", "timed", "untimed"),
         start=request.choice("start", *STARTS),
         scheduler=_scheduler(request, inputs.topology),
         startup_given="startup" in request.settings,
         startup_seconds=startup_seconds(request.settings.get("startup", DEFAULT), request.place_of_setting("startup")),
         traffic=traffic_of(request, inputs.applied, default_on=needs_delays),
-        fewer_placements=not request.has_model_of_0_4,
-        as_in_first_release=request.older,
+        fewer_placements=request.release >= Release.V0_5,
+        as_in_first_release=request.release is Release.V0_1,
         reductions=request.reductions,
         **allowed,
     )
@@ -120,15 +120,15 @@ def upgrades_of(request: Request) -> int:
 def _may_replace_twice(request: Request) -> bool:
     """Whether pods may be replaced while others are still being replaced, by two actions or by one and a lost node.
 
-    Traces of older versions have no names for so many pods.
+    Traces of the first release have no names for so many pods.
     """
     replacing = sum(choice.budget for choice in request.actions if choice.action in POD_REPLACING_ACTIONS)
     replacing += upgrades_of(request)
     if request.is_on(RECOVERY):
-        counted = POD_REPLACING_FAULTS_OF_0_4 if request.has_model_of_0_4 else POD_REPLACING_FAULTS
+        counted = POD_REPLACING_FAULTS_OF_0_4 if request.release < Release.V0_5 else POD_REPLACING_FAULTS
         replacing += sum(name in request.faults for name in counted)
     lost = "crash-node" in request.faults and bool(request.actions)
-    return not request.older and (lost or replacing > 1)
+    return request.release > Release.V0_1 and (lost or replacing > 1)
 
 
 def _object_names(inputs: Inputs) -> dict[str, list[str]]:

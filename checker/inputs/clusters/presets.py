@@ -32,6 +32,7 @@ from clusterproof.checker.inputs.clusters.inputs import Inputs, read_topology
 from clusterproof.checker.inputs.clusters.invented import Invented, missing_claims
 from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import SPARE_WORKERS, Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
@@ -71,7 +72,8 @@ def with_check_preset(inputs: Inputs, request: Request) -> Inputs:
     """Give the nodes the capacity and the labels that pods require, unless the user describes them."""
     topology, manifests, assumed = inputs.topology, inputs.applied[0], [*inputs.assumed]
     if not (request.nodes or SIZES.keys() & request.settings.keys()):
-        larger = with_capacity(topology, manifests if request.as_in_0_3 else with_autoscaled_replicas(manifests))
+        scaled = with_autoscaled_replicas(manifests) if request.release >= Release.V0_4 else manifests
+        larger = with_capacity(topology, scaled)
         if larger != topology:
             assumed.append(
                 SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")

@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.division import with_only_changed_groups
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, StoppedBy, quoting, stopped_by
@@ -270,6 +271,7 @@ class CheckedCluster:
             preparation.note_size(len(compiled.instances))
             remember(compiled)
 
+        is_simulated = self.request.release >= Release.V0_4 and not preparation.on_rows
         system, found = cluster_system(
             self.inputs.applied,
             self.inputs.topology,
@@ -278,7 +280,7 @@ class CheckedCluster:
             first_only=preparation.first_only,
             keep_going=preparation.keep_going,
             remember=begin,
-            searches=SIMULATED if self.request.simulated else None,
+            searches=SIMULATED if is_simulated else None,
             name=self.title,
             components=[*dict.fromkeys(action.component for action in self.scope.own)],
             budgets=self.scope.own,

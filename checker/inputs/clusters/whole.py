@@ -23,6 +23,7 @@ from clusterproof.checker.inputs.clusters.presets import with_check_preset, with
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import RECOVERY, SPARE_WORKERS, Request
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.components import Action, Budget
@@ -53,7 +54,7 @@ class WholeCluster:
         """The cluster of some inputs as they were read. Raises UsageError."""
         request = attrs.evolve(with_manifests(request), nodes=request.nodes or inputs.file_of_nodes)
         inputs = with_dependencies(inputs, request)
-        if not request.as_in_0_3:
+        if request.release >= Release.V0_4:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
         if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
             instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
@@ -67,7 +68,9 @@ class WholeCluster:
         """All objects, on the nodes that are assumed for them."""
         if self.request.is_on(RECOVERY):
             return with_events_preset(self.described, self.request)
-        return self.described if self.request.older else with_check_preset(self.described, self.request)
+        if self.request.release is Release.V0_1:
+            return self.described
+        return with_check_preset(self.described, self.request)
 
     @cached_property
     def names(self) -> frozenset[str]:
@@ -128,7 +131,7 @@ class WholeCluster:
 
     def _has_own_nodes(self, request: Request) -> bool:
         """Whether nodes are assumed for the group alone. An action may name a node or an object outside it."""
-        if request.has_model_of_0_4 or self.has_given_nodes(request) or not request.is_on(RECOVERY):
+        if request.release < Release.V0_5 or self.has_given_nodes(request) or not request.is_on(RECOVERY):
             return False
         actions = with_manifests(request).actions
         return all(each.action == "rollout" and objects_called(each.object_name, request.group) for each in actions)

@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.targets.bound_keys import BOUNDS
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.named_sources import NamedSources
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
+from clusterproof.checker.inputs.targets.release import MODEL, MODELS, NEWEST, Release, release_of_trace
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.search.shared.memory import parse_bytes
 from clusterproof.claims import Property
@@ -39,8 +40,6 @@ DRAIN = "--drain"
 """The option that drains a node, which is also the place of the action in messages."""
 RECOVERY, UPGRADES, STORAGE_CLASSES = "recovery", "upgrades", "storage_classes"
 """The settings with which an event becomes an ordinary request, and so the request of a trace."""
-MODEL, MODELS = "model", ("0.4", "0.5")
-"""The setting that names the release by whose rules a cluster is built. Stored traces without it need the first."""
 AUTOSCALED, SPARE_WORKERS = "autoscaled", "spare_workers"
 """The settings for the size of autoscaled workloads under events, and for the spares of the assumed cluster."""
 ALL_EVENTS = "all"
@@ -176,14 +175,8 @@ class Request:
     overlaps: bool = False
     """Whether `explore` and pytest look for outages that need two events."""
     needs: tuple[DeclaredNeed, ...] = ()
-    older: bool = False
-    """Whether it comes from a trace of an earlier release, and so needs the cluster that was assumed then."""
-    as_in_0_3: bool = False
-    """Whether it is for steps of 0.3 or before, which had no needs of the API server and no minimums of scalers."""
-    as_in_0_4: bool = False
-    """Whether files are read as up to 0.4: with all hooks, and in checks without dumped Nodes and operators."""
-    simulated: bool = True
-    """Whether the simulator finds the placements. Traces and tests that do not say so count those found on rows."""
+    stored_by: Release = NEWEST
+    """The release that has written the trace or the pinned test from which it comes. Ask `release` for the rules."""
     places: Mapping[str, str] = Factory(dict)
     """Where a check file has each key, for messages: {"faults.crash-node": "check.yaml:4: faults.crash-node"}."""
 
@@ -209,9 +202,9 @@ class Request:
         return self.choice(key, "on", "off") == "on" if key in self.settings else default
 
     @property
-    def has_model_of_0_4(self) -> bool:
-        """Whether all groups share their assumed nodes, and no unused webhook or equal placement is left out."""
-        return bool(self.choice(MODEL, *MODELS) == MODELS[0])
+    def release(self) -> Release:
+        """The release by whose rules its cluster is read and built. Raises UsageError."""
+        return min(self.stored_by, MODELS[self.choice(MODEL, *MODELS)])
 
     @property
     def names_a_question(self) -> bool:
@@ -245,7 +238,8 @@ class Request:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
         data = attrs.asdict(self, filter=lambda each, _: bool(each.eq))  # without what is only for rendering
         del data["places"], data["check_file"], data["accept"], data["drill"]
-        del data["overlaps"], data["events"]
+        del data["overlaps"], data["events"], data["stored_by"]
+        data["release"] = self.stored_by.name
         if not self.needs:
             del data["needs"]
         if self.drill is not None and self.drill.kinds:
@@ -262,10 +256,7 @@ class Request:
 
     @classmethod
     def from_json(cls, data: Any) -> Request:
-        """Read the output of `to_json`. Raises TraceFileError for anything else.
-
-        A trace without the key `older` is an older one: it may begin in any placement, on the default nodes.
-        """
+        """Read the output of `to_json`. Raises TraceFileError for anything else."""
         top = Reader(data, "'request'")
         faults, settings, bounds = top.inner("faults"), top.inner("settings"), top.inner("bounds")
         texts = Reader({}, "") if top.get("texts") is None else top.inner("texts")
@@ -289,10 +280,7 @@ class Request:
             reductions=top.get("reductions") is None or top.flag("reductions"),
             allow_undetermined=top.flag("allow_undetermined"),
             needs=() if top.get("needs") is None else tuple(each.record(DeclaredNeed) for each in top.inners("needs")),
-            older=top.get("older") is None or top.flag("older"),
-            as_in_0_3=top.get("as_in_0_3") is None or top.flag("as_in_0_3"),
-            as_in_0_4=top.get("as_in_0_4") is None or top.flag("as_in_0_4"),
-            simulated=top.get("simulated") is not None and top.flag("simulated"),
+            stored_by=release_of_trace(top),
         )
 
 

@@ -203,6 +203,8 @@ class Preparation:
     """The start time, by `work_clock.now`."""
     enough_workers: bool = False
     """Whether to assume as many workers as the pods need."""
+    on_rows: bool = False
+    """Whether the placements are numbered as `system_from` lists them, and not as the simulator finds them."""
     max_instances: int | None = None
     """The search does not begin in a system with more instances of actions."""
     inputs: Inputs | None = None

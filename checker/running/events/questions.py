@@ -9,11 +9,10 @@ import attrs
 from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, EVENTS, Event
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
+from clusterproof.checker.inputs.targets.release import MODEL, NEWEST_MODEL
 from clusterproof.checker.inputs.targets.request import (
     ALL_EVENTS,
     AUTOSCALED,
-    MODEL,
-    MODELS,
     RECOVERY,
     STORAGE_CLASSES,
     UPGRADES,
@@ -100,7 +99,7 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
     times: how often each fault and drain may happen.
     """
     faults, actions, settings = {**request.faults}, [*request.actions], {**request.settings, RECOVERY: "on"}
-    settings.setdefault(MODEL, MODELS[-1])
+    settings.setdefault(MODEL, NEWEST_MODEL)
     for question in questions:
         if question.start == ROLLOUT:
             actions.append(ActionChoice(action=ROLLOUT, object_name=question.workload))

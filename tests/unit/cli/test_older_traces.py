@@ -11,8 +11,11 @@ import pytest
 from support.kubernetes.builder import apart, app, as_text, autoscaler, probe, requests, scaled_object
 from support.kubernetes.clusters import deployment, service
 
+from clusterproof.checker.inputs.clusters import subjects
 from clusterproof.checker.inputs.clusters import whole as clusters
+from clusterproof.checker.inputs.targets.release import NEWEST, Release
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.render.itf_reading import TraceFileError
 from clusterproof.models.kubernetes import cluster
 from clusterproof.models.kubernetes.setup.initial import equal_pods
 from clusterproof.testing import PropertyFailed, assert_fixed, replay, system_from
@@ -37,13 +40,14 @@ def test_a_trace_from_before_replays(
     with monkeypatch.context() as earlier:
         earlier.setattr(equal_pods, "MIN_POOL_SIZE", 1_000)
         earlier.setattr(clusters, "with_check_preset", lambda inputs, _: inputs)
+        earlier.setattr(subjects, "SIMULATED", None)
         earlier.setattr(cluster, "counted_as_reachable", lambda c: c)
         command(
             "check", "-f", "web.yaml", *LOST, "--property", "service-available", "--try-fixes=off", "--out", "traces"
         )
     (path,) = Path("traces").glob("*.json")
     trace = json.loads(path.read_text())
-    del trace["#meta"]["run"]["request"]["older"]
+    del trace["#meta"]["run"]["request"]["release"]
     path.write_text(json.dumps(trace))
 
     assert command("replay", str(path)).code == 0
@@ -70,11 +74,12 @@ def test_a_trace_of_0_3_replays(
     faults = ("--fault=crash-node=0", "--fault=stop-control-plane=0", "--workers=1")
     with monkeypatch.context() as earlier:
         earlier.setattr(f"clusterproof.checker.inputs.clusters.{correction}", lambda given, *_: given)
+        earlier.setattr(subjects, "SIMULATED", None)
         command("check", "-f", "web.yaml", *faults, "--property=service-available", "--try-fixes=off", "--out=traces")
     path = min(Path("traces").glob("*.json"))
     assert command("replay", str(path)).code == 2
     trace = json.loads(path.read_text())
-    del trace["#meta"]["run"]["request"]["as_in_0_3"]
+    trace["#meta"]["run"]["request"] |= {"release": None, "older": False}
     path.write_text(json.dumps(trace))
 
     assert command("replay", str(path)).code == 0
@@ -103,10 +108,37 @@ def test_a_pinned_test_of_0_3_fails_until_it_is_fixed() -> None:
     assert len(replay(flawed, steps)) == len(steps) + 1
 
 
-def test_a_request_says_how_old_it_is() -> None:
-    """A saved request without this information is older than one with it."""
+OF_0_4 = {"older": False, "as_in_0_3": False, "simulated": True}
+OF_0_5 = OF_0_4 | {"as_in_0_4": False}
+
+
+@pytest.mark.parametrize(
+    ("keys", "release"),
+    [
+        ({}, Release.V0_1),
+        ({"older": False}, Release.V0_3),
+        (OF_0_4, Release.V0_4),
+        (OF_0_5, Release.V0_5_FILES),
+        (OF_0_5 | {"settings": {"model": "0.5"}}, Release.V0_5),
+        (OF_0_5 | {"older": True, "as_in_0_3": True, "as_in_0_4": True, "simulated": False}, Release.V0_1),
+        ({"release": NEWEST.name, "settings": {"model": "0.5"}}, Release.V0_5),
+        ({"release": NEWEST.name, "settings": {"model": "0.6"}}, Release.V0_6),
+    ],
+)
+def test_a_request_says_how_old_it_is(keys: dict[str, Any], release: Release) -> None:
+    """The keys of each release give one ordered value, which stays the same when the request is saved again."""
+    data = json.loads(json.dumps(Request(target="hello-server").to_json()))
+    del data["release"]
+
+    request = Request.from_json(data | keys)
+
+    assert request.release is release
+    assert Request.from_json(json.loads(json.dumps(request.to_json()))).release is release
+
+
+def test_a_trace_of_a_later_release_is_refused() -> None:
+    """Its steps may need a cluster that this release cannot build."""
     data = json.loads(json.dumps(Request(target="hello-server").to_json()))
 
-    assert not Request.from_json(data).older
-    del data["older"]
-    assert Request.from_json(data).older
+    with pytest.raises(TraceFileError, match="upgrade clusterproof"):
+        Request.from_json(data | {"release": "V9_9"})

@@ -1,0 +1,52 @@
+"""The release by whose rules a cluster is read and built.
+
+Traces and pinned tests keep only a request, the number of a placement and the names of steps. So they need the cluster
+that their release built. A change to that cluster asks for `request.release`, and needs no switch of its own.
+"""
+
+from __future__ import annotations
+
+from enum import IntEnum
+
+from clusterproof.checker.render.itf_reading import Reader, TraceFileError
+
+
+class Release(IntEnum):
+    """The releases in their order. Each says what it has added to the one before."""
+
+    V0_1 = 1
+    V0_3 = 2
+    """Nodes get the capacity and the labels that pods ask for, and the placements of equal pods count once."""
+    V0_4 = 3
+    """Pods need the API server, scalers keep their minimum, and the simulator finds the placements."""
+    V0_5_FILES = 4
+    """Files are read without hooks, and with dumped Nodes and operators. A check without events goes no further."""
+    V0_5 = 5
+    """Each group has its own assumed nodes, and unused webhooks and equal placements are left out."""
+    V0_6 = 6
+    """A group keeps the nodes that it can notice, KEDA sets sizes, and nothing that the input denies is invented."""
+
+
+NEWEST = max(Release)
+
+MODEL = "model"
+"""The setting in which pinned tests name their release. Every check of events has it."""
+MODELS = {"0.4": Release.V0_5_FILES, "0.5": Release.V0_5, "0.6": Release.V0_6}
+"""The newest release that each of its values allows. The first is the default."""
+NEWEST_MODEL = [*MODELS][-1]
+
+_SWITCHES = (("older", Release.V0_1), ("as_in_0_3", Release.V0_3), ("as_in_0_4", Release.V0_4))
+"""The keys by which traces up to 0.5 say that they are older. A trace without such a key is older than that key."""
+
+
+def release_of_trace(request: Reader) -> Release:
+    """The release that has written the request of a trace. Raises TraceFileError."""
+    if request.get("release") is not None:
+        name = request.text("release")
+        if name not in Release.__members__:
+            raise TraceFileError(f"{request.place}: the release {name!r} is unknown; upgrade clusterproof")
+        return Release[name]
+    found = [release for key, release in _SWITCHES if request.get(key) is None or request.flag(key)]
+    if request.get("simulated") is None or not request.flag("simulated"):
+        found.append(Release.V0_3)
+    return min(found, default=Release.V0_5)
