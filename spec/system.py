@@ -221,6 +221,8 @@ class System(Generic[S]):
     narration: Narration = field(default=Factory(Narration), kw_only=True)
     name: str = field(default="", kw_only=True)
     """The name in reports."""
+    object_names: Mapping[str, str] = field(default=Factory(dict), kw_only=True)
+    """Other names for objects in verdicts, by the names that follow from the state, such as "Deployment/web"."""
     opaque: bool = field(default=False, kw_only=True)
     """Whether one field holds the whole state. The learned engine then gains nothing, so "auto" does not use it."""
     stepwise: bool = field(default=False, kw_only=True)

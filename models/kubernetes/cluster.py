@@ -179,6 +179,7 @@ def cluster_system(
         "limits": ClusterLimits(constants, applied, scope, limits),
         "narration": narration_for(targets),
         "name": name,
+        "object_names": {f"Deployment/{d}": constants.full_name_of(d) for d in constants.deployments},
     }
     found: StableStates | None = None
     if scope.start == "apply":

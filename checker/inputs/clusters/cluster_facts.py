@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.manifests.topology import node_size
 from clusterproof.wording import counted
 
 MAX_NAMES = 6
-KINDS_WITH_REPLICAS = ("Deployment", "ReplicaSet", "StatefulSet")
+KINDS_WITH_REPLICAS = ("Deployment", "Rollout", "ReplicaSet", "StatefulSet")
 SCHEDULER_FACTS = {"highest-score": "highest-score: a node with the highest score"}
 TIMINGS = {"timed": "timed: timers end on time", "untimed": "untimed: a running timer may end at any moment"}
 

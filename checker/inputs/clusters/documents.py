@@ -40,10 +40,10 @@ class Documents:
         return cls({_key(*each.key): Resource(each.node, each.source.file) for each in own}, kinds, custom)
 
     @classmethod
-    def all_of(cls, manifests: Manifests, kinds: Table) -> Documents:
+    def all_of(cls, manifests: Manifests, kinds: Table, custom: Readers) -> Documents:
         """Every object, for a check that reads all of them again."""
         own = (each for each in manifests.written if not each.made_by)
-        return cls({_key(*each.key): Resource(each.node, each.source.file) for each in own}, kinds)
+        return cls({_key(*each.key): Resource(each.node, each.source.file) for each in own}, kinds, custom)
 
     def value(self, head: Yaml) -> Yaml:
         """The plain value of the object that a patch is for; empty if there is none."""

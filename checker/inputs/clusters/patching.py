@@ -7,6 +7,7 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.documents import Documents, key_of
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, rollouts_in, without_namesakes
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.parameters import hiding_parameter, with_parameters
 from clusterproof.checker.inputs.targets.errors import UsageError
@@ -20,7 +21,8 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
 
     Raises ManifestError if Kubernetes would refuse the result, and UsageError if a setting would hide a change.
     """
-    versions = [Documents.all_of(each, inputs.operator_kinds) for each in inputs.applied]
+    custom = ROLLOUTS if any(map(rollouts_in, inputs.applied)) else {}
+    versions = [Documents.all_of(each, inputs.operator_kinds, custom) for each in inputs.applied]
     written = [{Ref.to(each): each for each in manifests.written} for manifests in inputs.applied]
     for change in changes:
         name = Ref.named(change.object_name)
@@ -30,7 +32,7 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
                 raise UsageError(f"{request.place_of_setting(key)} sets the same field")
             number = max((n for n, each in enumerate(versions) if key_of(patch) in each.by_key), default=own)
             versions[number] = versions[number].patched([patch], written[own][name].source)
-    read = [each.read(each.by_key) for each in versions]
+    read = [without_namesakes(each.read(each.by_key)) for each in versions]
     applied = zip(inputs.applied, with_parameters(read, request), strict=True)
     kept = (attrs.evolve(new, omitted=old.omitted, secret_values=old.secret_values) for old, new in applied)
     return attrs.evolve(inputs, applied=tuple(kept))

@@ -28,8 +28,7 @@ from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
-from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
-from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
@@ -120,7 +119,7 @@ def with_together_lines(subject: Subject, groups: Sequence[ObjectGroup]) -> Subj
 
 def _together_lines(groups: Sequence[ObjectGroup]) -> Iterator[str]:
     for group in groups:
-        workloads = sorted(name for name in group.objects if Ref.named(name).kind in WORKLOAD_KINDS)
+        workloads = sorted(name for name in group.objects if is_workload(name))
         if len(workloads) > 1 and group.joined_by and not group.only_services:
             yield f"{listed(workloads, MAX_NAMES)}, because {group.joined_by}"
 

@@ -10,6 +10,7 @@ KINDS = {
     word: kind
     for kind, short in (
         ("Deployment", "deploy"),
+        ("Rollout", "ro"),
         ("StatefulSet", "sts"),
         ("ReplicaSet", "rs"),
         ("DaemonSet", "ds"),

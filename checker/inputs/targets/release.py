@@ -24,7 +24,10 @@ class Release(IntEnum):
     V0_5 = 5
     """Each group has its own assumed nodes, and unused webhooks and equal placements are left out."""
     V0_6 = 6
-    """A group keeps the nodes that it can notice, KEDA sets sizes, and nothing that the input denies is invented."""
+    """A group keeps the nodes that it can notice, KEDA sets sizes, and nothing that the input denies is invented.
+
+    Events also strike the pods of Argo Rollouts.
+    """
 
 
 NEWEST = max(Release)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.assumption_kinds import DetailLine
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.running.events.plan import EventPlan
@@ -19,6 +20,7 @@ from clusterproof.checker.running.events.questions import (
 )
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import full_name
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import Excuse, excuses
 from clusterproof.properties.workloads import CONVERGE
@@ -62,11 +64,17 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     if LOSS in request.faults and losing:
         yield from _after_a_loss(losing, request)
     workloads = sorted({name for each in plan.groups for name in each.workloads})
-    questions = questions_of(plan.request, plan.whole.described.applied[0])
-    rolled = {each.workload for each in questions if each.start == ROLLOUT}
-    others = [name for name in workloads if name not in rolled and Ref.named(name).kind not in UNASKED_KINDS]
-    if others and any(ROLLOUT in each.starts for each in events_of(plan.request)):
-        yield f"{listed(others)}: no rollout replaces the pods, as with OnDelete or a pause"
+    manifests = plan.whole.described.applied[0]
+    rolled = {each.workload for each in questions_of(plan.request, manifests) if each.start == ROLLOUT}
+    of_argo = [*map(full_name, rollouts_in(manifests))]
+    others = [
+        name for name in workloads if name not in (*rolled, *of_argo) and Ref.named(name).kind not in UNASKED_KINDS
+    ]
+    if any(ROLLOUT in each.starts for each in events_of(plan.request)):
+        if others:
+            yield f"{listed(others)}: no rollout replaces the pods, as with OnDelete or a pause"
+        if of_argo:
+            yield f"{listed(of_argo)}: the releases of an Argo Rollout are not modelled"
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
         yield f"{listed(jobs, MAX_JOBS)}: a Job need not run again"
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:

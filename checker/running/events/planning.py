@@ -37,7 +37,7 @@ from clusterproof.checker.running.events.questions import (
 )
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS
+from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.cluster import constants_of
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -208,7 +208,7 @@ def joined_group(
 def _group(whole: WholeCluster, request: Request, questions: Sequence[Question]) -> WorkloadGroup:
     """The group that a request names, with those of the questions that are about it."""
     stop_if_overdue()
-    workloads = tuple(name for name in sorted(request.group or whole.names) if Ref.named(name).kind in WORKLOAD_KINDS)
+    workloads = tuple(name for name in sorted(request.group or whole.names) if is_workload(name))
     own = tuple(each for each in questions if not each.workload or each.workload in workloads)
     asked = with_questions(request, own)
     inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)

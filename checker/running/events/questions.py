@@ -71,7 +71,8 @@ def events_of(request: Request) -> list[Event]:
 
 def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Question]:
     """The questions for the events of a request, in the order of the columns."""
-    running = (each for each in manifests.deployments if not each.paused)  # kubectl refuses to restart a paused one
+    # kubectl refuses to restart a paused Deployment, and the releases of an Argo Rollout are not modelled.
+    running = (each for each in manifests.deployments if not (each.paused or isinstance(each, api.Rollout)))
     sets: list[Workload] = [*manifests.stateful_sets, *manifests.daemon_sets]
     rolled = [*map(full_name, running), *(full_name(each) for each in sets if not waits_for_deletion(each))]
     for event in events_of(request):

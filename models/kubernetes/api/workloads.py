@@ -41,6 +41,10 @@ class Rollout(Deployment):
     """An Argo Rollout. Its pods belong to ReplicaSets like those of a Deployment; only its releases are different."""
 
 
+DEPLOYMENT_KINDS = ("Deployment", "Rollout")
+"""The kinds of the objects that manifests and states keep as Deployments."""
+
+
 @frozen(kw_only=True)
 class ReplicaSet:
     """A ReplicaSet with its own manifest, not one of a Deployment."""

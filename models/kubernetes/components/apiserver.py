@@ -30,7 +30,7 @@ from clusterproof.models.kubernetes.state.names import (
     OwnerId,
     PodId,
 )
-from clusterproof.models.kubernetes.state.objects import metadata_of, objects_of
+from clusterproof.models.kubernetes.state.objects import is_rollout, metadata_of, objects_of
 
 # Controllers ask these before they write.
 answers_on = api_reach.answers_on
@@ -80,7 +80,8 @@ def create(c: Cluster, kind: str, identity: str, workload: object, version: int 
     """POST a workload other than a pod, which gets a new uid. version: the number of its manifest."""
     objects, metadata = objects_of(c, kind), metadata_of(c.scope, kind, identity, version)
     require(identity not in objects)
-    admission.admit(c, kind, metadata.namespace, metadata.labels)
+    if not is_rollout(c.scope, kind, identity):
+        admission.admit(c, kind, metadata.namespace, metadata.labels)
     objects[identity] = workload
     objects[identity].uid = fresh
     update(c, objects[identity])

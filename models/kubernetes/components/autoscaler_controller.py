@@ -11,6 +11,7 @@ from __future__ import annotations
 from typing import NewType, Protocol
 
 from clusterproof import Component, Timer, choose, cover, require, weak
+from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
 from clusterproof.models.kubernetes.components import apiserver, autoscaler_memory, cpu_usage
 from clusterproof.models.kubernetes.components.control_plane import controllers_run
 from clusterproof.models.kubernetes.decisions import autoscaler as decisions
@@ -47,7 +48,7 @@ def change_demand(c: Cluster, a: AutoscalerId, millicores: Millicores) -> None:
 def scaled(c: Cluster, a: AutoscalerId) -> Scaled | None:
     """The scale target of an autoscaler, if it exists."""
     kind, name = c.scope.autoscalers[a].target
-    target: Scaled | None = objects_of(c, kind).get(name)
+    target: Scaled | None = objects_of(c, "Deployment" if kind in DEPLOYMENT_KINDS else kind).get(name)
     return target
 
 

@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.state.names import (
     StatefulSetId,
     WorkloadId,
 )
-from clusterproof.models.kubernetes.state.objects import IN_TABLES, exists, metadata_of, objects_of
+from clusterproof.models.kubernetes.state.objects import IN_TABLES, exists, is_rollout, metadata_of, objects_of
 from clusterproof.models.kubernetes.state.workload_scopes import Document
 
 _Replicated = api.Deployment | api.StatefulSet | api.ReplicaSet
@@ -48,6 +48,8 @@ def is_refused(c: Cluster, document: Document) -> bool:
         p = PodId(document.name)
         return p not in c.pods and bool(admission.refusals_of_pod(c, p, None))
     if document.workload is None or exists(c, document.kind, document.id):
+        return False
+    if is_rollout(c.scope, document.kind, document.id):
         return False
     metadata = metadata_of(c.scope, document.kind, document.id, document.version)
     return bool(admission.refusals(c, document.kind, metadata.namespace, metadata.labels))

@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KIND
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.admission_state import Resource
 from clusterproof.models.kubernetes.state.names import PodId, QuotaId
+from clusterproof.models.kubernetes.state.objects import is_rollout
 
 
 def of_namespace(c: Cluster, namespace: str) -> list[QuotaId]:
@@ -82,7 +83,8 @@ def current_usage(c: Cluster, q: QuotaId, without: Container[PodId] = ()) -> dic
                 used["count/pods"] += 1
     for kind, resource in COUNTED_KINDS.items():
         if resource in used:
-            used[resource] = sum(1 for _ in namespaces.in_namespace(c, kind, scope.namespace))
+            there = namespaces.in_namespace(c, kind, scope.namespace)
+            used[resource] = sum(not is_rollout(c.scope, kind, name) for name in there)
     return used
 
 

@@ -11,6 +11,7 @@ from clusterproof.models.kubernetes.api.admission import Webhook, WebhookConfigu
 from clusterproof.models.kubernetes.api.jobs import CronJob
 from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.selectors import selects_a_leader
+from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
 from clusterproof.models.kubernetes.components.failing_pods import crash_loop, refusable_probes
 from clusterproof.models.kubernetes.components.initialization import is_sidecar, long_running
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
@@ -337,7 +338,7 @@ def _assumptions_of(scope: ClusterScope, a: AutoscalerId, autoscaler: Autoscaler
 
 def _spec(scope: ClusterScope, autoscaler: AutoscalerScope) -> PodSpec:
     kind, name = autoscaler.target
-    if kind == "Deployment":
+    if kind in DEPLOYMENT_KINDS:
         return scope.deployments[DeploymentId(name)][0].template.spec
     if kind == "StatefulSet":
         return scope.stateful_sets[StatefulSetId(name)].manifests[0].template.spec

@@ -37,7 +37,7 @@ def describe(c: Cluster) -> list[str]:
     for d, deployment in c.deployments.items():
         pods = [(p, c.pods[p]) for p in c.scope.pods_of_deployment[d] if p in c.pods]
         ready = sum(pod.ready for _, pod in pods)
-        lines.append(f"Deployment/{d} {ready}/{deployment.replicas}: {_placement(c, pods)}")
+        lines.append(f"{c.scope.full_name_of(d)} {ready}/{deployment.replicas}: {_placement(c, pods)}")
     for s, stateful_set in c.stateful_sets.items():
         pods = [(p, c.pods[p]) for p in c.scope.stateful_sets[s].all_pods if p in c.pods]
         ready = sum(pod.ready for _, pod in pods)

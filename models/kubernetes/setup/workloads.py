@@ -10,6 +10,7 @@ import attrs
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import Identity
+from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
@@ -110,4 +111,4 @@ def owners_of(scope: ClusterScope, name: str) -> tuple[str, ...]:
     """The ids of the objects that create and delete the pods of a workload. name: as `full_name` gives it."""
     workload = Ref.named(name)
     own = workload.qualified_name
-    return scope.replica_sets_of(DeploymentId(own)) if workload.kind in ("Deployment", "Rollout") else (own,)
+    return scope.replica_sets_of(DeploymentId(own)) if workload.kind in DEPLOYMENT_KINDS else (own,)

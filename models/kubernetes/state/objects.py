@@ -3,8 +3,9 @@
 from collections.abc import Iterator
 from typing import Any
 
-from clusterproof.models.kubernetes.api import ObjectMeta
+from clusterproof.models.kubernetes.api import ObjectMeta, Rollout
 from clusterproof.models.kubernetes.state.cluster import Cluster
+from clusterproof.models.kubernetes.state.names import DeploymentId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
 IN_TABLES = {
@@ -34,6 +35,11 @@ _FIELDS = IN_TABLES | IN_MAPS
 def objects_of(c: Cluster, kind: str) -> Any:
     """The Table or Map with the objects of a kind."""
     return getattr(c, _FIELDS[kind])
+
+
+def is_rollout(scope: ClusterScope, kind: str, identity: str) -> bool:
+    """Whether an object is an Argo Rollout. No quota and no webhook for Deployments applies to it."""
+    return kind == "Deployment" and isinstance(scope.deployments[DeploymentId(identity)][0], Rollout)
 
 
 def exists(c: Cluster, kind: str, identity: str) -> bool:

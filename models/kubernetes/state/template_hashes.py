@@ -5,7 +5,7 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.models.kubernetes.api import Labels, LabelSelector
-from clusterproof.models.kubernetes.decisions.deployment import POD_TEMPLATE_HASH
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, OwnerId, ReplicaSetId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 
@@ -23,7 +23,10 @@ def hash_label(scope: ClusterScope, owner: OwnerId | None) -> Labels:
     replica_set = scope.replica_sets.get(ReplicaSetId(owner or ""))
     if replica_set is not None:
         deployment = replica_set.deployment
-        return {} if deployment is None else {POD_TEMPLATE_HASH: (owner or "").removeprefix(f"{deployment}-")}
+        if deployment is None:
+            return {}
+        key = REVISION_LABELS[type(scope.deployments[deployment][0]).__name__]
+        return {key: (owner or "").removeprefix(f"{deployment}-")}
     revision = scope.controller_revisions.get(ControllerRevisionId(owner or ""))
     if revision is None:
         return {}

@@ -1,4 +1,4 @@
-"""Reads Argo Rollouts for a drill. Their pods are simulated, but their releases are not.
+"""Reads Argo Rollouts for a drill or for events. Their pods are modelled, but their releases are not.
 
 Source: https://argo-rollouts.readthedocs.io/en/stable/features/specification/
 """
@@ -45,6 +45,11 @@ def without_namesakes(manifests: Manifests) -> Manifests:
         deployments=tuple(each for each in manifests.deployments if each not in namesakes),
         others=(*manifests.others, *others),
     )
+
+
+def rollouts_in(manifests: Manifests) -> list[Rollout]:
+    """The Rollouts whose pods are modelled."""
+    return [each for each in manifests.deployments if isinstance(each, Rollout)]
 
 
 def _unknown(metadata: ObjectMeta, source: Source) -> OtherObject:

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterator, Sequence
 
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
@@ -148,6 +149,12 @@ def _other_owners(applied: Sequence[api.Manifests], kinds: Collection[tuple[str,
             if has_pods:
                 yield Fact(FactKind.OTHER_OWNER, Ref.to(each), assumed, each.source, is_cluster_wide=True)
         yield from _made_by_operators(manifests)
+        yield from _argo_rollouts(manifests)
+
+
+def _argo_rollouts(manifests: api.Manifests) -> Iterator[Fact]:
+    assumed = "keep its pods as a Deployment does; what the controller of Argo Rollouts does is not checked"
+    return (Fact(FactKind.OTHER_OWNER, Ref.to(each), assumed, each.source) for each in rollouts_in(manifests))
 
 
 def _made_by_operators(manifests: api.Manifests) -> Iterator[Fact]:

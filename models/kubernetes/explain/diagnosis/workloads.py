@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, fiel
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import DaemonSetId, DeploymentId, OwnerId, PodId, StatefulSetId
+from clusterproof.models.kubernetes.state.names import DaemonSetId, OwnerId, PodId, StatefulSetId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, JobScope, ReplicaSetScope
 from clusterproof.suggested_changes import SuggestedChange
@@ -115,8 +115,8 @@ def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwne
         daemon_set = scope.daemon_sets[DaemonSetId(of.owner)].manifests[-1]
         return PodOwner(f"DaemonSet/{of.owner}", daemon_set.source, daemon_set.selector, manifest=daemon_set)
     if isinstance(of, ReplicaSetScope) and of.deployment is not None:
-        deployment = scope.deployments[DeploymentId(of.deployment)][-1]
-        return PodOwner(f"Deployment/{of.deployment}", deployment.source, deployment.selector, manifest=deployment)
+        deployment = scope.deployments[of.deployment][-1]
+        return PodOwner(scope.full_name_of(of.deployment), deployment.source, deployment.selector, manifest=deployment)
     return workload_of_job(owner, of) if isinstance(of, JobScope) else None
 
 

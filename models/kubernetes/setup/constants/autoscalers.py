@@ -8,12 +8,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 
 from clusterproof import Map, Timer
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import CpuMetric
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler as Manifest
 from clusterproof.models.kubernetes.api.refs import qualified
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
-from clusterproof.models.kubernetes.setup.constants.documents import name_of, versions_of
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.state.autoscaler_scope import AutoscalerScope
 from clusterproof.models.kubernetes.state.autoscaler_state import AutoscalerMemory, Period, RecentChange, Size
 from clusterproof.models.kubernetes.state.names import AutoscalerId
@@ -54,12 +55,8 @@ def target_of(manifest: Manifest) -> Target:
 
 def _workloads(applied: Sequence[api.Manifests]) -> dict[Target, list[Scalable]]:
     """The versions of every workload that has a scale subresource, by kind and name."""
-    by_kind: dict[str, list[Scalable]] = {
-        "Deployment": [each for m in applied for each in m.deployments],
-        "StatefulSet": [each for m in applied for each in m.stateful_sets],
-        "ReplicaSet": [each for m in applied for each in m.replica_sets],
-    }
-    return {(kind, name): found for kind, every in by_kind.items() for name, found in versions_of(every).items()}
+    scalable: list[Scalable] = [each for m in applied for each in (*m.deployments, *m.stateful_sets, *m.replica_sets)]
+    return grouped(((type(each).__name__, name_of(each)), each) for each in scalable)
 
 
 def _autoscaler(

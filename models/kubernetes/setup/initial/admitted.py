@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.setup.initial.pod_pools import ObjectName
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
-from clusterproof.models.kubernetes.state.objects import metadata_of
+from clusterproof.models.kubernetes.state.objects import is_rollout, metadata_of
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.template_hashes import hash_label
 
@@ -29,7 +29,7 @@ def guarded_workloads(scope: ClusterScope, webhook: WebhookScope) -> frozenset[O
 def _objects(scope: ClusterScope) -> Iterator[tuple[ObjectName, str, Labels]]:
     """The workload, the kind and the labels of everything that may be created."""
     for r, replica_set in scope.replica_sets.items():
-        name = f"ReplicaSet/{r}" if replica_set.deployment is None else f"Deployment/{replica_set.deployment}"
+        name = f"ReplicaSet/{r}" if replica_set.deployment is None else scope.full_name_of(replica_set.deployment)
         yield name, "ReplicaSet", replica_set.template.labels
         yield name, "Pod", {**replica_set.template.labels, **hash_label(scope, r)}
     for revision, of in scope.controller_revisions.items():
@@ -41,7 +41,7 @@ def _objects(scope: ClusterScope) -> Iterator[tuple[ObjectName, str, Labels]]:
         yield from ((name, "Pod", scope.template(p, j).labels) for p in job.pods)
     yield from ((f"Pod/{p}", "Pod", scope.template(p, None).labels) for p in scope.bare_pods)
     for each in scope.documents:
-        if each.workload and each.kind != "Pod":
+        if each.workload and each.kind != "Pod" and not is_rollout(scope, each.kind, each.id):
             yield each.workload, each.kind, metadata_of(scope, each.kind, each.id, each.version).labels
 
 

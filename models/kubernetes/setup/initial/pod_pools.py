@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
 from clusterproof.models.kubernetes.components.scheduler import from_template
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
@@ -48,7 +49,7 @@ def pod_pools(scope: ClusterScope) -> list[PodPool]:
     """The pool of each workload."""
     found: dict[ObjectName, tuple[tuple[PodId, ...], int, list[tuple[PodId, OwnerId | None]]]] = {}
     for d, pods in scope.pods_of_deployment.items():
-        found[f"Deployment/{d}"] = pods, len(pods), [(pods[0], r) for r in scope.replica_sets_of(d) if pods]
+        found[scope.full_name_of(d)] = pods, len(pods), [(pods[0], r) for r in scope.replica_sets_of(d) if pods]
     for r, replica_set in scope.replica_sets.items():
         if replica_set.deployment is None and replica_set.pods:
             found[f"ReplicaSet/{r}"] = replica_set.pods, len(replica_set.pods), [(replica_set.pods[0], r)]
@@ -95,6 +96,6 @@ def _pool(
 def _at_rest(scope: ClusterScope, name: ObjectName) -> int:
     """How many pods a Deployment has while none is replaced; 0 for other kinds, and for one that can be scaled."""
     ref = Ref.named(name)
-    if ref.kind != "Deployment" or any("/".join(a.target) == name for a in scope.autoscalers.values()):
+    if ref.kind not in DEPLOYMENT_KINDS or any("/".join(a.target) == name for a in scope.autoscalers.values()):
         return 0
     return max(manifest.replicas for manifest in scope.deployments[DeploymentId(ref.qualified_name)])
