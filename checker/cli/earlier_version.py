@@ -5,15 +5,19 @@ from __future__ import annotations
 import argparse
 from collections.abc import Generator
 from contextlib import chdir, contextmanager
+from functools import partial
 from pathlib import Path
 
 import attrs
 
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.from_option import CLUSTER, refuse_beside_from, with_old_version
-from clusterproof.checker.drill.change.reading import Versions, in_environment_of, with_rendering
+from clusterproof.checker.drill.change.ledger import Footprint
+from clusterproof.checker.drill.change.reading import Side, Versions, in_environment_of, with_rendering
 from clusterproof.checker.inputs.targets.errors import UsageError, one_line
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.running.events.change import EarlierVersion
 from clusterproof.checker.running.preparing import prepare_subject
@@ -22,8 +26,13 @@ from clusterproof.paths import relative_path
 
 
 @contextmanager
-def earlier_version(options: argparse.Namespace, request: Request, progress: ProgressLine) -> Generator[EarlierVersion]:
-    """The version, whose files exist inside the block. request: that of the new one, expanded. Raises UsageError."""
+def earlier_version(
+    options: argparse.Namespace, asked: Request, request: Request, progress: ProgressLine
+) -> Generator[EarlierVersion]:
+    """The version, whose files exist inside the block. Raises UsageError.
+
+    asked, request: that of the new version, as it was typed and expanded.
+    """
     refuse_beside_from(options, ("baseline", "live"))
     if options.earlier == CLUSTER:
         raise UsageError("--from live is for the drill; write a git revision such as origin/main, a folder or a file")
@@ -38,16 +47,25 @@ def earlier_version(options: argparse.Namespace, request: Request, progress: Pro
         sizes = {"workers": options.workers, "zones": options.zones}
         return with_rendering(request_of(argparse.Namespace(**vars(own) | nodes | sizes)), memo=memo)
 
-    base = Versions(name=options.earlier, new=request, old=None, directory=here)
+    base = Versions(name=options.earlier, new=asked, old=None, directory=here)
     with with_old_version(base, options, request, requested) as versions:
         with chdir(versions.directory):
-            found = _read(versions, progress)
-        yield found
+            found = _read(versions, request, progress)
+        yield attrs.evolve(found, compare=partial(_change, versions))
 
 
-def _read(versions: Versions, progress: ProgressLine) -> EarlierVersion:
+def _change(versions: Versions, old: Subject, new: Subject) -> Change:
+    """The change as a drill finds it, which renders a chart again if an upgrade or chance can alter its objects."""
+    assert old.inputs is not None
+    assert new.inputs is not None
+    return versions.change_between(
+        Side(old.request, old.inputs, Footprint()), Side(new.request, new.inputs, Footprint())
+    )
+
+
+def _read(versions: Versions, new: Request, progress: ProgressLine) -> EarlierVersion:
     """A revision that cannot be read has nothing, so that the commit that mends it is checked as a whole."""
-    new, version = versions.new, EarlierVersion(name=versions.name, directory=versions.directory)
+    version = EarlierVersion(name=versions.name, directory=versions.directory)
     try:
         old = versions.old and in_environment_of(new, versions.old)
         if old is None:

@@ -29,9 +29,11 @@ from clusterproof.checker.reports.cell_answers import Answered
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.expected import ExpectedFindings, accepted_of
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
+from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.words import command_of, from_here
 from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.mistake import Consequence
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict, combined
@@ -44,6 +46,7 @@ from clusterproof.checker.testing.failures import (
     WIDTH,
     PropertyFailed,
     folder_of_test,
+    mistake_text,
     saved_text,
     warn_of_mistakes,
     warn_without_recovery,
@@ -59,6 +62,7 @@ class CheckFile(pytest.File):
 
     accepted: Sequence[Accepted] = ()
     cells: Sequence[CellKey] = ()
+    mistakes: Sequence[JudgedMistake] = ()
     _has_warned = False
 
     @cached_property
@@ -124,6 +128,10 @@ class CheckFile(pytest.File):
         from clusterproof.checker.running.events.plan import EventPlan  # noqa: PLC0415
 
         warn_without_recovery(self.subject)
+        self.mistakes = judged_mistakes(self.subject.mistakes or (), self.accepted)
+        for each in self.mistakes:
+            if each.mistake.consequence is Consequence.FAILS:
+                yield MistakeItem.from_parent(self, name=printable(str(each.answer)), judged=each)
         self.cells = cells_of(EventPlan.of(self.subject))
         for workload, event in self.cells:
             yield EventItem.from_parent(self, name=printable(f"after-{event}[{workload}]"), key=(workload, event))
@@ -153,7 +161,7 @@ class CheckFile(pytest.File):
         """Issue the warnings of the result, unless another test has."""
         if not self._has_warned:
             self._has_warned = True
-            warn_of_mistakes(self.result)
+            warn_of_mistakes(self.result, self.mistakes)
 
     @cached_property
     def evidence(self) -> Evidence:
@@ -163,6 +171,20 @@ class CheckFile(pytest.File):
     def _directory(self) -> Path | None:
         out = out_folder(self.config)
         return out and out / file_stem(self.nodeid)
+
+
+class MistakeItem(FileItem):
+    """A mistake in the manifests that fails a check. It needs no search."""
+
+    def __init__(self, *, judged: JudgedMistake, **options: Any) -> None:
+        super().__init__(**options)
+        self.judged = judged
+
+    def runtest(self) -> None:
+        """Fail, unless the user accepts it."""
+        if not self.judged.fails:
+            pytest.xfail(self.judged.answer.note)
+        pytest.fail(mistake_text(self.judged), pytrace=False)
 
 
 class PropertyItem(FileItem):

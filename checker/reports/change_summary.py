@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.reports.answers import alerts
-from clusterproof.checker.reports.comment import Item, Summary, item_of
+from clusterproof.checker.reports.comment import Item, Summary, item_of, warning_items
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.groups import grouped
@@ -46,8 +46,9 @@ def _other_items(outcome: ReportData, gaps: Sequence[Gap]) -> Iterator[Item]:
     for reason, names in undecided.items():
         yield Item("undecided", f"{listed(dict.fromkeys(names))}: {reason}")
     yield from (Item(each.kind, each.text) for each in gaps if each.fails)
+    yield from warning_items(outcome.answers)
     for state in ("known", "accepted"):
-        if cells := dict.fromkeys(f"{each.about} ({each.after})" for each in outcome.answers if each.state == state):
+        if cells := dict.fromkeys(f"{e.about} ({e.after or e.name})" for e in outcome.answers if e.state == state):
             yield Item(state, listed(cells))
     yield from (Item("limit", str(each)) for each in outcome.result.shown_caveats)
     if names := [each.about for each in gaps if not each.fails]:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from textwrap import shorten
 
 from clusterproof.checker.render.escape import markdown, printable
-from clusterproof.checker.reports.answers import Alert
+from clusterproof.checker.reports.answers import Alert, Answer
 from clusterproof.checker.reports.diagnostic import (
     Diagnostic,
     block_lines,
@@ -46,6 +46,11 @@ def item_of(label: str, alert: Alert) -> Item:
     cause = "" if first.rule in ("outage", "never-answers") else f"{first.cause}: "
     label = "weak" if alert.is_weakness else label
     return Item(label, cause + alert.what_happens, first.change and place + first.change)
+
+
+def warning_items(answers: Iterable[Answer]) -> list[Item]:
+    """An item for each answer that is a warning."""
+    return [item_of("warning", Alert(findings=(each,))) for each in answers if each.state == "warning"]
 
 
 @frozen(kw_only=True)

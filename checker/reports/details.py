@@ -12,6 +12,7 @@ from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import coverage_rows
 from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
 from clusterproof.checker.reports.first_screen import extent
+from clusterproof.checker.reports.mistakes import mistake_sections
 from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, rests_on, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
@@ -44,8 +45,10 @@ def details(outcome: ReportData) -> str:
     statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
     sections = [
         [_summary(result)],
+        *mistake_sections(outcome.judgement.mistakes, terminal, failing=True, is_whole=True),
         *unrecovered_sections(outcome),
         *([story] for story in _stories(outcome)),
+        *mistake_sections(outcome.judgement.mistakes, terminal, failing=False, is_whole=True),
         _verdicts(result, terminal),
         event_table(outcome),
         terminal.rows(_each_alone(outcome.subject.facts), FACTS_COLUMN),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 from attrs import evolve
 
@@ -12,9 +12,11 @@ from clusterproof.checker.reports.acceptance import Accepted, DrillNames, accept
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.baseline import EarlierFindings, differences, in_cells, read_baseline, with_known
 from clusterproof.checker.reports.cell_answers import Answered, answers_of
+from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.verdict_answers import objects_of
 from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.mistake import Consequence, MistakeKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import FailOn, Verdict
 from clusterproof.data_classes import frozen
@@ -24,6 +26,7 @@ _WITHOUT_TABLE = (
     "The baseline has no table, so its findings count under every event and may hide new ones; "
     "write it again with --json."
 )
+_WITHOUT_MISTAKES = "The baseline does not say which mistakes are old, so they only warn; write it again with --json."
 
 
 @frozen(kw_only=True)
@@ -34,17 +37,25 @@ class JudgedResult:
     answered: Sequence[Answered]
     """With accepted and known findings marked."""
     earlier: EarlierFindings
+    mistakes: Sequence[JudgedMistake] = ()
 
     @property
     def answers(self) -> list[Answer]:
         """One answer for each key. A finding is expected only if all its traces are."""
         alike = grouped((each.answer.key, each.answer) for each in self.answered)
-        return [min(each, key=is_expected) for each in alike.values()]
+        return [*self._of_mistakes(), *(min(each, key=is_expected) for each in alike.values())]
+
+    def _of_mistakes(self) -> Iterator[Answer]:
+        """The limits of the cells already stand for some mistakes, and a known warning is no finding."""
+        for mistake, answer in self.mistakes:
+            if mistake.consequence is Consequence.FAILS or answer.state in ("warning", "accepted"):
+                yield answer
 
     @property
     def verdicts(self) -> list[Verdict | None]:
         """The verdicts for the exit code."""
-        return [Verdict.PROVED if is_expected(answer) else one.counts_as for answer, one in self.answered]
+        found = [Verdict.PROVED if is_expected(answer) else one.counts_as for answer, one in self.answered]
+        return [*found, *(Verdict.REFUTED for each in self.mistakes if each.fails)]
 
     @property
     def unexpected(self) -> list[PropertyResult]:
@@ -72,6 +83,8 @@ class ExpectedFindings:
     """The version that has the earlier findings, after --from."""
     errors: Collection[object] = ()
     """The Omissions for the bad objects that it had, too."""
+    mistakes: Collection[MistakeKey] | None = ()
+    """As `Baseline.mistakes`."""
 
     def marked(self, answers: Iterable[Answer]) -> list[Answer]:
         """Mark the expected findings as accepted or known."""
@@ -84,7 +97,8 @@ class ExpectedFindings:
         earlier = in_cells(self.earlier, self.refuted_earlier, answers)
         marked = evolve(self, earlier=earlier).marked(answers)
         answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]
-        return JudgedResult(result=result, answered=answered, earlier=earlier)
+        mistakes = judged_mistakes(subject.mistakes or (), self.accepted, self.mistakes)
+        return JudgedResult(result=result, answered=answered, earlier=earlier, mistakes=mistakes)
 
     def changes(self, answers: Sequence[Answer], terminal: Terminal, *, complete: bool = True) -> str:
         """Describe the changes since the baseline; empty without one. complete: see `baseline.differences`."""
@@ -92,6 +106,8 @@ class ExpectedFindings:
             return ""
         is_vague = self.refuted_earlier is None and any(each.after and each.state == "known" for each in answers)
         footer = _WITHOUT_TABLE if is_vague else ""
+        if self.mistakes is None and any(each.state == "warning" for each in answers):
+            footer = f"{footer} {_WITHOUT_MISTAKES}".lstrip()
         summary = differences(answers, self.earlier, self.baseline, complete=complete, footer=footer)
         return summary.text(terminal, is_whole=True) + "\n"
 
@@ -110,6 +126,7 @@ def expected_findings(
         accepted=accepted,
         earlier=earlier.findings,
         refuted_earlier=earlier.refuted,
+        mistakes=earlier.mistakes,
         baseline=options.baseline,
     )
 

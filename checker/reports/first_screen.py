@@ -15,6 +15,7 @@ from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import frequency_rows
 from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
 from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline
+from clusterproof.checker.reports.mistakes import mistake_sections
 from clusterproof.checker.reports.proof_basis import (
     audit_lines,
     between_timers,
@@ -44,23 +45,35 @@ MAX_NEXT_STEPS = 2
 
 def first_screen(outcome: ReportData) -> str:
     """The short report; `details` has everything."""
+    failing, warning = (
+        [*mistake_sections(outcome.judgement.mistakes, outcome.terminal, failing=each)] for each in (True, False)
+    )
     if outcome.subject.part and outcome.subject.is_idle:
-        return f"part {outcome.subject.part.description}\n\n{outcome.exit_line()}\n"
+        return _joined([*failing, *warning, [f"part {outcome.subject.part.description}"], [outcome.exit_line()]])
     if outcome.result.cells and all(each.is_unchanged for each in outcome.result.cells):
-        warnings = outcome.terminal.rows([("warning", _first_lines(outcome.subject.file_warnings))], COLUMN)
-        return "\n".join([*warnings, outcome.exit_line(), ""])
+        rows = [
+            ("warning", _first_lines(outcome.subject.file_warnings)),
+            ("accepted", [*accepted_lines(outcome.answers)]),
+        ]
+        return _joined([*failing, *warning, [*outcome.terminal.rows(rows, COLUMN), outcome.exit_line()]])
     runs = outcome.result.coverage.runs if outcome.result.coverage is not None else ()
     sections = [
         *([trace_text(run, "", outcome.terminal.width).rstrip()] for run in runs),
+        *failing,
         *unrecovered_sections(outcome, limit=1),
         *finding_sections(findings(outcome.judgement.unexpected), outcome.terminal, outcome.subject.applied),
         *_errors(outcome),
         *_undetermined(outcome),
+        *warning,
         [*(_above_table(outcome) if outcome.has_table else _others(outcome))],
         [*event_table(outcome, MAX_ROWS)],
         [*outcome.terminal.rows(_scope(outcome), COLUMN), *_next(outcome)],
         [outcome.exit_line()],
     ]
+    return _joined(sections)
+
+
+def _joined(sections: Iterable[Sequence[str]]) -> str:
     return "\n\n".join("\n".join(line.rstrip() for line in lines) for lines in sections if lines) + "\n"
 
 

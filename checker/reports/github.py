@@ -35,8 +35,8 @@ def write_for_github(report: Report) -> None:
     sys.stdout.flush()
     for line in annotation_lines(found, report.missing):
         send_command(line)
-    for limit in report.limits[:MAX_ANNOTATIONS]:
-        send_command(_annotation("warning", limit, limit.cause, limit.text))
+    for each in report.cautions[:MAX_ANNOTATIONS]:
+        send_command(_annotation("warning", each, each.cause, Alert(findings=(each,)).text))
     path = os.environ.get("GITHUB_STEP_SUMMARY")
     if path:
         with Path(path).open("a", encoding="utf-8", errors="backslashreplace") as file:

@@ -88,15 +88,20 @@ def check_document(outcome: ReportData) -> Document:
     of_cells = _traces_of_cells(outcome)
     stories |= {id(trace): story_of(trace) for trace in of_cells.values() if id(trace) not in stories}
     has_table = outcome.has_table
-    worst = combined(outcome.judgement.verdicts) if has_table else outcome.result.verdict
+    by_answers = has_table or any(each.fails for each in outcome.judgement.mistakes)
+    worst = combined(outcome.judgement.verdicts) if by_answers else outcome.result.verdict
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",
         command=outcome.command_line(),
-        headline=_headline_of_cells(outcome) if has_table else _headline(outcome),
+        headline=_headline_of_cells(outcome) if by_answers else _headline(outcome),
         grade="waiting" if worst is None else _GRADES[worst],
         table=_event_table(outcome, of_cells, stories) if has_table else _table(outcome.result, stories),
         heading="What can go wrong",
-        cards=tuple(_card(finding, stories, outcome.subject) for finding in found),
+        cards=(
+            *_mistake_cards(outcome, failing=True),
+            *(_card(finding, stories, outcome.subject) for finding in found),
+            *_mistake_cards(outcome, failing=False),
+        ),
         facts=tuple((heading, lines) for heading, lines in _facts(outcome) if lines),
     )
 
@@ -115,6 +120,9 @@ def _traces_of_cells(outcome: ReportData) -> dict[CellKey, Trace]:
 
 
 def _headline_of_cells(outcome: ReportData) -> str:
+    if mistakes := [each.mistake.objects[0] for each in outcome.judgement.mistakes if each.fails]:
+        also = " Something is refuted, too." if outcome.judgement.unexpected else ""
+        return f"The manifests have a mistake in {listed(dict.fromkeys(mistakes), MAX_OBJECTS)}.{also}"
     for state, words in (("finding", "Refuted"), ("no answer", "No answer")):
         found = (each for each in outcome.answers if each.state == state)
         if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
@@ -208,6 +216,17 @@ def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> C
         code=tuple(code),
         stories=tuple(stories[id(trace)] for trace in _shown_traces(finding)),
     )
+
+
+def _mistake_cards(outcome: ReportData, *, failing: bool) -> Iterator[Card]:
+    """The unexpected mistakes that fail the run, or the others."""
+    for each in outcome.judgement.mistakes:
+        if each.fails == failing and not is_expected(each.answer):
+            yield Card(
+                title=f"{each.word.capitalize()}: {each.mistake.code} · {each.mistake.objects[0]}",
+                facts=tuple((heading.capitalize(), tuple(lines)) for heading, lines in each.rows if any(lines)),
+                grade="bad" if failing else "waiting",
+            )
 
 
 def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:

@@ -112,10 +112,19 @@ class ReportData:
         return [*self.without_object, *self.result.warnings, *of_input, *self.never_happened]
 
     @property
+    def mistake_warnings(self) -> list[str]:
+        """The mistakes that only warn."""
+        return [each.mistake.text for each in self.judgement.mistakes if each.answer.state == "warning"]
+
+    @property
     def strict_warnings(self) -> list[str]:
         """The limits and warnings that `--strict` counts. Which search is faster is no fault of the specification."""
         limits = [str(each) for each in self.result.caveats if each.kind.effect is Effect.WEAKENS]
-        return [*limits, *(each for each in self.warnings if not isinstance(each, SpeedWarning))]
+        return [
+            *self.mistake_warnings,
+            *limits,
+            *(each for each in self.warnings if not isinstance(each, SpeedWarning)),
+        ]
 
     @property
     def cut(self) -> str:
@@ -168,14 +177,18 @@ class ReportData:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
         elif self.exit_code == 0 and any(map(is_expected, self.answers)):
             reason = "every finding is accepted or known"
+        elif self.exit_code == 1 and any(each.fails for each in self.judgement.mistakes):
+            also = f"{reason}, and " if self.judgement.unexpected else ""
+            reason = f"{also}the manifests have a MISTAKE"
         elif self.exit_code == 2 and self.errors:
             reason = "a part of the manifests was NOT READ, and the verdicts are about the rest"
         elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:
             reason = "the time was over before the first random run"
         elif self.exit_code == 2 and self.evidence.has_failed:
             reason = "a file could not be written"
-        if self.exit_code == 3 and worst is Verdict.PROVED and self.strict:
-            reason = f"there are {'warnings' if self.warnings else 'limits'}, and --strict was given"
+        if self.exit_code == 3 and worst in (Verdict.PROVED, None) and self.strict:
+            counted = "warnings" if self.warnings or self.mistake_warnings else "limits"
+            reason = f"there are {counted}, and --strict was given"
         elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
             reason = "UNDETERMINED is allowed"
         return reason

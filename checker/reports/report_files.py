@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from clusterproof.checker.reports.answers import Answer, alerts, all_findings
-from clusterproof.checker.reports.comment import Item, Summary, item_of
+from clusterproof.checker.reports.comment import Item, Summary, item_of, warning_items
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted
@@ -59,6 +59,11 @@ class Report:
         return [*self.gaps, Gap(kind="no answer", text=text)]
 
     @property
+    def cautions(self) -> list[Answer]:
+        """What fails no run, but should be seen: the answers that are warnings, and the limits."""
+        return [*(each for each in self.answers if each.state == "warning"), *self.limits]
+
+    @property
     def is_interrupted(self) -> bool:
         """Whether the user ended the run early."""
         return any(gap.kind == "interrupted" for gap in self.gaps)
@@ -97,7 +102,11 @@ def comment_text(report: Report) -> str:
     found = alerts(report.answers)
     plain = Summary(
         headline=f"clusterproof {report.command}: {counted(len(found), 'finding') if found else 'no findings'}.",
-        items=[*(item_of("finding", each) for each in found), *(Item("limit", each.text) for each in report.limits)],
+        items=[
+            *(item_of("finding", each) for each in found),
+            *warning_items(report.answers),
+            *(Item("limit", each.text) for each in report.limits),
+        ],
         footer=" ".join(gap.text for gap in report.missing[:1]),
     )
     return (report.summary or plain).markdown()

@@ -67,7 +67,7 @@ def _results(report: Report) -> Iterator[tuple[Answer, str, str]]:
     """Each finding with its message and its level. Gaps are among them, because few people read notifications."""
     for alert in alerts(report.answers):
         yield alert.first, alert.text, "warning" if alert.is_weakness else "error"
-    for each in (*report.warnings, *report.limits):
+    for each in (*report.warnings, *report.cautions):
         if each.state in _LEVELS:
             yield each, Alert(findings=(each,)).text, _LEVELS[each.state]
     for gap in report.gaps:

@@ -36,9 +36,10 @@ def prepared(asked: Request, request: Request, preparation: Preparation) -> Subj
     """The subject of a request. Ctrl-C and the bounds end the search for its initial states."""
     with deferred_interrupts() as preparation.interrupted:
         if request.events:
-            from clusterproof.checker.running.events.planning import events_subject  # loads the model
+            from clusterproof.checker.running.events.mistakes import with_mistakes  # these load the model
+            from clusterproof.checker.running.events.planning import events_subject
 
-            return attrs.evolve(events_subject(asked.target, request, preparation), asked=asked)
+            return attrs.evolve(with_mistakes(events_subject(asked.target, request, preparation)), asked=asked)
         return attrs.evolve(resolve(request, preparation, title=asked.target), asked=asked)
 
 

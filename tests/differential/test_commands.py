@@ -115,6 +115,11 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
     ),
     FactKind.OTHER_OWNER: (DRAIN, [web(), service(), budget(), postgres(1)], Answer.LIMITED),
     FactKind.TINY_LIMIT: (CRASH, [web({"resources": {"limits": {"memory": "512m"}}}), service()], Answer.NONE),
+    FactKind.MISSING_OBJECT: (
+        CRASH,
+        [web(pod={"serviceAccountName": "shop-web"}, labels={"release": "shop"}), service()],
+        Answer.LIMITED,
+    ),
     FactKind.REGISTRY: (CRASH, [web({"image": "shop.example.com/web:1"}), service(), ingress()], Answer.LIMITED),
 }
 """For each kind, an event for which it matters, manifests, and the answer of `check`."""

@@ -667,6 +667,19 @@ preempting-scale-up:
 memory-eviction:
   explanation: The scheduler adds up requests, but the kubelet evicts by use, whatever a PodDisruptionBudget says.
   <<: *out-of-memory
+missing-object:
+  explanation: >-
+    A Secret, ConfigMap, claim or ServiceAccount is named after the pods' Helm release, and nothing there has it or may
+    create it. Or it is in another namespace, because only one of the two names a namespace.
+  workload: {metadata: {labels: {app.kubernetes.io/instance: shop}}}
+  pod: {serviceAccountName: shop-web}
+fixed-version:
+  explanation: >-
+    The selector or a claim template has the label helm.sh/chart, chart or app.kubernetes.io/version with a version.
+  workload:
+    spec:
+      selector: {matchLabels: {helm.sh/chart: web-1.2.0}}
+      template: {metadata: {labels: {helm.sh/chart: web-1.2.0}}}
 use-above-limit:
   explanation: The use that you have set is above the limit.
   container: &limit {resources: {limits: {memory: 1Gi}}}

@@ -11,6 +11,7 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.manifest_changes import Recorded, recorded_fields
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.results.mistake import Mistake
 from clusterproof.checker.results.stop_reason import (
     INTERRUPTED,
     StopReason,
@@ -62,6 +63,8 @@ class Subject:
     """Warnings about the user's files."""
     warnings: tuple[str, ...] = ()
     """The parts of the input that the model ignores."""
+    mistakes: tuple[Mistake, ...] | None = None
+    """The mistakes that need no event; None if it does not ask about recovery, so that none were looked for."""
     asked: Request | None = None
     """The request as it was typed, before its target was expanded."""
     applied: tuple[Any, ...] = ()

@@ -30,8 +30,15 @@ def notes_of_remarks(facts: ManifestFacts, flaw: Flaw, origin: Basis = Basis.REA
     "A route leads to a missing Service or port",
     {
         "": QUOTED,
+        "port": QUOTED,
+        "namespace": QUOTED,
         "unread": "{0:kind} sends requests to Service/{1}. Is that among what was not read?",
         "operator": "{0:kind} leads to a port that Service/{1} is not known to have. Does its operator add it?",
+    },
+    {
+        "": "Correct the name, or add the Service.",
+        "port": "Write a port of the Service, and not one of its pods.",
+        "namespace": "If both are applied in {namespace}, add -n {namespace}.",
     },
 )
 def missing_backend(facts: ManifestFacts) -> Iterator[Note]:
@@ -41,24 +48,31 @@ def missing_backend(facts: ManifestFacts) -> Iterator[Note]:
         if Ref("Service", note.objects[1].name, note.objects[0].namespace) in made:  # only its main port is known
             yield evolve(note, case="operator", origin=Basis.ASSUMED)
         else:
-            yield note
+            yield evolve(note, case="port")
     for note in notes_of_remarks(facts, Flaw.MISSING_SERVICE, facts.absence):
         route, name = note.objects[0], note.objects[1].name
         spaces = {each.metadata.namespace for each in facts.manifests.services if each.metadata.name == name}
         is_open = spaces and "default" in (route.namespace, *spaces)  # which stands for any that is not written down
         case = "unread" if note.origin is Basis.ASSUMED and not spaces else ""
         if all((each.kind, each.name) != ("Service", name) for each in facts.coverage.omitted):  # else that is reported
-            yield evolve(note, origin=Basis.ASSUMED) if is_open else evolve(note, case=case)
+            yield _in_other_namespace(note, spaces) if is_open else evolve(note, case=case)
 
 
-@mistake("Kubernetes drops a field", QUOTED)
+def _in_other_namespace(note: Note, spaces: set[str]) -> Note:
+    """A question for a route whose Service is in one of some other namespaces, where either may be `default`."""
+    own = note.objects[0].namespace
+    data = {**note.data, "namespace": min(spaces) if own == "default" else own}
+    return evolve(note, case="namespace", data=data, origin=Basis.ASSUMED)
+
+
+@mistake("Kubernetes drops a field", QUOTED, "Correct its name or its indentation, or remove it.")
 def unknown_field(facts: ManifestFacts) -> Iterator[Note]:
     """Those that would change the answers come first."""
     yield from notes_of_remarks(facts, Flaw.MISSPELT_FIELD)
     yield from notes_of_remarks(facts, Flaw.UNKNOWN_FIELD)
 
 
-@mistake("A field is given twice", QUOTED)
+@mistake("A field is given twice", QUOTED, "Keep one of the two.")
 def repeated_field(facts: ManifestFacts) -> Iterator[Note]:
     """Only the last value counts."""
     return notes_of_remarks(facts, Flaw.REPEATED_FIELD)
@@ -72,7 +86,7 @@ def repeated_field(facts: ManifestFacts) -> Iterator[Note]:
         "pods": "{1} has no effect on pods.",
     },
     {
-        "name": "[[Did you mean {meant}?]]",
+        "name": "[[Did you mean {meant}? ]]Correct the name, or remove the annotation.",
         "kind": "It belongs on a {wanted}.",
         "pods": "Move it to the metadata of the {kind}.",
     },

@@ -1,11 +1,26 @@
-"""Rules on Services that never answer."""
+"""Rules on Services that never answer. They are not in the table, because the drill shows these causes as outages."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from functools import partial
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.selecting import ready_pods, services_by_workload, services_without_workload
+from clusterproof.checker.inputs.clusters.facts.permissions import account_of, accounts_with, allows
+from clusterproof.checker.inputs.clusters.facts.ports import is_side_port
+from clusterproof.checker.inputs.clusters.selecting import (
+    ready_pods,
+    selected,
+    services_by_workload,
+    services_without_workload,
+)
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
+from clusterproof.checker.mistakes.notes import Basis, Note, note_on
+from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
+from clusterproof.checker.results.codes import CODES
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, matches_labels, selects_a_leader
+from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
@@ -40,3 +55,104 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
             continue
         if not services[full_name(workload)] or any(labels.get(key, value) != value for key, value in wanted.items()):
             yield service, workload
+
+
+_SELECTS = "It selects {wanted}, but the pods of {1:kind} have {labels}"
+
+
+@mistake(
+    CODES["wrong-selector"].summary,
+    {
+        "": "{0:kind} selects no pod, so it never answers. " + _SELECTS + ".",
+        "open": "{0:kind} selects no pod of the manifests. " + _SELECTS + ". It answers only if something else makes "
+        "or labels its pods.",
+    },
+    CODES["wrong-selector"].remedy,
+)
+def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
+    """A Service may also be meant for the pods of a Job."""
+    for service, workload in wrong_selectors(facts.manifests):
+        selector, labels = service.selector or {}, template_of(workload).labels
+        near = (each for each in pod_origins(facts.manifests) if each.owner.namespace == service.metadata.namespace)
+        if any(matches_labels(selector, each.template.labels) for each in near):
+            continue
+        wrong = [key for key in selector if labels.get(key) != selector[key]]
+        is_open = facts.absence is Basis.ASSUMED or _may_label_pods(facts.manifests, workload)
+        yield note_on(
+            Ref.to(service),
+            Ref.to(workload),
+            source=_place(facts.manifests, service, "spec.selector"),
+            case="open" if is_open else "",
+            wanted=tuple(f"{key}={selector[key]}" for key in wrong),
+            labels=tuple(f"{key}={labels[key]}" if key in labels else f"no label {key}" for key in wrong),
+        )
+
+
+def _may_label_pods(manifests: api.Manifests, workload: Workload) -> bool:
+    """Whether the pods of a workload may change their own labels, as some do to mark a leader."""
+    account = account_of(template_of(workload).spec, workload.metadata.namespace)
+    patching = accounts_with(manifests.written, partial(allows, verbs=("patch", "update"), resource="pods"))
+    return any(each.name == account.name for each in patching)
+
+
+_NO_PORT = "no container of {workloads:kind} has a port named {names}"
+
+
+@mistake(
+    CODES["never-answers"].summary,
+    {
+        "": "{0:kind} never answers, because " + _NO_PORT + ".",
+        "open": "{0:kind} answers only through an injected sidecar or other pods, because " + _NO_PORT + ".",
+        "some": "{0:kind} does not answer on port {ports}, because " + _NO_PORT + ".",
+    },
+    "Write the name or the number of a container's port as targetPort, with the same protocol.",
+)
+def never_answers(facts: ManifestFacts) -> Iterator[Note]:
+    """Only a name is certain to lead nowhere: a container may listen on a number that it does not declare.
+
+    The clients of a headless Service connect to any port of the pods. An operator may add ports to its pods.
+    """
+    manifests = facts.manifests
+    index = WorkloadIndex(workloads_of(manifests))
+    made = {Ref.to(each) for each in manifests.written if each.made_by}
+    for service in manifests.services:
+        behind = selected(service, index)
+        if not behind or service.cluster_ip == "None" or ready_pods(service, manifests.status.pods):
+            continue
+        dead = _dead_ports(service, behind)
+        if not made.isdisjoint(map(Ref.to, (service, *behind))) or not dead:
+            continue
+        if len(dead) < len(service.ports):  # charts leave a port for metrics when its exporter is switched off
+            case, dead = "some", [each for each in dead if not is_side_port(each)]
+        else:
+            is_open = facts.absence is Basis.ASSUMED or any(map(is_side_port, dead))
+            case = "open" if is_open or any(_may_get_sidecar(manifests, each) for each in behind) else ""
+        if dead:
+            yield note_on(
+                Ref.to(service),
+                source=_place(manifests, service, "spec.ports"),
+                case=case,
+                workloads=tuple(map(Ref.to, behind)),
+                ports=tuple(each.port for each in dead),
+                names=tuple(each.target_port for each in dead),
+            )
+
+
+def _dead_ports(service: api.Service, behind: Sequence[Workload]) -> list[api.ServicePort]:
+    """The ports of a Service whose name none of its workloads has."""
+    results = [targets(service, template_of(each).spec, ()) for each in behind]
+    return [port for n, port in enumerate(service.ports) if all(each[n] is Target.ABSENT for each in results)]
+
+
+def _may_get_sidecar(manifests: api.Manifests, workload: Workload) -> bool:
+    """Whether a label or an annotation asks for an injection, or a webhook of the manifests may change pods."""
+    template, namespace = template_of(workload), workload.metadata.namespace
+    around = (each.metadata for each in manifests.namespaces if each.metadata.name == namespace)
+    keys = [key for each in (template, *around) for key in (*each.labels, *each.annotations)]
+    hooks = (each.value("webhooks") for each in manifests.written if each.kind == "MutatingWebhookConfiguration")
+    return any("inject" in key or "sidecar" in key for key in keys) or any("'pods'" in repr(each) for each in hooks)
+
+
+def _place(manifests: api.Manifests, service: api.Service, path: str) -> api.Source:
+    found = (each.place(path) for each in manifests.written if Ref.to(each) == Ref.to(service))
+    return next(found, service.source)

@@ -3,6 +3,8 @@
 from collections.abc import Sequence
 
 from clusterproof.checker.mistakes.rule import ManifestFacts, Rule, rules_in
-from clusterproof.checker.mistakes.rules import certificates, policies, reading, resources, selectors
+from clusterproof.checker.mistakes.rules import certificates, policies, reading, releases, resources, selectors
 
-OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(certificates, selectors, policies, reading, resources)
+OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(
+    certificates, selectors, policies, reading, resources, releases
+)

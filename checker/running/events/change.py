@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
 from contextlib import chdir
 from pathlib import Path
 
 import attrs
 
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.mistakes.of_change import with_mistakes_of_change
 from clusterproof.checker.reports.baseline import EarlierFindings
 from clusterproof.checker.reports.expected import findings_of
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.results.cell import CellKey, EventCell
+from clusterproof.checker.results.mistake import MistakeKey
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
@@ -40,6 +44,20 @@ class EarlierVersion:
     """The folder in which its paths are valid."""
     problem: str = ""
     """Why it could not be read; empty if it could, or did not exist."""
+    compare: Callable[[Subject, Subject], Change] | None = None
+    """Gives the change from its subject to another one."""
+
+    def with_mistakes(self, new: Subject) -> Subject:
+        """The new version, with the mistakes that only the change shows, such as a refused update."""
+        if self.subject is None or self.compare is None or new.mistakes is None:
+            return new
+        change = self.compare(self.subject, new)
+        return attrs.evolve(new, mistakes=with_mistakes_of_change(new.mistakes, change, new.request))
+
+    @property
+    def mistakes(self) -> set[MistakeKey]:
+        """The mistakes that it has itself."""
+        return {each.key for each in self.subject.mistakes or ()} if self.subject else set()
 
     def changed_part(self, selected: Subject, whole: Subject) -> tuple[Subject, tuple[EventCell, ...]]:
         """The subject with the searches that the change calls for, and its other cells.

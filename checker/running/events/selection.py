@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.object_names import the_object
 from clusterproof.checker.inputs.targets.subject import Part, Subject
 from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.mistake import Mistake
 from clusterproof.checker.running.events.cells import cells_of
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_plan
@@ -27,6 +28,11 @@ def with_only_cells(subject: Subject, cells: Collection[CellKey]) -> Subject:
     return with_only(subject, lambda group, each: any((row, each.event) in cells for row in group.rows(each)))
 
 
+def with_only_mistakes(subject: Subject, keep: Callable[[Mistake], bool]) -> Subject:
+    """The subject with only some of its mistakes."""
+    return attrs.evolve(subject, mistakes=subject.mistakes and tuple(filter(keep, subject.mistakes)))
+
+
 def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
     """The subject with the questions that the rows of `--workload` need. Raises UsageError."""
     cells = cells_of(EventPlan.of(subject))
@@ -36,14 +42,16 @@ def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
         if subject.inputs is not None:
             subject.inputs.refuse_errors()  # it may be the object that was left out
         raise
+    subject = with_only_mistakes(subject, lambda each: not rows.isdisjoint(each.workloads))
     return with_only_cells(subject, {cell for cell in cells if cell[0] in rows})
 
 
 def with_only_part(subject: Subject, part: Part) -> Subject:
-    """The subject of one part. Each column of a group belongs to one of them."""
+    """The subject of one part. Each column of a group belongs to one of them, and the mistakes to the first."""
     plan = EventPlan.of(subject)
     sizes = {(group, each.column): len(group.objects) for group in plan.searched for each in group.questions}
     numbers, part = share_of_part(part, [*sizes.values()], (each.name for each in subject.system.properties))
     own = {column for number, column in enumerate(sizes) if number in numbers}
     subject = with_only(subject, lambda group, each: (group, each.column) in own)
+    subject = with_only_mistakes(subject, lambda _: part.number == 1)
     return attrs.evolve(subject, part=part, facts=(("part", part.description), *subject.facts))

@@ -71,5 +71,6 @@ DRILL = Command(
         FactKind.OTHER_OWNER,
         FactKind.TINY_LIMIT,
         FactKind.REGISTRY,
+        FactKind.MISSING_OBJECT,
     }
 )

@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import fin
 from clusterproof.checker.inputs.clusters.facts.gates import gates_in
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader
+from clusterproof.checker.inputs.clusters.facts.missing_objects import missing_objects
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
 from clusterproof.checker.inputs.clusters.facts.ports import ports_beside_variable, undeclared_ports
@@ -51,6 +52,7 @@ def facts_in(
         *_needs(manifests, dependencies),
         *_registries(manifests, dependencies),
         *_of_templates(manifests),
+        *_missing_objects(applied or [manifests]),
         *gates_in(applied or [manifests]),
         *unasked_admission(applied or [manifests]),
         *_other_owners(applied or [manifests], kinds),
@@ -140,6 +142,12 @@ def _registries(manifests: api.Manifests, dependencies: Dependencies) -> Iterato
         if (each.workload, each.service) not in dependencies.declared:
             assumed = f"start without {each.service}, which serves its image"
             yield Fact(FactKind.REGISTRY, Ref.named(each.workload), assumed, each.source)
+
+
+def _missing_objects(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
+    for each in missing_objects(applied):
+        why = f"which needs -n {each.namespace}" if each.namespace else "which its release lacks"
+        yield Fact(FactKind.MISSING_OBJECT, each.user, f"find {each.missing}, {why}", each.source)
 
 
 def _other_owners(applied: Sequence[api.Manifests], kinds: Collection[tuple[str, str]]) -> Iterator[Fact]:

@@ -36,6 +36,8 @@ class FactKind(Enum):
     TINY_LIMIT = auto()
     REGISTRY = auto()
     """A Service of the cluster serves its image."""
+    MISSING_OBJECT = auto()
+    """Its pods need an object that should have come with them."""
 
 
 class Stake(Flag):

@@ -1,0 +1,111 @@
+"""Finds the objects that pods need, and that should have come with them.
+
+Most objects that no manifest has are brought by the user, and are taken to exist. One that is named after the pod's own
+release is probably meant to be part of it, unless something there may create it.
+"""
+
+from collections.abc import Iterator, Sequence
+from functools import cached_property, partial
+
+from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
+from clusterproof.checker.inputs.clusters.facts.permissions import account_of, accounts_with, allows
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api import Manifests, Source
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.manifests.filled_keys import targets_of
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
+
+_RELEASE_LABELS = ("app.kubernetes.io/instance", "release")
+_WITHOUT_OBJECTS = ("Monitor", "Rule", "Route", "Policy", "VirtualService")
+"""The endings of custom kinds that charts name after the release, too, but for which nothing creates an object."""
+
+
+@frozen(kw_only=True)
+class MissingObject:
+    """An object without which the pods of a workload do not start."""
+
+    user: Ref
+    missing: Ref
+    source: Source
+    namespace: str = ""
+    """If the object exists, and one of the two lacks its namespace: the one with which they would meet."""
+
+
+def missing_objects(applied: Sequence[Manifests]) -> Iterator[MissingObject]:
+    """The missing objects of the workloads in some manifests, which are applied one after the other."""
+    supply = _Supply(applied)
+    for manifests in applied:
+        labels = {each.owner: each.template.labels for each in pod_origins(manifests)}
+        for user, source, spec in pods_in(manifests):
+            written = supply.written.get(user)
+            if written is None or written.is_stored or written.made_by:  # dumps and operators have more than is read
+                continue
+            own = {**written.metadata.labels, **labels[user]}
+            releases = tuple(f"{own[key]}-" for key in _RELEASE_LABELS if own.get(key))
+            for ref in named_by(spec, user.namespace):
+                if ref in supply.written or ref.kind.endswith("Class"):
+                    continue
+                namespace = supply.shared_namespace(written, ref)
+                if (namespace or f"{ref.name}-".startswith(releases)) and not supply.may_create(ref):
+                    yield MissingObject(user=user, missing=ref, source=source, namespace=namespace)
+
+
+@frozen(slots=False, eq=False)
+class _Supply:
+    """The objects that some manifests have, or may bring about."""
+
+    applied: Sequence[Manifests]
+
+    @cached_property
+    def written(self) -> dict[Ref, WrittenObject]:
+        return {Ref.to(each): each for manifests in self.applied for each in manifests.written}
+
+    def shared_namespace(self, user: WrittenObject, missing: Ref) -> str:
+        """The namespace in which an object and its user would meet, if only one of them names it; otherwise empty."""
+        for namesake in self._by_name.get((missing.kind, missing.name), ()):
+            for one, other in ((user, namesake), (namesake, user)):
+                if one.metadata.namespace == "default" and not one.value("metadata.namespace"):
+                    return other.metadata.namespace
+        return ""
+
+    def may_create(self, ref: Ref) -> bool:
+        """Whether an unread source, a controller or a pod may create an object."""
+        if any(each.omitted or _may_be_encrypted(ref, each) for each in self.applied):
+            return True
+        return any(_asks_for(each, ref) for each in self.written.values()) or self._pods_may_create(ref.kind)
+
+    def _pods_may_create(self, kind: str) -> bool:
+        """A role counts only if some pods run with it, such as those of a hook."""
+        creates = partial(allows, verbs=("create",), resource=f"{kind.lower()}s")
+        pods = (origin for manifests in self.applied for origin in pod_origins(manifests))
+        used = {account_of(each.template.spec, each.owner.namespace).name for each in pods}
+        return any(each.name in used for each in accounts_with(self.written.values(), creates))
+
+    @cached_property
+    def _by_name(self) -> dict[tuple[str, str], list[WrittenObject]]:
+        return grouped(((ref.kind, ref.name), each) for ref, each in self.written.items())
+
+
+def _asks_for(written: WrittenObject, ref: Ref) -> bool:
+    """Whether an object may make a controller create another one.
+
+    Operators name their objects after a custom object, or as one of its fields says. Other controllers follow an
+    annotation, or fill the Secret that an Ingress serves.
+    """
+    if (ref.kind, ref.namespace, ref.name) in targets_of(written):
+        return True
+    if any(value == ref.name for key, value in written.metadata.annotations.items() if ref.kind.lower() in key.lower()):
+        return True
+    if written.kind == "Ingress":
+        return repr(ref.name) in repr(written.value("spec.tls"))
+    group = written.key[0]
+    if "." not in group or group.endswith(".k8s.io") or written.kind.endswith(_WITHOUT_OBJECTS):
+        return False
+    return written.metadata.name in ref.name or repr(ref.name) in repr(written.value("spec"))
+
+
+def _may_be_encrypted(ref: Ref, manifests: Manifests) -> bool:
+    """By default, SOPS also encrypts the kind and the name."""
+    return any(name == ref.name or name.startswith("ENC[") for name in manifests.encrypted)

@@ -1,0 +1,46 @@
+"""Finds the mistakes that only a change between two versions shows, and decides what each does to a check."""
+
+from collections.abc import Sequence
+
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.mistakes.changes.deployer_names import lost_by_deployers
+from clusterproof.checker.mistakes.changes.lost_names import LostName, lost_names
+from clusterproof.checker.mistakes.describing import Describer, in_order
+from clusterproof.checker.mistakes.notes import Severity
+from clusterproof.checker.mistakes.rule import ManifestFacts
+from clusterproof.checker.mistakes.rules.changes import lost_name, refused_update
+from clusterproof.checker.mistakes.rules.reading import missing_backend
+from clusterproof.checker.mistakes.rules.releases import missing_object
+from clusterproof.checker.mistakes.unread import Unread
+from clusterproof.checker.results.mistake import Consequence, Mistake
+from clusterproof.models.kubernetes.api.refs import Ref
+
+
+def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: Request) -> tuple[Mistake, ...]:
+    """The mistakes of a change, and those of its new version that they do not explain."""
+    lost = [each for each in lost_names(change, request, lost_by_deployers(change)) if each.is_certain]
+    facts = ManifestFacts(manifests=change.after, coverage=Unread(), change=change, lost=lost)
+    describer, found = Describer(change.after), list[Mistake]()
+    for note in refused_update.notes(facts):  # it is a question if the refusal depends on the tool that applies it
+        consequence = Consequence.FAILS if note.severity is Severity.ERROR else Consequence.WARNS
+        found.append(describer.mistake(refused_update, note, consequence))
+    needed = {(each.user, each.lost) for each in lost if _is_needed(each)}
+    for note in lost_name.notes(facts):
+        consequence = Consequence.FAILS if note.objects[:2] in needed else Consequence.WARNS
+        found.append(describer.mistake(lost_name, note, consequence))
+    explained = {(str(each.user), each.lost.name) for each in lost}
+    return in_order([*found, *(each for each in others if not _is_explained(each, explained))])
+
+
+def _is_needed(name: LostName) -> bool:
+    """Whether pods or requests certainly fail without it. A program may ignore a setting that names a host."""
+    return name.purpose is not None or name.case in ("route", "new", "webhook")
+
+
+def _is_explained(mistake: Mistake, explained: set[tuple[str, str]]) -> bool:
+    """Whether a mistake is about a missing object, of which a lost name says more."""
+    if mistake.code not in (missing_object.name, missing_backend.name):
+        return False
+    user, missing = mistake.objects
+    return (user, Ref.named(missing).name) in explained

@@ -1,0 +1,77 @@
+"""Finds the mistakes that one version of the manifests shows, and decides what each does to a check."""
+
+from collections.abc import Iterator
+
+from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block, blocks_in
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.mistakes.describing import Describer, in_order
+from clusterproof.checker.mistakes.notes import Basis, Note, Severity
+from clusterproof.checker.mistakes.rule import ManifestFacts
+from clusterproof.checker.mistakes.rules.policies import blocked_address
+from clusterproof.checker.mistakes.rules.reading import missing_backend
+from clusterproof.checker.mistakes.rules.releases import missing_object
+from clusterproof.checker.mistakes.rules.services import never_answers, wrong_selector
+from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
+from clusterproof.checker.mistakes.unread import unread_in
+from clusterproof.checker.results.mistake import Consequence, Mistake
+from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.manifests.backends import read_backends
+from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
+from clusterproof.models.kubernetes.manifests.routes import Route, routes
+
+
+def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
+    """The mistakes in the manifests that are deployed before any event. Raises UsageError and ManifestError."""
+    manifests = inputs.applied[0]
+    facts = ManifestFacts(
+        manifests=manifests, coverage=unread_in(manifests, inputs.folders), blocks=_blocks(manifests, request)
+    )
+    describer = Describer(manifests)
+    found = [
+        describer.mistake(rule, note, _consequence(note, facts))
+        for rule in (wrong_selector, never_answers, *OF_ONE_VERSION)
+        for note in rule.notes(facts)
+        if note.severity is not Severity.QUESTION or "namespace" in note.data  # -n answers that question
+    ]
+    return in_order(found)
+
+
+def _blocks(manifests: Manifests, request: Request) -> list[Block]:
+    if all(each.key[:2] != NETWORK_POLICY for each in manifests.written):
+        return []  # which saves the search for addresses and dependencies
+    needs = find_dependencies(manifests, request, with_guesses=False).edges
+    return blocks_in(manifests, read_backends(manifests), needs)
+
+
+def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
+    """Only a Service or a route that certainly never answers fails a check."""
+    if note.rule == missing_object.name:
+        return Consequence.LIMITS
+    if note.rule == missing_backend.name:  # another release may have a missing Service, but cannot add a port
+        fails = note.case == "port" and any(_dead_routes(note, facts.manifests))
+    elif note.rule == blocked_address.name:  # policies add up, so an unread one may let the proxy in
+        fails = facts.absence is Basis.READ
+    else:
+        fails = note.rule in (wrong_selector.name, never_answers.name) and not note.case
+    return Consequence.FAILS if fails else Consequence.WARNS
+
+
+def _dead_routes(note: Note, manifests: Manifests) -> Iterator[Route]:
+    """The routes of a note on a missing port that get requests, and that no proxy is known to serve.
+
+    ingress-nginx also accepts the targetPort of a Service, and any port of an ExternalName.
+    Source: kubernetes/ingress-nginx, internal/ingress/controller/controller.go (serviceEndpoints)
+    """
+    services = {Ref.to(each): each for each in manifests.services}
+    for route in routes(manifests.written):
+        service = services.get(Ref("Service", route.service, route.namespace))
+        if (Ref.to(route.by), route.service) != (note.objects[0], note.objects[1].name) or service is None:
+            continue
+        accepted = {None, *(name for each in service.ports for name in (each.port, each.name))}
+        if route.by.kind == "Ingress":
+            accepted.update(each.target_port for each in service.ports)
+        if route.gets_requests and service.type != "ExternalName" and route.port not in accepted:
+            yield route

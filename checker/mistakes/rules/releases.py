@@ -1,0 +1,62 @@
+"""Rules on the release of a chart: an object that it lacks, and a version where no later release can change it."""
+
+import re
+from collections.abc import Iterator, Mapping
+
+from clusterproof.checker.inputs.clusters.facts.missing_objects import missing_objects
+from clusterproof.checker.mistakes.notes import Note, note_on
+from clusterproof.checker.mistakes.rule import ManifestFacts, warning
+from clusterproof.models.kubernetes.api.refs import PART, Ref
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
+from clusterproof.models.kubernetes.manifests.filled_keys import HOOKS
+
+_CHART = re.compile(r".+-v?\d+\.\d+")
+_VERSIONS = {"helm.sh/chart": _CHART, "chart": _CHART, "app.kubernetes.io/version": re.compile(r".*\d")}
+"""The labels that Helm's conventions fill with a version, each with the form of such a value.
+
+A plain `version` is not among them, because it tells apart workloads that run side by side.
+Source: https://helm.sh/docs/chart_best_practices/labels/
+"""
+
+
+@warning(
+    "Pods need an object that their release lacks",
+    {
+        "": "The pods of {0:kind} do not start without {1:kind}. It is named after their release, but is not in it.",
+        "namespace": "The pods of {0:kind} do not start without {1:kind}, which is in another namespace, because only "
+        "one of the two names a namespace.",
+    },
+    {
+        "": "Add it or correct the name, unless you create it yourself.",
+        "namespace": "If both are applied in {namespace}, add -n {namespace}.",
+    },
+)
+def missing_object(facts: ManifestFacts) -> Iterator[Note]:
+    """The simulation and the proofs take it to exist."""
+    for each in missing_objects([facts.manifests]):
+        case = "namespace" if each.namespace else ""
+        yield note_on(each.user, each.missing, source=each.source, case=case, namespace=each.namespace)
+
+
+@warning(
+    "A field that cannot change has a version",
+    "{0:kind} has a version in {1}: {labels}. That field cannot change, so the API server refuses the "
+    "update to any other version.",
+    "Remove {labels:that label|those labels} there. If the object is installed already, first delete it with "
+    "kubectl delete --cascade=orphan.",
+)
+def fixed_version(facts: ManifestFacts) -> Iterator[Note]:
+    """A hook is created anew by each release."""
+    for each in facts.manifests.written:
+        is_workload = each.key[0] == "apps" and each.kind in ("Deployment", "StatefulSet", "DaemonSet")
+        if is_workload and not each.made_by and not any(hook in each.metadata.annotations for hook in HOOKS):
+            for path, labels in _fixed_labels(each):
+                if found := [key for key, form in _VERSIONS.items() if form.match(str(at(labels, key) or ""))]:
+                    yield note_on(Ref.to(each), Ref(PART, path), source=each.place(path), labels=tuple(found))
+
+
+def _fixed_labels(workload: WrittenObject) -> Iterator[tuple[str, object]]:
+    """The fields of a workload that no update can change, each with the labels in it."""
+    yield "spec.selector", workload.value("spec.selector.matchLabels")
+    claims = (at(each, "metadata", "labels") for each in items_of(workload.value("spec.volumeClaimTemplates")))
+    yield "spec.volumeClaimTemplates", {k: v for each in claims if isinstance(each, Mapping) for k, v in each.items()}

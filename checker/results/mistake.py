@@ -1,0 +1,52 @@
+"""A mistake in the manifests that needs no event, and what it does to a run."""
+
+from enum import Enum
+
+from clusterproof.data_classes import frozen
+
+
+class Consequence(Enum):
+    """What a mistake does to a run, the most serious first. The value is part of the JSON."""
+
+    FAILS = "fails"
+    LIMITS = "limits"
+    """The cells of its workload are `PROVED, but`."""
+    WARNS = "warns"
+    """It counts only with --strict."""
+
+
+MistakeKey = tuple[str, str, Consequence]
+
+
+@frozen(kw_only=True)
+class Mistake:
+    """One mistake."""
+
+    code: str
+    """As in the drill."""
+    consequence: Consequence
+    objects: tuple[str, ...]
+    """The object to look at, and then the other objects or the field. With the code, they identify the mistake."""
+    workloads: tuple[str, ...]
+    """The workloads that it concerns."""
+    title: str
+    """The same few words for all mistakes with this code."""
+    text: str
+    fix: str
+    file: str = ""
+    line: int = 0
+
+    @property
+    def about(self) -> str:
+        """Its objects as one name."""
+        return ", ".join(self.objects)
+
+    @property
+    def key(self) -> MistakeKey:
+        """What identifies it across runs. A warning that becomes certain is new."""
+        return self.code, self.about, self.consequence
+
+    @property
+    def place(self) -> str:
+        """The file as the user has named it, and the line."""
+        return f"{self.file}:{self.line}" if self.line else self.file
