@@ -37,13 +37,14 @@ from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.mistakes.changes.deployer_names import lost_by_deployers
 from clusterproof.checker.mistakes.changes.lost_names import LostName, lost_names
 from clusterproof.checker.mistakes.notes import Note
-from clusterproof.checker.mistakes.rules.changes import is_resolved, lost_name, refused_update
+from clusterproof.checker.mistakes.rules.changes import lost_name, refused_update
 from clusterproof.checker.reports.acceptance import with_accepted
 from clusterproof.checker.reports.answers import Answer, findings
 from clusterproof.checker.stages import stage
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.status import ClusterStatus
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 
@@ -159,7 +160,7 @@ class ChangePlan:
         notes = [
             each
             for each in ordinary.notes
-            if each.rule != "missing-backend" or not is_resolved(each, explained, self.change.after)
+            if each.rule != "missing-backend" or not _is_resolved(each, explained, self.change.after)
         ]
         result = plan.with_notes(attrs.evolve(result, answers=[*applied, *answers], notes=notes), own)
         new = new_notes(result.notes, ((each.rule, [*map(str, each.objects)]) for each in earlier.notes))
@@ -270,3 +271,12 @@ def _with_cause(answer: Answer, ordinary: DrillResult) -> Answer:
     text = f"{answer.text}; {found.text}" if is_explained else answer.text
     placed = attrs.evolve(answer, file=found.file, line=found.line, change_has_place=found.change_has_place)
     return attrs.evolve(placed, text=text, change=found.change, help=found.help)
+
+
+def _is_resolved(note: Note, explained: Collection[tuple[Ref, str]], after: Manifests) -> bool:
+    """Whether a note on a missing backend is superseded: a lost name says more, or the Service stays in the cluster."""
+    route, name = note.objects[0], note.objects[1].name
+    has_ports = any(each.part == name and each.flaw is Flaw.MISSING_PORT for each in after.remarks)
+    return (route, name) in explained or (
+        not has_ports and Ref("Service", name, route.namespace) in map(Ref.to, after.services)
+    )

@@ -1,13 +1,11 @@
 """Rules on a change between two versions: refused updates, and lost names."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 
 from clusterproof.checker.mistakes.changes.appliers import Delivery
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, error
-from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import PART, Ref
-from clusterproof.models.kubernetes.api.remarks import Flaw
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, keeps_rolling_update
 
@@ -118,12 +116,3 @@ def lost_name(facts: ManifestFacts) -> Iterator[Note]:
             case=each.case,
             origin=Basis.READ if each.is_certain else Basis.ASSUMED,
         )
-
-
-def is_resolved(note: Note, explained: Collection[tuple[Ref, str]], after: Manifests) -> bool:
-    """Whether a note on a missing backend is superseded: a lost name says more, or the Service stays in the cluster."""
-    route, name = note.objects[0], note.objects[1].name
-    has_ports = any(each.part == name and each.flaw is Flaw.MISSING_PORT for each in after.remarks)
-    return (route, name) in explained or (
-        not has_ports and Ref("Service", name, route.namespace) in map(Ref.to, after.services)
-    )

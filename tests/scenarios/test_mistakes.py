@@ -1,0 +1,274 @@
+"""Mistakes that need no event, in each command, each output and each option."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from pathlib import Path
+from typing import Any, NamedTuple
+from xml.etree import ElementTree as ET
+
+import pytest
+from support.kubernetes.builder import Object, as_text, job, said, service, thing, with_metadata, workload
+
+from clusterproof import Bounds
+from clusterproof.checker.cli import main
+from clusterproof.testing import PropertyFailed, SpecWarning, check, explore, system_from
+
+pytestmark = pytest.mark.slow
+pytest_plugins = ["pytester"]
+
+WEB, CART = workload(), workload("cart")
+TYPO = service(selector={"app": "wbe"})
+VERSIONED = workload("cart", selector={"app": "cart", "helm.sh/chart": "cart-1.0.0"})
+WITH_ACCOUNT = workload(pod={"serviceAccountName": "shop-web"}, labels={"release": "shop"})
+ACCOUNT = thing("ServiceAccount", "shop-web")
+HELM = {"app.kubernetes.io/managed-by": "Helm"}
+
+
+class Ran(NamedTuple):
+    """The exit code, the screen in one line, and the JSON."""
+
+    code: int
+    screen: str
+    data: Any
+
+    @property
+    def mistakes(self) -> list[str]:
+        """The effect and the code of each mistake."""
+        return [f"{each['effect']} {each['code']}" for each in self.data["mistakes"]]
+
+
+@pytest.fixture(autouse=True)
+def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+@pytest.fixture
+def run(capsys: pytest.CaptureFixture[str]) -> Any:
+    """Return a function that checks some objects. old: the objects for --from."""
+
+    def ran(
+        objects: list[Object], options: str = "", *, old: list[Object] | None = None, command: str = "check"
+    ) -> Ran:
+        words = ["--event=container-crash", "--cores=1", "--try-fixes=off", "--json=out.json", *options.split()]
+        for flag, name, content in (("-f", "app.yaml", objects), ("--from", "old.yaml", old)):
+            if content:
+                Path(name).write_text(as_text(*content))
+                words += [flag, name]
+        code = main([*command.split(), *words])
+        return Ran(code, " ".join("".join(capsys.readouterr()).split()), json.loads(Path("out.json").read_text()))
+
+    return ran
+
+
+@pytest.mark.parametrize("command", ["check", "check -v", "explore --examples=2 --database=none"])
+def test_a_dead_service_fails_before_the_table(run: Any, command: str) -> None:
+    """The mistake stands above the table with its place and its fix, and the mended version passes."""
+    flawed, mended = run([WEB, TYPO], command=command), run([WEB, service()], command=command)
+
+    assert (flawed.code, mended.code, mended.mistakes) == (1, 0, [])
+    assert "MISTAKE wrong-selector Service/web at app.yaml:3" in flawed.screen.partition(" container-crash ")[0]
+    assert "fix Make the selector match" in flawed.screen
+    assert flawed.screen.endswith("exit code 1: the manifests have a MISTAKE")
+
+
+def test_other_questions_get_no_mistakes(run: Any) -> None:
+    """Named properties that replace recovery are all that is asked."""
+    found = run([WEB, TYPO], "--property=drain-is-not-blocked --event=upgrade")
+
+    assert (found.code, "mistakes" in found.data) == (0, False)
+
+
+def test_every_file_has_them(run: Any) -> None:
+    """A failing mistake is a finding in each file, and a warning is shown without being one."""
+    found = run([WEB, TYPO, VERSIONED], "--junit=j.xml --sarif=s.json --html=p.html --comment=c.md")
+
+    assert found.mistakes == ["fails wrong-selector", "warns fixed-version"]
+    assert [(e["name"], e["file"], e["line"]) for e in found.data["findings"]] == [("wrong-selector", "app.yaml", 3)]
+    results = json.loads(Path("s.json").read_text())["runs"][0]["results"]
+    assert [(e["ruleId"], e["level"]) for e in results] == [("wrong-selector", "error"), ("fixed-version", "warning")]
+    cases = {
+        each.attrib["name"].partition("[")[0]: [e.tag for e in each] for each in ET.parse("j.xml").iter("testcase")
+    }
+    assert (cases["wrong-selector"], cases["fixed-version"]) == (["failure"], ["system-out"])
+    for name in ("p.html", "c.md"):
+        assert "selects no pod" in Path(name).read_text()
+        assert "has a version in" in Path(name).read_text()
+
+
+def test_github_gets_annotations(run: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Both stand on their lines."""
+    monkeypatch.setenv("GITHUB_ACTIONS", "true")
+
+    screen = run([WEB, TYPO, VERSIONED]).screen
+
+    assert "::error file=app.yaml,line=3," in screen
+    assert "::warning file=app.yaml,line=5," in screen
+
+
+@pytest.mark.parametrize(
+    ("entry", "code"),
+    [("web:wrong-selector", 0), ("wrong-selector", 0), ("cart:wrong-selector", 1), ("web:container-crash", 1)],
+)
+def test_accept_takes_the_code(run: Any, entry: str, code: int) -> None:
+    """Neither another object nor the cell of its workload accepts a mistake."""
+    assert run([WEB, TYPO, CART], f"--accept={entry}").code == code
+
+
+def test_strict_counts_a_warning(run: Any) -> None:
+    """A warning fails only with --strict, and only while it is neither accepted nor old."""
+    assert run([VERSIONED]).code == 0
+    assert run([VERSIONED], "--strict").code == 3
+    assert run([VERSIONED], "--strict --accept=cart:fixed-version").code == 0
+    assert run([VERSIONED, WEB], "--strict", old=[VERSIONED]).code == 0
+    assert run([VERSIONED, WEB], "--strict", old=[WEB]).code == 3
+
+
+def test_a_misspelt_field_is_told_once(run: Any) -> None:
+    """The reader's own warning gives way to the mistake."""
+    assert run([workload(replica=2)]).screen.count("spec.replica ") == 1
+
+
+def test_a_missing_object_limits_only_its_workload(run: Any) -> None:
+    """It fails nothing, and a change that adds the object is searched again."""
+    found, mended = run([WITH_ACCOUNT, CART]), run([WITH_ACCOUNT, CART, ACCOUNT], old=[WITH_ACCOUNT, CART])
+
+    assert (found.code, found.mistakes) == (0, ["limits missing-object"])
+    assert [each["shown"] for each in sorted(found.data["cells"], key=lambda e: e["workload"])] == [
+        "PROVED",
+        "PROVED, but",
+    ]
+    assert [each["shown"] for each in sorted(mended.data["cells"], key=lambda e: e["workload"])] == [
+        "unchanged",
+        "PROVED",
+    ]
+
+
+def test_parts_report_each_once(run: Any) -> None:
+    """This also holds with more parts than searches."""
+    parts = [run([WEB, TYPO, VERSIONED], f"--part={number}/3") for number in (1, 2, 3)]
+
+    assert [(each.code, len(each.mistakes)) for each in parts] == [(1, 2), (0, 0), (0, 0)]
+
+
+def test_a_workload_gets_only_its_own(run: Any) -> None:
+    """The Service of another workload fails no run."""
+    web, cart = (run([WEB, TYPO, VERSIONED], f"--workload={name}") for name in ("web", "cart"))
+
+    assert (web.code, web.mistakes) == (1, ["fails wrong-selector"])
+    assert (cart.code, cart.mistakes) == (0, ["warns fixed-version"])
+
+
+def test_only_new_ones_fail_a_change(run: Any) -> None:
+    """A new mistake fails although no workload has changed, and an old one does not although its lines have moved."""
+    new, old = run([WEB, TYPO], old=[WEB, service()]), run([CART, WEB, TYPO], old=[WEB, TYPO])
+
+    assert (new.code, old.code) == (1, 0)
+    assert "1 new finding" in new.screen
+    assert "MISTAKE" not in old.screen
+
+
+def test_a_refused_update_fails(run: Any) -> None:
+    """A selector cannot change, but the labels of the pods can."""
+    refused = run([workload(selector={"app": "web", "tier": "a"}), CART], old=[WEB, CART])
+
+    assert (refused.code, refused.mistakes) == (1, ["fails refused-update"])
+    assert run([workload(labels={"tier": "a"}), CART], old=[WEB, CART]).code == 0
+
+
+@pytest.mark.parametrize(
+    ("metadata", "expected"),
+    [
+        ({"labels": HELM}, ["fails refused-update"]),
+        ({}, ["warns refused-update"]),
+        ({"labels": HELM, "annotations": {"helm.sh/hook": "pre-upgrade"}}, []),
+    ],
+)
+def test_a_changed_job(run: Any, metadata: Object, expected: list[str]) -> None:
+    """Helm keeps a Job, a script may delete it first, and a hook is created anew."""
+    old, new = (with_metadata(job(container={"image": image}), **metadata) for image in ("a:1", "a:2"))
+
+    assert run([WEB, new], old=[WEB, old]).mistakes == expected
+
+
+def test_a_removed_object_fails_while_pods_need_it(run: Any) -> None:
+    """It is reported once, and may go together with its name."""
+    removed = run([WITH_ACCOUNT], old=[WITH_ACCOUNT, ACCOUNT])
+
+    assert (removed.code, removed.mistakes) == (1, ["fails lost-name"])
+    assert run([workload(pod={"serviceAccountName": "default"})], old=[WITH_ACCOUNT, ACCOUNT]).code == 0
+
+
+def test_a_namespace_that_is_spelt_out_deletes_nothing(run: Any) -> None:
+    """The old version is taken to be in that namespace."""
+    objects = [WITH_ACCOUNT, ACCOUNT]
+
+    assert run([with_metadata(each, namespace="shop") for each in objects], old=objects).mistakes == []
+
+
+@pytest.mark.skipif(not shutil.which("helm"), reason="needs helm")
+@pytest.mark.parametrize(("condition", "expected"), [("true", ["fails refused-update"]), (".Release.IsInstall", [])])
+def test_a_chart_is_compared_as_an_upgrade(run: Any, condition: str, expected: list[str]) -> None:
+    """A Job that only an installation has is never updated."""
+    for version in ("1", "2"):
+        templates = Path(version, "shop", "templates")
+        templates.mkdir(parents=True)
+        (templates.parent / "Chart.yaml").write_text("{apiVersion: v2, name: shop, version: 1.0.0}")
+        own = json.dumps(with_metadata(job(container={"image": f"a:{version}"}), labels=HELM), indent=1)
+        (templates / "job.yaml").write_text(f"{{{{ if {condition} }}}}\n{own}\n{{{{ end }}}}\n")
+        (templates / "web.yaml").write_text(json.dumps(WEB, indent=1))
+
+    assert run([], "-f 2/shop --from 1/shop").mistakes == expected
+
+
+def test_a_baseline_knows_them(run: Any) -> None:
+    """An old mistake fails nothing, a new one does, and a mended one is named."""
+    run([WEB, TYPO])
+    Path("out.json").rename("base.json")
+
+    assert run([WEB, TYPO], "--baseline=base.json").code == 0
+    assert run([WEB, TYPO, CART, service("cart", {"app": "crat"})], "--baseline=base.json").code == 1
+    assert "gone A Service selects no pod" in run([WEB, service()], "--baseline=base.json").screen
+
+
+def test_against_an_older_baseline_they_only_warn(run: Any) -> None:
+    """The report says to write it again, and the file of that very run then knows the mistake."""
+    data = run([WEB, service()]).data
+    del data["mistakes"]
+    Path("base.json").write_text(json.dumps(data))
+
+    found = run([WEB, TYPO], "--baseline=base.json")
+    Path("out.json").replace("base.json")
+    again = run([WEB, TYPO], "--baseline=base.json --strict")
+
+    assert (found.code, again.code) == (0, 0)
+    assert "WARNING wrong-selector" in found.screen
+    assert ("write it again" in found.screen, "write it again" in again.screen) == (True, False)
+
+
+@pytest.mark.parametrize("search", [check, explore])
+def test_in_a_test(search: Any) -> None:
+    """A test fails for a mistake unless an annotation accepts it, and a warning is a SpecWarning."""
+
+    def searched(*objects: Object) -> None:
+        search(system_from(manifests=[*objects], events="container-crash"), bounds=Bounds(seconds=600))
+
+    with pytest.raises(PropertyFailed, match=r"MISTAKE +wrong-selector +Service/web"):
+        searched(WEB, TYPO)
+    searched(WEB, with_metadata(TYPO, annotations=said(accept="wrong-selector")))
+    with pytest.warns(SpecWarning, match="fixed-version: Deployment/cart has a version"):
+        searched(VERSIONED)
+
+
+@pytest.mark.parametrize(("accept", "outcome"), [([], "failed"), (["web:wrong-selector"], "xfailed")])
+def test_in_a_check_file(pytester: pytest.Pytester, accept: list[str], outcome: str) -> None:
+    """A mistake is a test of its own beside the cells, and a warning is issued once."""
+    (pytester.path / "app.yaml").write_text(as_text(WEB, TYPO, VERSIONED))
+    keys = {"manifests": ["app.yaml"], "events": ["container-crash"], "accept": accept}
+    (pytester.path / "check_web.yaml").write_text(json.dumps(keys))
+
+    result = pytester.runpytest_subprocess("check_web.yaml", "-v", "-W", "always")
+
+    result.assert_outcomes(passed=2, warnings=1, **{outcome: 1})
+    result.stdout.fnmatch_lines(["*wrong-selector?Service/web*"])
