@@ -266,9 +266,9 @@ def test_in_a_check_file(pytester: pytest.Pytester, accept: list[str], outcome: 
     """A mistake is a test of its own beside the cells, and a warning is issued once."""
     (pytester.path / "app.yaml").write_text(as_text(WEB, TYPO, VERSIONED))
     keys = {"manifests": ["app.yaml"], "events": ["container-crash"], "accept": accept}
-    (pytester.path / "check_web.yaml").write_text(json.dumps(keys))
+    (pytester.path / "web.clusterproof.yaml").write_text(json.dumps(keys))
 
-    result = pytester.runpytest_subprocess("check_web.yaml", "-v", "-W", "always")
+    result = pytester.runpytest_subprocess("web.clusterproof.yaml", "-v", "-W", "always")
 
     result.assert_outcomes(passed=2, warnings=1, **{outcome: 1})
     result.stdout.fnmatch_lines(["*wrong-selector?Service/web*"])

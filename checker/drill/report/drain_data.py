@@ -53,7 +53,7 @@ def acceptable_answers(drain: Drain) -> dict[Factor | Outage, Answer]:
     return found
 
 
-def _finding(rule: Rule, factor: Factor, text: str) -> Answer:
+def _finding(rule: Rule[Any], factor: Factor, text: str) -> Answer:
     about = str(factor.about)
     return Answer(
         name=rule.name,

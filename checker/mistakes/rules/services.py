@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
-from clusterproof.checker.inputs.clusters.facts.permissions import account_of, accounts_with, allows
+from clusterproof.checker.inputs.clusters.facts.permissions import account_of, accounts_with, allows, pods_may_create
 from clusterproof.checker.inputs.clusters.facts.ports import is_side_port
 from clusterproof.checker.inputs.clusters.selecting import (
     ready_pods,
@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
 from clusterproof.checker.results.codes import CODES
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, matches_labels, selects_a_leader
@@ -57,6 +58,8 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
             yield service, workload
 
 
+_OF_CONTROLLERS = (*REVISION_LABELS.values(), "job-name", "batch.kubernetes.io/job-name")
+"""The labels that controllers add to their pods."""
 _SELECTS = "It selects {wanted}, but the pods of {1:kind} have {labels}"
 
 
@@ -66,26 +69,50 @@ _SELECTS = "It selects {wanted}, but the pods of {1:kind} have {labels}"
         "": "{0:kind} selects no pod, so it never answers. " + _SELECTS + ".",
         "open": "{0:kind} selects no pod of the manifests. " + _SELECTS + ". It answers only if something else makes "
         "or labels its pods.",
+        "alone": "{0:kind} selects no pod of the manifests, because none has {wanted}. It answers only if its pods "
+        "come from elsewhere.",
     },
     CODES["wrong-selector"].remedy,
 )
 def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
-    """A Service may also be meant for the pods of a Job."""
-    for service, workload in wrong_selectors(facts.manifests):
-        selector, labels = service.selector or {}, template_of(workload).labels
-        near = (each for each in pod_origins(facts.manifests) if each.owner.namespace == service.metadata.namespace)
-        if any(matches_labels(selector, each.template.labels) for each in near):
-            continue
-        wrong = [key for key in selector if labels.get(key) != selector[key]]
-        is_open = facts.absence is Basis.ASSUMED or _may_label_pods(facts.manifests, workload)
-        yield note_on(
-            Ref.to(service),
-            Ref.to(workload),
-            source=_place(facts.manifests, service, "spec.selector"),
-            case="open" if is_open else "",
-            wanted=tuple(f"{key}={selector[key]}" for key in wrong),
-            labels=tuple(f"{key}={labels[key]}" if key in labels else f"no label {key}" for key in wrong),
-        )
+    """Without a workload of its name, a Service may be meant for the pods of another release."""
+    manifests = facts.manifests
+    meant = {Ref.to(service): workload for service, workload in wrong_selectors(manifests)}
+    for service in _without_pods(manifests):
+        ref, selector = Ref.to(service), service.selector or {}
+        note = partial(note_on, ref, source=_place(manifests, service, "spec.selector"))
+        if workload := meant.get(ref):
+            labels = template_of(workload).labels
+            wrong = [key for key in selector if labels.get(key) != selector[key]]
+            yield note(
+                Ref.to(workload),
+                case="open" if facts.absence is Basis.ASSUMED or _may_label_pods(manifests, workload) else "",
+                wanted=tuple(f"{key}={selector[key]}" for key in wrong),
+                labels=tuple(f"{key}={labels[key]}" if key in labels else f"no label {key}" for key in wrong),
+            )
+        elif facts.absence is Basis.READ and not _has_operator(manifests):
+            yield note(case="alone", wanted=",".join(f"{key}={value}" for key, value in selector.items()))
+
+
+def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:
+    """The Services that select none of the pods in their namespace, not even those of a Job.
+
+    Those that select a label which pods get only when they run are left out.
+    """
+    idle = set(services_without_workload(manifests))
+    labels = grouped((each.owner.namespace, each.template.labels) for each in pod_origins(manifests))
+    for service in (each for each in manifests.services if service_name(each) in idle):
+        selector, near = service.selector or {}, labels.get(service.metadata.namespace, [])
+        is_dynamic = selects_a_leader(selector) or any(key in selector for key in _OF_CONTROLLERS)
+        has_pods = any(matches_labels(selector, each) for each in near) or ready_pods(service, manifests.status.pods)
+        if near and not is_dynamic and not has_pods:
+            yield service
+
+
+def _has_operator(manifests: api.Manifests) -> bool:
+    """Whether an operator may make further pods, or set more labels than are known."""
+    resources = ("pods", "deployments", "statefulsets", "daemonsets")
+    return bool(manifests.made) or any(pods_may_create([manifests], each) for each in resources)
 
 
 def _may_label_pods(manifests: api.Manifests, workload: Workload) -> bool:
@@ -148,7 +175,8 @@ def _may_get_sidecar(manifests: api.Manifests, workload: Workload) -> bool:
     """Whether a label or an annotation asks for an injection, or a webhook of the manifests may change pods."""
     template, namespace = template_of(workload), workload.metadata.namespace
     around = (each.metadata for each in manifests.namespaces if each.metadata.name == namespace)
-    keys = [key for each in (template, *around) for key in (*each.labels, *each.annotations)]
+    keys = [*template.labels, *template.annotations]
+    keys += (key for each in around for key in (*each.labels, *each.annotations))
     hooks = (each.value("webhooks") for each in manifests.written if each.kind == "MutatingWebhookConfiguration")
     return any("inject" in key or "sidecar" in key for key in keys) or any("'pods'" in repr(each) for each in hooks)
 

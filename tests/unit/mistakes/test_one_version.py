@@ -76,6 +76,11 @@ PAIRS: dict[str, tuple[str, Objects, Objects]] = {
         [WEB, service(), ingress(), DENY, ALLOW],
     ),
     "a missing Secret": ("limits missing-object", [NEEDS_SECRET], [NEEDS_SECRET, SECRET]),
+    "a Service with another name": (
+        "warns wrong-selector",
+        [WEB, service("front", {"app": "wbe"})],
+        [WEB, service("front", {"app": "web"})],
+    ),
     "one of two ports": ("warns never-answers", [WEB, named("http", "grpc")], [WEB, named("http", "metrics")]),
     "a route to no Service": ("warns missing-backend", [WEB, ingress()], [WEB, service(), ingress()]),
     "a version in a selector": (
@@ -148,6 +153,9 @@ def test_what_is_not_certain_only_warns(name: str) -> None:
 
 HARMLESS: dict[str, Objects] = {
     "a Service for a Job": [WEB, service(selector={"app": "migrate"}), job()],
+    "a Service for an operator": [WEB, service("farm"), OPERATED],
+    "a Service for pods that pods create": [WEB, service("engine"), *allowed("create", "pods")],
+    "a Service for a leader": [WEB, service("front", {"app": "web", "role": "primary"})],
     "a headless Service": [WEB, named("htpp", clusterIP="None")],
     "a port that is not declared": [WEB, service(ports=[{"port": 8080}])],
     "a Secret of the user": [

@@ -5,10 +5,10 @@ release is probably meant to be part of it, unless something there may create it
 """
 
 from collections.abc import Iterator, Sequence
-from functools import cached_property, partial
+from functools import cached_property
 
 from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
-from clusterproof.checker.inputs.clusters.facts.permissions import account_of, accounts_with, allows
+from clusterproof.checker.inputs.clusters.facts.permissions import pods_may_create
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, Source
@@ -74,14 +74,8 @@ class _Supply:
         """Whether an unread source, a controller or a pod may create an object."""
         if any(each.omitted or _may_be_encrypted(ref, each) for each in self.applied):
             return True
-        return any(_asks_for(each, ref) for each in self.written.values()) or self._pods_may_create(ref.kind)
-
-    def _pods_may_create(self, kind: str) -> bool:
-        """A role counts only if some pods run with it, such as those of a hook."""
-        creates = partial(allows, verbs=("create",), resource=f"{kind.lower()}s")
-        pods = (origin for manifests in self.applied for origin in pod_origins(manifests))
-        used = {account_of(each.template.spec, each.owner.namespace).name for each in pods}
-        return any(each.name in used for each in accounts_with(self.written.values(), creates))
+        is_asked_for = any(_asks_for(each, ref) for each in self.written.values())
+        return is_asked_for or pods_may_create(self.applied, f"{ref.kind.lower()}s")
 
     @cached_property
     def _by_name(self) -> dict[tuple[str, str], list[WrittenObject]]:

@@ -3,11 +3,13 @@
 Source: https://kubernetes.io/docs/reference/access-authn-authz/rbac/
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from functools import partial
 
-from clusterproof.models.kubernetes.api import PodSpec
+from clusterproof.models.kubernetes.api import Manifests, PodSpec
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 
 RBAC = "rbac.authorization.k8s.io"
 
@@ -29,6 +31,16 @@ def accounts_with(written: Iterable[WrittenObject], is_wanted: Callable[[object]
                 if at(each, "kind") == "ServiceAccount":
                     namespace = str(at(each, "namespace") or binding.metadata.namespace)
                     yield Ref("ServiceAccount", str(at(each, "name")), namespace)
+
+
+def pods_may_create(applied: Sequence[Manifests], resource: str) -> bool:
+    """Whether some pods, such as those of an operator or a hook, run with the right to create a resource."""
+    pods = (origin for manifests in applied for origin in pod_origins(manifests))
+    used = {account_of(each.template.spec, each.owner.namespace).name for each in pods}  # a namespace may be unwritten
+    written = (each for manifests in applied for each in manifests.written)
+    return any(
+        each.name in used for each in accounts_with(written, partial(allows, verbs=("create",), resource=resource))
+    )
 
 
 def allows(rule: object, *, verbs: Collection[str], resource: str) -> bool:
