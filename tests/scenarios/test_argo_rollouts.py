@@ -1,0 +1,138 @@
+"""Events strike the pods of an Argo Rollout like those of a Deployment, and its releases get no proof."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.kubernetes.builder import (
+    Object,
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    quota,
+    requests,
+    said,
+    service,
+    thing,
+    webhook,
+    workload,
+)
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.clusters import inputs
+from clusterproof.checker.inputs.targets.release import Release
+
+pytestmark = pytest.mark.slow
+
+ARGO = "argoproj.io/v1alpha1"
+Objects = list[Object | str]
+
+
+@pytest.fixture(autouse=True)
+def _empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def rollout(**fields: Any) -> Object:
+    """Return Rollout/web."""
+    return workload(kind="Rollout", **fields) | {"apiVersion": ARGO}
+
+
+def checked(objects: Objects, *words: str) -> tuple[int, dict[tuple[str, str], Any]]:
+    """Return the exit code of a check, and its cells by workload and event."""
+    Path("app.yaml").write_text(as_text(*objects))
+    code = main(["check", "-f", "app.yaml", "--cores=1", "--json=out.json", *words])
+    return code, {(each["workload"], each["event"]): each for each in json.loads(Path("out.json").read_text())["cells"]}
+
+
+def test_a_budget_blocks_the_drain(capsys: pytest.CaptureFixture[str]) -> None:
+    """The finding names the Rollout, its fix is tried, and its trace replays."""
+    code, cells = checked([rollout(replicas=2), budget(minAvailable=2)], "--event=upgrade", "--out=traces")
+
+    assert (code, cells["Rollout/web", "upgrade"]["shown"]) == (1, "REFUTED")
+    assert "is PROVED for Rollout/web" in " ".join(capsys.readouterr().out.split())
+    assert main(["replay", str(min(Path("traces").glob("*.json")))]) == 0
+
+
+def test_only_its_own_cells_have_the_limit(capsys: pytest.CaptureFixture[str]) -> None:
+    """Its release has no cell, and the report says so."""
+    code, cells = checked([rollout(replicas=2), budget(minAvailable=1), workload("cart")], "--event=all")
+
+    assert code == 0
+    assert {(row, each["shown"]) for (row, _), each in cells.items()} == {
+        ("Rollout/web", "PROVED, but"),
+        ("Deployment/cart", "PROVED"),
+    }
+    assert ("Rollout/web", "rollout") not in cells
+    assert "Rollout/web: the releases of an Argo Rollout are not modelled" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("fields", "others", "verdicts"),
+    [
+        ({"replicas": 2, "pod": apart()}, [], ["PROVED", "PROVED"]),
+        ({"replicas": 2}, [quota({"pods": 1})], ["REFUTED", "REFUTED"]),
+        ({}, [service(), webhook()], ["REFUTED", "REFUTED"]),
+        (
+            {},
+            [app("cart"), webhook("cart", objectSelector={"matchLabels": {"app": "web"}})],
+            ["PROVED", "PROVED"],
+        ),
+    ],
+    ids=["apart", "quota", "its own webhook", "a webhook of another"],
+)
+def test_it_gets_the_verdicts_of_a_deployment(fields: Any, others: Objects, verdicts: list[str]) -> None:
+    """A Rollout has to recover from a lost worker, too."""
+    words = "--event=upgrade", "--event=worker-lost", "--try-fixes=off"
+    for name, own in (("Rollout/web", rollout(**fields)), ("Deployment/web", workload(**fields))):
+        found = [each for (row, _), each in checked([own, *others], *words)[1].items() if row == name]
+
+        assert [(each["verdict"], each["excuse"]) for each in found] == [(each, None) for each in verdicts]
+
+
+@pytest.mark.parametrize(("kind", "code"), [("Rollout", 1), ("Deployment", 0)])
+def test_an_autoscaler_has_to_name_its_kind(kind: str, code: int) -> None:
+    """Only then the Rollout shrinks to the one pod that its budget keeps."""
+    objects: Objects = [rollout(replicas=2, container=requests(cpu="100m")), budget(minAvailable=1)]
+
+    assert checked([*objects, autoscaler(1, 2, kind=kind)], "--event=upgrade", "--try-fixes=off")[0] == code
+
+
+def test_a_quota_of_deployments_does_not_count_it() -> None:
+    """The quota has room for the one Deployment."""
+    assert checked([rollout(), workload("cart"), quota({"count/deployments.apps": 1})], "--event=upgrade")[0] == 0
+
+
+def test_its_annotation_accepts_a_finding() -> None:
+    """The verdicts of its properties have its own name."""
+    stuck = rollout(replicas=2, marks=said(accept="replicas-converge"))
+
+    assert checked([stuck, quota({"pods": 1})], "--event=upgrade", "--try-fixes=off")[0] == 0
+
+
+def test_a_workload_ref_limits_every_cell() -> None:
+    """Its pods are not checked."""
+    spec = {"replicas": 2, "workloadRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "cart"}}
+    _, cells = checked([thing("Rollout", "web", ARGO, spec=spec), workload("cart")], "--event=upgrade")
+
+    assert {key: each["shown"] for key, each in cells.items()} == {("Deployment/cart", "upgrade"): "PROVED, but"}
+
+
+def test_a_trace_of_0_5_leaves_it_out(monkeypatch: pytest.MonkeyPatch) -> None:
+    """With the pods of the Rollout, the trace would begin in another state."""
+    with monkeypatch.context() as earlier:
+        earlier.setattr(inputs, "ROLLOUTS", {})
+        checked([rollout(), workload("cart"), budget("cart", minAvailable=1)], "--event=upgrade", "--out=traces")
+    path = min(Path("traces").glob("*.json"))
+    trace = json.loads(path.read_text())
+    assert main(["replay", str(path)]) != 0
+
+    trace["#meta"]["run"]["request"]["release"] = Release.V0_5.name
+    path.write_text(json.dumps(trace))
+
+    assert main(["replay", str(path)]) == 0
