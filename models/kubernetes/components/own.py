@@ -22,7 +22,7 @@ from clusterproof.models.kubernetes.state.names import CronJobId, JobId, NodeId,
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.external_inputs import calls_user_code
 
-KINDS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob")
+KINDS = ("Deployment", "Rollout", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob")
 
 _MACHINE_FIELDS = tuple(Machine.__annotations__)
 

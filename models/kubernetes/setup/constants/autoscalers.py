@@ -55,7 +55,9 @@ def target_of(manifest: Manifest) -> Target:
 
 def _workloads(applied: Sequence[api.Manifests]) -> dict[Target, list[Scalable]]:
     """The versions of every workload that has a scale subresource, by kind and name."""
-    scalable: list[Scalable] = [each for m in applied for each in (*m.deployments, *m.stateful_sets, *m.replica_sets)]
+    scalable: list[Scalable] = []
+    for manifests in applied:
+        scalable += [*manifests.deployments, *manifests.stateful_sets, *manifests.replica_sets]
     return grouped(((type(each).__name__, name_of(each)), each) for each in scalable)
 
 
