@@ -17,6 +17,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.reports.check_report import check_report
+from clusterproof.checker.reports.default_example import with_example_named
 from clusterproof.checker.reports.destinations import check_destinations, deliver
 from clusterproof.checker.reports.expected import expected_findings
 from clusterproof.checker.reports.progress import ProgressLine
@@ -46,12 +47,12 @@ def run(options: argparse.Namespace) -> int:
         workers=workers,
     )
     if not (options.overlaps or request.overlaps):
-        return deliver(_searched(asked, request, search, seconds, options), options)
+        return deliver(with_example_named(_searched(asked, request, search, seconds, options), request), options)
     from clusterproof.checker.cli.overlaps_option import searched_overlaps
 
     request = attrs.evolve(request, overlaps=True, events=asked.events)
     named = _searched(asked, request, search, seconds / 2, options) if request.properties or request.events else None
-    return deliver(searched_overlaps(asked, request, search, options, named), options)
+    return deliver(with_example_named(searched_overlaps(asked, request, search, options, named), request), options)
 
 
 def _searched(

@@ -39,8 +39,12 @@ _INSTALL = {
     "git": "https://git-scm.com/downloads",
 }
 
-_QUOTED_YAML = re.compile(r"(anchor(?= ')|cannot (?:unmarshal|decode) !!\w+|invalid map key:|unsupported map key) .*")
-"""The errors of Go's YAML parsers that quote their input, which may be a password."""
+_QUOTED_INPUT = re.compile(
+    r"(anchor(?= ')|cannot (?:unmarshal|decode) !!\w+|invalid map key:|unsupported map key"  # Go's YAML parsers
+    r"|range can't iterate over|non-comparable types?"  # Go's templates
+    r"|node contents:|was \w+Node: value:) .*"  # kustomize
+)
+"""The errors about a wrong type or syntax that go on to quote their input, which may be a password."""
 
 
 def _say_nothing(_: str) -> None:
@@ -233,7 +237,7 @@ class Workspace:
         try:
             return download(words, folder) if network else self.renderers.run(words, folder)
         except ProgramError as error:
-            said = self.secrets.masked(_QUOTED_YAML.sub(rf"\1 {MASK}", error.detail)).replace(str(folder), "")
+            said = self.secrets.masked(_QUOTED_INPUT.sub(rf"\1 {MASK}", error.detail)).replace(str(folder), "")
             raise NotRenderedError(Reason.DOWNLOAD if network else error.reason, said) from None
 
     def run_once(self, inputs: str, words: Sequence[str], folder: Path, *, network: bool = False) -> str:

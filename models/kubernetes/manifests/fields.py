@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.api.written import POD_DEFAULTS, SERVICE_DEF
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, is_null
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
-from clusterproof.models.kubernetes.manifests.yaml_tree import describe
+from clusterproof.models.kubernetes.manifests.wrong_types import VARIABLE, instead_of_whole_number, type_of
 from clusterproof.wording import series
 
 TextDefault = TypeVar("TextDefault", str, None)
@@ -31,7 +31,6 @@ NumberDefault = TypeVar("NumberDefault", int, None)
 
 INT32_MAX, INT64_MAX = 2**31 - 1, 2**63 - 1
 _MAX_WORD_LENGTH = 100
-_VARIABLE = re.compile(r"\$\{?[A-Z]")
 _PLAIN_KEY = re.compile(r"[A-Za-z_][A-Za-z0-9_-]*", re.ASCII)
 
 
@@ -50,7 +49,7 @@ class Fields:
     def of(cls, node: Node, path: str, document: Document, line: int | None = None) -> Fields:
         """The fields of a node, which must be a mapping."""
         if not isinstance(node, MapNode):
-            message = f"must be a mapping, not {describe(node)}"
+            message = f"must be a mapping, not {type_of(node)}"
             raise ManifestError(document.file, node.line, path or "document", message)
         fields = cls(document, path, node.line if line is None else line, node)
         if node.overridden is not None and node.overridden[0] in node.entries:
@@ -81,7 +80,7 @@ class Fields:
 
     def fail(self, name: str, message: str) -> NoReturn:
         """Raise ManifestError about a field."""
-        hint = "; use envsubst, or --live if Flux fills in the variables" if _VARIABLE.search(message) else ""
+        hint = "; use envsubst, or --live if Flux fills in the variables" if VARIABLE.search(message) else ""
         raise ManifestError(self.document.file, self.line_of(name), self.place(name), message + hint)
 
     def note(self, name: str, remark: str) -> None:
@@ -126,7 +125,7 @@ class Fields:
             return None
         node = entry.node
         if not isinstance(node, ScalarNode) or type(node.value) not in kinds:
-            self.fail(name, f"must be {expected}, not {describe(node)}")
+            self.fail(name, f"must be {expected}, not {type_of(node)}")
         return node
 
     def text(self, name: str, default: TextDefault) -> str | TextDefault:
@@ -168,9 +167,8 @@ class Fields:
             return default
         value = _whole(node)
         if value is None:
-            written = _integer_in(node.text)
-            hint = f"; write {written} without quotes" if written is not None else ""
-            self.fail(name, f"must be a whole number, not {describe(node)}{hint}")
+            hint = "; write it without quotes" if _is_whole_number(node.text) else ""
+            self.fail(name, f"must be a whole number, not {instead_of_whole_number(node)}{hint}")
         if not minimum <= value <= maximum:
             only_low = value < minimum and maximum >= INT32_MAX
             bounds = f"at least {minimum}" if only_low else f"between {minimum} and {maximum}"
@@ -208,7 +206,7 @@ class Fields:
             return () if text is None else (text,)
         for node in nodes:
             if not isinstance(node, ScalarNode) or isinstance(node.value, bool) or node.value is None:
-                self.fail(name, f"must be a list of quantities; one is {describe(node)}")
+                self.fail(name, f"must be a list of quantities; one is {type_of(node)}")
         return tuple(node.number for node in nodes if isinstance(node, ScalarNode))
 
     def integer_or_text(self, name: str, expected: str = "a number or a string") -> int | str | None:
@@ -217,7 +215,7 @@ class Fields:
         if node is None:
             return None
         value = node.value if isinstance(node.value, str) else _whole(node)
-        return self.fail(name, f"must be {expected}, not {describe(node)}") if value is None else value
+        return self.fail(name, f"must be {expected}, not {instead_of_whole_number(node)}") if value is None else value
 
     def fields(self, name: str) -> Fields | None:
         """A nested mapping."""
@@ -258,7 +256,7 @@ class Fields:
         for node in self._list(name):
             value = 0 if is_null(node) else _whole(node)
             if value is None or not -INT32_MAX - 1 <= value <= INT32_MAX:
-                self.fail(name, f"must be whole numbers, not {describe(node)}; write for example [1, 2]")
+                self.fail(name, f"must be whole numbers, not {instead_of_whole_number(node)}; write for example [1, 2]")
             found.append(value)
         return tuple(found)
 
@@ -267,7 +265,7 @@ class Fields:
         if entry is None:
             return ()
         if not isinstance(entry.node, ListNode):
-            self.fail(name, f"must be a list (lines starting with -), not {describe(entry.node)}")
+            self.fail(name, f"must be a list (lines starting with -), not {type_of(entry.node)}")
         return entry.node.items
 
     def text_map(self, name: str) -> dict[str, str]:
@@ -323,8 +321,8 @@ def _string(node: Node, refuse: Callable[[str], NoReturn]) -> str:
             return ""
         if isinstance(node.value, str):
             return node.value
-    hint = f'; write "{node.text[:60]}" with quotes' if isinstance(node, ScalarNode) else ""
-    return refuse(f"must be a string, not {describe(node)}{hint}")
+    hint = "; write it in quotes" if isinstance(node, ScalarNode) else ""
+    return refuse(f"must be a string, not {type_of(node)}{hint}")
 
 
 def _whole(node: Node) -> int | None:
@@ -339,12 +337,11 @@ def _empty(line: int) -> MapNode:
     return MapNode({}, line, 1, 1)
 
 
-def _integer_in(text: str) -> int | None:
+def _is_whole_number(text: str) -> bool:
     try:
-        number = float(text) if len(text) <= 40 else 0.5
+        return len(text) <= 40 and float(text).is_integer()
     except ValueError:
-        return None
-    return int(number) if number.is_integer() else None
+        return False
 
 
 def _is_empty(node: Node) -> bool:

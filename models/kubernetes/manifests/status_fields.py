@@ -10,7 +10,7 @@ from typing import TypeVar
 from attrs import Factory
 
 from clusterproof.data_classes import define, frozen
-from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.fields import Fields
 
 T = TypeVar("T")
@@ -71,7 +71,7 @@ class StatusFields:
             try:
                 return None if text in ("", UNSET) else parse_time(text)
             except ValueError:
-                fields.fail(name, f"must be a time such as 2026-01-31T12:00:00Z, not {quoted(text)}")
+                fields.fail(name, "must be a time such as 2026-01-31T12:00:00Z")
 
         return self.attempt(read, None)
 

@@ -14,7 +14,7 @@ import yaml
 
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, Scalar, ScalarNode, is_null
 from clusterproof.models.kubernetes.manifests.allowance import TOO_MANY_VALUES, Allowance
-from clusterproof.models.kubernetes.manifests.errors import ManifestError, quoted
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.yaml_scalars import resolve
 from clusterproof.models.kubernetes.manifests.yaml_scanner import KubectlLoader, for_libyaml
 
@@ -287,19 +287,3 @@ def _extent(nodes: list[Node]) -> tuple[int, int]:
 
 def _is_same_scalar(one: Node, other: Node) -> bool:
     return isinstance(one, ScalarNode) and isinstance(other, ScalarNode) and one.value == other.value
-
-
-def describe(node: Node) -> str:
-    """The description of a node for an error message: its type and, for a scalar, its value."""
-    match node:
-        case ListNode():
-            return "a list"
-        case MapNode():
-            return "a mapping"
-        case ScalarNode(value=bool() as value):
-            return f"the boolean {str(value).lower()}"
-        case ScalarNode(value=int() | float()):
-            return f"the number {node.text[:60]}"
-        case ScalarNode(value=None):
-            return "null"
-    return f"the string {quoted(node.text)}"

@@ -225,3 +225,28 @@ def test_the_rest_needs_verbose(command: Callable[..., Any]) -> None:
     assert "transitions" not in brief.out
     assert "transitions" in whole.out
     assert brief.code == whole.code == 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "words",
+    [
+        ["check"],
+        ["check", "--event", "rollout", "-v"],
+        ["explore", "--examples", "2"],
+        ["explore", "--overlaps", "--examples", "1", "--try-fixes", "off"],
+    ],
+)
+def test_the_default_example_is_named(command: Callable[..., Any], words: list[str]) -> None:
+    """Without any input, the first and last lines say what was checked, and how to check the folder."""
+    first, *_, last = command(*words, "--cores", "1").out.splitlines()
+
+    assert first == f"This is the built-in example hello-server. For your own manifests: clusterproof {words[0]} -f ."
+    assert last.startswith("exit code ")
+    assert last.endswith("(in the built-in example hello-server; for your own manifests, add `-f .`)")
+
+
+@pytest.mark.slow
+def test_a_named_example_needs_no_such_lines(command: Callable[..., Any]) -> None:
+    """The user has asked for it."""
+    assert "built-in example" not in command("check", "hello-server", "--cores", "1").out

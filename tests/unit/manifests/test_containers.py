@@ -120,19 +120,19 @@ def test_grpc_probes_are_read(container_of):
     ("lines", "message"),
     [
         ("ports: [{containerPort: 65536}]", "ports[0].containerPort: is 65536; write a number between 1 and 65535"),
-        ("ports: [{containerPort: '80'}]", "write 80 without quotes"),
+        ("ports: [{containerPort: '80'}]", "write it without quotes"),
         ("ports: [{name: http}]", "ports[0].containerPort: is missing"),
         ("ports: [{containerPort: 80, name: HTTP}]", '"HTTP" is not a port name'),
         ("ports: [{containerPort: 80, name: a}, {containerPort: 81, name: a}]", '"a" is given twice'),
         ("ports: [{containerPort: 80, protocol: tcp}]", "did you mean TCP?"),
         ("ports: {containerPort: 80}", "ports: must be a list (lines starting with -), not a mapping"),
-        ("ports: [80]", "ports[0]: must be a mapping, not the number 80"),
+        ("ports: [80]", "ports[0]: must be a mapping, not a number"),
         ("resources: {requests: {cpu: 1x}}", 'requests.cpu: "1x" has the unknown suffix x; write one of'),
         ("resources: {requests: {cpu: lots}}", 'requests.cpu: "lots" is not a quantity; write for example 500m'),
         ("resources: {requests: {memory: -1}}", '"-1" is negative; write 0 or more'),
         ("resources: {requests: {cpu: 2}, limits: {cpu: 1}}", "the cpu request exceeds its limit"),
         ("resources: {requests: {cpu: [1]}}", "must be a quantity, not a list"),
-        ("env: [{name: PORT, value: 8080}]", 'value: must be a string, not the number 8080; write "8080" with quotes'),
+        ("env: [{name: PORT, value: 8080}]", "value: must be a string, not a number; write it in quotes"),
         ("env: [{name: A, value: b, valueFrom: {fieldRef: {}}}]", "valueFrom: may not be given together with value"),
         ("env: [{name: A, valueFrom: {}}]", "valueFrom: needs one of configMapKeyRef"),
         ("env: [{name: A, valueFrom: {secretKeyref: {}}}]", "did you mean secretKeyRef?"),
@@ -163,8 +163,8 @@ def test_mistakes_in_a_container_are_refused(refusal, deployment, lines, message
 @pytest.mark.parametrize(
     ("lines", "says"),
     [
-        ("command: [sleep, 3600]", 'containers[0].command[1]: must be a string, not the number 3600; write "3600"'),
-        ("args: [--debug, true]", "containers[0].args[1]: must be a string, not the boolean true"),
+        ("command: [sleep, 3600]", "containers[0].command[1]: must be a string, not a number; write it in quotes"),
+        ("args: [--debug, true]", "containers[0].args[1]: must be a string, not a boolean"),
     ],
 )
 def test_strings_stay_strings(refusal, deployment, lines, says):

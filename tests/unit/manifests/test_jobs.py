@@ -100,7 +100,7 @@ def test_a_job_of_another_controller_is_noted(load):
         (
             "podFailurePolicy: {rules: [{action: Count, onExitCodes: {operator: In, values: [a]}}]}",
             "",
-            'values: must be whole numbers, not the string "a"',
+            "values: must be whole numbers, not a string",
         ),
         (
             "podFailurePolicy: {rules: [{action: Count, onExitCodes: {operator: In, values: [1], containerName: x}}]}",

@@ -183,7 +183,7 @@ def test_files_without_objects_are_fine(load):
     ("text", "message"),
     [
         ("- a\n", "web.yaml:1: document: must be a mapping, not a list"),
-        ("hello\n", 'web.yaml:1: document: must be a mapping, not the string "hello"'),
+        ("hello\n", "web.yaml:1: document: must be a mapping, not a string"),
         ("a: b\n", "web.yaml:1: kind: is missing"),
         ("kind: ''\n", "web.yaml:1: kind: is missing"),
         ("# c\n---\nkind: Job\n", "web.yaml:3: apiVersion: is missing"),

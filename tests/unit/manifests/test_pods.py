@@ -144,7 +144,7 @@ ANYWAY = "{maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, topologyKey: a, minDom
             "hostNetwork: true\ninitContainers: [{name: i, image: i, ports: [{containerPort: 1, hostPort: 2}]}]",
             "initContainers[0].ports: hostPort 2 must equal containerPort with hostNetwork",
         ),
-        ("nodeSelector: {a: true}", 'must be a string, not the boolean true; write "true" with quotes'),
+        ("nodeSelector: {a: true}", "must be a string, not a boolean; write it in quotes"),
         ("initContainers: [{name: i, image: i, livenessProbe: {exec: {}}}]", "only sidecars may have one"),
         ("initContainers: [{name: web, image: i}]", '"web" is given twice'),
         ("volumes: [{configMap: {name: a}}]", "volumes[0].name: is missing"),

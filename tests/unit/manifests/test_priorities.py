@@ -45,7 +45,7 @@ def test_a_class_that_is_not_there_is_named(load):
     ("spec", "message"),
     [
         ("value: 1000000001", "value: is at most 1,000,000,000 for classes of one's own"),
-        ("value: high", 'value: must be a whole number, not the string "high"'),
+        ("value: high", "value: must be a whole number, not a string"),
         ("preemptionPolicy: Always", "preemptionPolicy: "),
     ],
 )

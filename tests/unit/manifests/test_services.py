@@ -180,7 +180,7 @@ def test_config_maps_are_read(load):
 @pytest.mark.parametrize(
     ("data", "message"),
     [
-        ("{PORT: 8081}", 'data.PORT: must be a string, not the number 8081; write "8081" with quotes'),
+        ("{PORT: 8081}", "data.PORT: must be a string, not a number; write it in quotes"),
         ("{a: {b: c}}", "data.a: must be a string, not a mapping"),
         ("{a/b: c}", 'data: "a/b" is not a key'),
         ("{..: c}", 'data: ".." is not a key'),

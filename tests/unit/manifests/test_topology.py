@@ -159,7 +159,7 @@ def test_unmodelled_settings_are_noted(topology):
         ("name: My_cluster", 'name: "My_cluster" is not a cluster name'),
         ("nodes: [{extraPortMappings: [{hostPort: 80}]}]", "extraPortMappings[0].containerPort: is missing"),
         ("nodes: [{extraPortMappings: [{containerPort: 80, hostPort: 70000}]}]", "is 70000; write a number between"),
-        ("nodes: [{labels: {a: 1}}]", 'labels.a: must be a string, not the number 1; write "1" with quotes'),
+        ("nodes: [{labels: {a: 1}}]", "labels.a: must be a string, not a number; write it in quotes"),
         (
             "nodes: [{image: 'a:v1.30.0'}, {role: worker, image: 'a:v1.31.0'}]",
             "is Kubernetes 1.31.0 and another",

@@ -68,9 +68,12 @@ def assert_masked(text):
 @pytest.mark.parametrize(
     ("files", "said"),
     [
-        ({"a.yaml": secret(PIN=MARKER) + SUBSTITUTES, "web/a.yaml": with_variable("${PIN}")}, "not the number ***"),
-        ({"a.yaml": secret(PIN=f"x{MARKER}") + SUBSTITUTES, "web/a.yaml": with_variable("${PIN:1:7}")}, "number ***"),
-        ({"a.yaml": secret(A=f"x{MARKER}" * 9) + SUBSTITUTES, "web/a.yaml": workload("web", "${A}")}, "***..."),
+        ({"a.yaml": secret(PIN=MARKER) + SUBSTITUTES, "web/a.yaml": with_variable("${PIN}")}, "not a number"),
+        ({"a.yaml": secret(PIN=f"x{MARKER}") + SUBSTITUTES, "web/a.yaml": with_variable("${PIN:1:7}")}, "not a number"),
+        (
+            {"a.yaml": secret(A=f"x{MARKER}" * 9) + SUBSTITUTES, "web/a.yaml": workload("web", "${A}")},
+            "must be a whole number, not a string",
+        ),
         (
             {**chart("shop"), "a.yaml": secret(a=f"x,{MARKER}") + release(valuesKey="a", targetPath="a")},
             "add literal: true",
@@ -95,6 +98,31 @@ def test_no_error_shows_a_value(capsys, files, said):
     text = outputs(capsys, "drill", "-f", ".", "--event", "container-crash", "-v", *FILES)
 
     assert said in " ".join(text.split())
+    assert_masked(text)
+
+
+@needs_helm
+@pytest.mark.parametrize(
+    ("template", "said"),
+    [("{{ range .Values.a }}{{ end }}", "iterate over ***"), ("{{ eq .Values .Values }}", "non-comparable type ***")],
+)
+def test_helm_shows_no_value_of_a_wrong_type(capsys, template, said):
+    """Go's templates quote such a value, which need not be in any Secret."""
+    write({**chart("shop"), "shop/templates/web.yaml": template, "shop/values.yaml": f"a: x{MARKER}"})
+    text = outputs(capsys, "check", "-f", "shop", *FILES)
+
+    assert said in text
+    assert_masked(text)
+
+
+@needs_kustomize
+def test_kustomize_shows_no_value_of_a_wrong_type(capsys):
+    """It quotes the node that it cannot change."""
+    manifests = workload("web").replace("example.org/main:1", f"[x{MARKER}]")
+    write({"web/kustomization.yaml": "resources: [a.yaml]\nimages: [{name: a, newTag: b}]", "web/a.yaml": manifests})
+    text = outputs(capsys, "check", "-k", "web", *FILES)
+
+    assert "but got SequenceNode: node contents: ***" in text
     assert_masked(text)
 
 
