@@ -119,7 +119,7 @@ def test_manifests_are_no_check_file(here: Path) -> None:
         ("scope: {timin: timed}", "check.yaml:1: scope.timin: there is no setting 'timin'; did you mean timing?"),
         ("scope: {timing: slow}", "check.yaml:1: scope.timing: there is no value 'slow'; there are: timed, untimed"),
         ("properties: [replica-converge]", "check.yaml:1: properties: there is no property 'replica-converge'; did you mean replicas-converge?"),
-        ("undetermined: yes", 'check.yaml:1: undetermined: must be a string, not a boolean; write it in quotes'),
+        ("undetermined: yes", "check.yaml:1: undetermined: must be a string, not a boolean; write it in quotes"),
         ("actions: [{budget: 1}]", "check.yaml:1: actions[0]: says nothing to do; write one of apply, cordon, delete, delete_namespace, delete_node, demand, drain, exclude_from_balancers, replace_member, rollout, rollout_undo, scale, taint_out_of_service, uncordon, untaint_out_of_service"),
         ("actions: [{drain: worker}]", "check.yaml:1: actions[0].drain: there is no node 'worker'; there are: multinode-nodeport-control-plane, multinode-nodeport-worker, multinode-nodeport-worker2"),
         ("actions: [{drain: multinode-nodeport-worke}]", "check.yaml:1: actions[0].drain: there is no node 'multinode-nodeport-worke'; did you mean multinode-nodeport-worker?"),
