@@ -34,6 +34,7 @@ class Describer:
             title=rule.title,
             text=filled(rule.says, [note]),
             fix=filled(rule.fix, [note]),
+            place=str(note.source or ""),
             file=note.source.file if note.source else "",
             line=note.source.line if note.source else 0,
         )

@@ -33,6 +33,8 @@ class Mistake:
     """The same few words for all mistakes with this code."""
     text: str
     fix: str
+    place: str = ""
+    """The file and the line, as reports show them."""
     file: str = ""
     line: int = 0
 
@@ -45,8 +47,3 @@ class Mistake:
     def key(self) -> MistakeKey:
         """What identifies it across runs. A warning that becomes certain is new."""
         return self.code, self.about, self.consequence
-
-    @property
-    def place(self) -> str:
-        """The file as the user has named it, and the line."""
-        return f"{self.file}:{self.line}" if self.line else self.file

@@ -116,6 +116,13 @@ LAYERS = {
         planning
         change traces written_fixes
     """,
+    "checker/mistakes": """
+        annotations changes notes unread
+        rule
+        rules wording
+        describing
+        of_change of_manifests
+    """,
     "checker/overlaps": """
         clusters pairs
         sweep

@@ -125,6 +125,14 @@ def test_strict_counts_a_warning(run: Any) -> None:
     assert run([VERSIONED, WEB], "--strict", old=[WEB]).code == 3
 
 
+def test_a_declared_use_above_the_limit_warns(run: Any) -> None:
+    """The setting counts as in a drill."""
+    limited = [workload("web", {"resources": {"limits": {"memory": "1Gi"}}})]
+
+    assert run(limited, "--set=deployment/web.memory=2Gi").mistakes == ["warns use-above-limit"]
+    assert run(limited, "--set=deployment/web.memory=512Mi").mistakes == []
+
+
 def test_a_misspelt_field_is_told_once(run: Any) -> None:
     """The reader's own warning gives way to the mistake."""
     assert run([workload(replica=2)]).screen.count("spec.replica ") == 1

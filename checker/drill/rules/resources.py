@@ -13,13 +13,13 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure impo
 from clusterproof.checker.inputs.clusters.facts.resource_limits import DISK
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.selecting import selects
-from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
-from clusterproof.checker.mistakes.rule import assumption, mistake, unchecked, warning
+from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Note, note_on
+from clusterproof.checker.mistakes.rule import assumption, unchecked, warning
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.quantity import memory_bytes
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
-from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
+from clusterproof.models.kubernetes.decisions.memory import memory_limit
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE, request_for
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
@@ -97,20 +97,6 @@ def memory_eviction(facts: Facts) -> Iterator[Note]:
                 request=request,
                 enough=request_for(use, memory_limit(spec)),
             )
-
-
-@mistake(
-    "A pod needs more memory than its limit",
-    "The pods of {0} need {use:bytes}, and are killed at their limit of {limit:bytes}.",
-    "Raise the limit.",
-    comes_first=True,
-)
-def use_above_limit(facts: Facts) -> Iterator[Note]:
-    """Only a setting can say so: a measured use is below the limit."""
-    for workload in facts.workloads:
-        spec = template_of(workload).spec
-        if spec.memory_use is not None and is_killed_at_limit(spec.memory_use.anywhere, memory_limit(spec)):
-            yield note_on(workload, origin=Basis.DECLARED, use=spec.memory_use.anywhere, limit=memory_limit(spec))
 
 
 @warning(

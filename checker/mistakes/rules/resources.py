@@ -1,10 +1,11 @@
-"""The rule on limits that are too small for any pod."""
+"""Rules on limits that are too small for their pods."""
 
 from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.facts.resource_limits import DISK, unusable_limit
-from clusterproof.checker.mistakes.notes import Note, note_on
+from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
+from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
 from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
 
 
@@ -21,3 +22,17 @@ def tiny_limit(facts: ManifestFacts) -> Iterator[Note]:
     for workload in workloads_of(facts.manifests):
         if found := unusable_limit(template_of(workload).spec):
             yield note_on(workload, case=found[0], limit=found[1])
+
+
+@mistake(
+    "A pod needs more memory than its limit",
+    "The pods of {0} need {use:bytes}, and are killed at their limit of {limit:bytes}.",
+    "Raise the limit.",
+    comes_first=True,
+)
+def use_above_limit(facts: ManifestFacts) -> Iterator[Note]:
+    """Only a setting can say so: a measured use is below the limit."""
+    for workload in workloads_of(facts.manifests):
+        spec = template_of(workload).spec
+        if spec.memory_use is not None and is_killed_at_limit(spec.memory_use.anywhere, memory_limit(spec)):
+            yield note_on(workload, origin=Basis.DECLARED, use=spec.memory_use.anywhere, limit=memory_limit(spec))

@@ -115,7 +115,7 @@ PAIRS: dict[str, tuple[str, Objects, Objects]] = {
 
 @pytest.mark.parametrize("name", PAIRS)
 def test_a_flaw_is_found_and_its_fix_is_clean(name: str) -> None:
-    """The flawed version has one mistake, with a code of the drill, a place and a fix. The mended one has none."""
+    """The flawed version has one mistake, with a code of the drill, a place and a fix, and the mended one none."""
     expected, flawed, mended = PAIRS[name]
 
     (mistake,) = found(*flawed)
