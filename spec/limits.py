@@ -40,10 +40,7 @@ class LimitKind(Enum):
         ),
     )
     UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
-    GUESSED_WAIT = (
-        Effect.IS_NAMED,
-        "{about} never recovers from the loss of all its pods if its readiness probe needs {detail}",
-    )
+    GUESSED_WAIT = Effect.IS_NAMED, "{about} never recovers from the loss of all its pods if {detail}"
     ONLY_SIMULATED = (
         Effect.IS_NAMED,
         "{about} was only simulated for {detail}, because that search is large. --event {detail} searches it",
@@ -53,6 +50,15 @@ class LimitKind(Enum):
     LARGEST_SIZE = (
         Effect.IS_NAMED,
         "{about} fails at maxReplicas, with {detail}. --set autoscaled=max shows why",
+    )
+    NOT_PLAYED_BACK = Effect.IS_NAMED, "{about} is not checked {detail}"
+    LIMITED_NEED = Effect.IS_NAMED, "{about} needs {detail}, which is itself not proved without a limit"
+    HELD_DRAIN = (
+        Effect.IS_NAMED,
+        (
+            "{about} may come back only when the drain has ended, which the budget of {detail} may prevent until then. "
+            "--set dependencies=on searches them together"
+        ),
     )
 
     def __init__(self, effect: Effect, sentence: str) -> None:

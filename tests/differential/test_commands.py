@@ -113,6 +113,7 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
         [web(), service(), budget(), app("cart", replicas=0), webhook("cart", "pods/eviction")],
         Answer.LIMITED,
     ),
+    FactKind.DROPPED_WEBHOOK: (CRASH, [web(), service(), webhook("elsewhere")], Answer.LIMITED),
     FactKind.OTHER_OWNER: (DRAIN, [web(), service(), budget(), postgres(1)], Answer.LIMITED),
     FactKind.TINY_LIMIT: (CRASH, [web({"resources": {"limits": {"memory": "512m"}}}), service()], Answer.NONE),
     FactKind.MISSING_OBJECT: (

@@ -1,4 +1,4 @@
-"""Clients that are searched apart from their webhook get the cells of the joined search."""
+"""Clients that are searched apart from their webhook or their database get the cells of the joined search."""
 
 from __future__ import annotations
 
@@ -10,8 +10,9 @@ from support.harness.effort import is_thorough
 from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, quota, webhook, with_metadata, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running.events import event_search, guards, planning
-from clusterproof.models.kubernetes import webhook_outages
+from clusterproof.checker.running.events import event_search, guarantees, planning
+from clusterproof.checker.running.events.plan import Promise
+from clusterproof.models.kubernetes import one_way_needs
 
 pytestmark = pytest.mark.slow
 
@@ -33,12 +34,12 @@ INPUTS = {
     "two pods anywhere": ("upgrade", [app("gate", replicas=2), workload(), guard()], "PROVED", "delayed"),
     "needs the uncordon": ("upgrade", [app("gate", pod=PINNED), *TWO_WITH_BUDGET, guard()], "REFUTED", "joined"),
     "needs no uncordon": ("upgrade", [app("gate"), *TWO_WITH_BUDGET, guard()], "PROVED", "delayed"),
-    "gets the uncordon": ("upgrade", [app("gate", pod=PINNED), workload(), guard()], "PROVED", "joined"),
+    "gets the uncordon": ("upgrade", [app("gate", pod=PINNED), workload(), guard()], "PROVED", "delayed"),
     "deletions": ("upgrade", [app("gate"), workload(), guard(rules=DELETIONS)], "PROVED", "joined"),
     "held deletions": ("upgrade", [app("gate", pod=PINNED), workload(), guard(rules=DELETIONS)], "REFUTED", "joined"),
     "own flaw": ("upgrade", [app("gate"), workload(), budget(minAvailable=1), guard()], "REFUTED", "delayed"),
     "guards itself": ("worker-lost", [app("gate"), workload(), webhook("gate")], "REFUTED", "joined"),
-    "may wait": ("worker-lost", [app("gate", kind="StatefulSet"), workload(), guard()], "PROVED", "delayed joined"),
+    "may wait": ("worker-lost", [app("gate", kind="StatefulSet"), workload(), guard()], "PROVED", "delayed"),
     "circle": ("worker-lost", [app("gate"), app(), *CIRCLE], "REFUTED", "joined"),
     "open circle": ("upgrade", [app("gate"), app(replicas=2, pod=apart()), *CIRCLE], "PROVED", "delayed"),
     "chain": ("upgrade", [app("top"), app("gate"), workload(), guard(), guard("top", "gate")], "PROVED", "delayed"),
@@ -61,6 +62,7 @@ LARGE = ("circle", "open circle", "chain", "needs the uncordon", "two pods anywh
 def cells(tmp_path, monkeypatch):
     """Return a function that gives the cells of an input, without the simulator, which would hide a false proof."""
     monkeypatch.setattr("clusterproof.checker.running.events.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.running.events.variants.played_alone", lambda *_: ())
 
     def checked(name: str, *options: str):
         event, objects, *_ = INPUTS[name]
@@ -76,15 +78,16 @@ def cells(tmp_path, monkeypatch):
 @pytest.fixture
 def ways(monkeypatch):
     """Return the set that gets the ways in which Deployment/web is searched."""
-    found, run = set(), event_search.EventSearch.run
+    found, run = set(), event_search.EventSearch.searched
 
     def noting(self, *arguments):
         if "Deployment/web" in self.group.rows(self.question):
-            apart_from_webhook = "delayed" if self.question in self.group.delayed else "alone"
-            found.add(apart_from_webhook if self.group.guards else "joined")
+            promise = self.group.promises.get(self.question, Promise())
+            apart_from_server = "delayed" if promise.delays else "alone"
+            found.add(apart_from_server if self.group.guards else "joined")
         return run(self, *arguments)
 
-    monkeypatch.setattr(event_search.EventSearch, "run", noting)
+    monkeypatch.setattr(event_search.EventSearch, "searched", noting)
     return found
 
 
@@ -115,7 +118,7 @@ def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
 )
 def test_a_mistake_in_a_guarantee_turns_a_verdict(cells, monkeypatch, rule, mistake, name):
     """The flawed inputs above depend on these rules."""
-    monkeypatch.setattr(webhook_outages, rule, mistake)
+    monkeypatch.setattr(one_way_needs, rule, mistake)
 
     assert cells(name)["Deployment/web"]["verdict"] == "PROVED"
 
@@ -130,10 +133,12 @@ def test_a_single_row_still_proves_its_webhook(cells):
 def test_a_failure_that_needs_a_delay_is_no_finding(cells, ways, monkeypatch):
     """If only the abstraction fails, the search with the real webhook decides."""
 
-    def never_creating(system):
-        return attrs.evolve(system, budgets={**system.budgets, **dict.fromkeys(webhook_outages.CREATIONS, 0)})
+    def never_creating(system, delays):
+        if not delays:
+            return system
+        return attrs.evolve(system, budgets={**system.budgets, **dict.fromkeys(one_way_needs.CREATIONS, 0)})
 
-    monkeypatch.setattr(event_search, "with_delayed_creations", never_creating)
+    monkeypatch.setattr(event_search, "with_delays", never_creating)
 
     assert cells("one pod")["Deployment/web"]["verdict"] == "PROVED"
     assert ways == {"delayed", "joined"}
@@ -177,12 +182,13 @@ def test_a_standby_gives_no_guarantee(cells, ways, monkeypatch):
 
 def test_a_guarantee_must_hold_with_the_uncordon_too(cells, ways, monkeypatch):
     """A worker that returns early can lead to a worse placement than one that stays away."""
-    run = guards._WebhookSearch.run
+    run = guarantees._ServerSearch.run
 
     def failing_with_the_uncordon(self, *arguments):
-        return attrs.evolve(run(self, *arguments), answers_in_the_end=not (self.question and self.has_uncordon))
+        found = run(self, *arguments)
+        return attrs.evolve(found, guarantees=()) if self.question and self.has_uncordon else found
 
-    monkeypatch.setattr(guards._WebhookSearch, "run", failing_with_the_uncordon)
+    monkeypatch.setattr(guarantees._ServerSearch, "run", failing_with_the_uncordon)
     cells("one pod")
 
     assert ways == {"joined"}

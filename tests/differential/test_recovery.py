@@ -1,5 +1,6 @@
 """A proof of recovery has seen every state in which the unreduced system rests. Its parts are also tested apart."""
 
+import random
 import signal
 from collections import Counter
 from itertools import permutations
@@ -27,9 +28,12 @@ from clusterproof.checker.search.shared.options import Options
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import (
     daemonset_controller,
+    kubectl,
+    node_lifecycle,
     replicaset_controller,
     statefulset_controller,
 )
+from clusterproof.models.kubernetes.one_way_needs import CREATIONS, Delay, with_delays
 from clusterproof.models.kubernetes.recovery.first_steps import Conditions
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId
@@ -116,6 +120,44 @@ def test_delayed_creations_lose_no_resting_state(workload: str) -> None:
     proof = proof_of(attrs.evolve(system, delayed=creations))
     assert compared(proof).mistakes == {}
     assert len(proof.rests) > len(proof_of(system).rests)
+
+
+@pytest.mark.parametrize(
+    "workload", ["deployment 2 budget", "deployment 2 budget apart", "deployment 2 budget spread", "ordered 2 budget"]
+)
+def test_late_and_free_evictions_lose_no_resting_state(workload: str) -> None:
+    """A client that loses its readiness with its database may be evicted late, or without its budget's consent."""
+    system = system_of(small(workload), "drain")
+    proof = proof_of(with_delays(system, Delay.CREATIONS | Delay.EVICTIONS | Delay.UNREADY))
+    assert compared(proof).mistakes == {}
+    assert len(proof.rests) > len(proof_of(with_delays(system, Delay.CREATIONS)).rests)
+
+
+@pytest.mark.parametrize("start", ["drain", "crash-node", REBOOT, RESTART, "crash-container"])
+@pytest.mark.parametrize("workload", ["deployment 2 budget pause", "ordered 2 budget disk", "daemon 1"])
+def test_only_creations_and_evictions_wait_for_other_pods(workload: str, start: str) -> None:
+    """Delays of these steps stand for pods that start late or lose their readiness, so no other may depend on that."""
+    proof = proof_of(system_of(small(workload), start))
+    compiled, reports = proof.compiled, proof.reduced.declared.reports
+    ready = {e.number: e.path for e in compiled.schema.slots if e.path.endswith((".ready", ".until_available"))}
+    readers = set()
+
+    def note(_row, instance, found) -> None:
+        others = (ready[slot] for slot in found.reads if slot in ready)
+        if found.outcomes and any(all(f"[{name}]" not in path for name in instance.arguments) for path in others):
+            readers.add(instance.action)
+
+    compiled.observe = note
+    chance = random.Random(0)
+    for first in [*compiled.initial_rows()] * 5:
+        row = first
+        while steps := [each for each in compiled.steps(row).steps if each.row != row]:
+            row = chance.choice(steps).row
+
+    # The node controller looks only at the pods of a silent worker, whose probes no longer report.
+    of_silent_workers = node_lifecycle.mark_pod_not_ready, node_lifecycle.taint_no_execute
+    assert readers - {*reports, *of_silent_workers} <= {*CREATIONS, kubectl.evict}
+    assert readers or (workload, start) == ("daemon 1", "drain")
 
 
 def test_a_rollout_with_delayed_creations_is_declined() -> None:

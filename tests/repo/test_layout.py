@@ -63,8 +63,8 @@ LAYERS = {
         manifests state
         components
         setup
-        couplings
-        check_scope kubectl late_termination recovery webhook_outages
+        couplings one_way_needs
+        check_scope kubectl late_termination recovery
         moments explain
         cluster
         custom

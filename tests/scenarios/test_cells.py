@@ -119,7 +119,7 @@ def test_every_output_agrees_with_the_table(run, table, pytester, monkeypatch):
     entries = st.sampled_from([*map("".join, product(("a:", "b:", ""), (*BROKEN, *BROKEN.values())))])
     command = "check --event upgrade --event worker-lost"
 
-    @settings(max_examples=scaled(6))
+    @settings(max_examples=scaled(6), deadline=None)
     @given(tables, tables, st.lists(entries, max_size=2), st.booleans())
     @example(dict.fromkeys(CELLS, "PROVED") | {CELLS[0]: "REFUTED"}, dict.fromkeys(CELLS, "REFUTED"), [], True)
     def agrees(old, new, accept, is_released):

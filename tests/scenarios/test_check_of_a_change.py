@@ -182,17 +182,17 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     files = (
         file for each in (*folders, "checker/search/cluster_simulator") for file in (checkout.root / each).rglob("*.py")
     )
+    planning = ("group_keys", "planning", "left_out", "guarded_groups", "selection")
     found = {
         f"{file.stem}.{each.attr}"
         for file in files
-        if file.stem not in ("group_keys", "planning", "selection") and file.parent.name != "admission"  # they plan
+        if file.stem not in planning and file.parent.name != "admission"
         for each in ast.walk(parse(file))
         if isinstance(each, ast.Attribute) and each.attr in left_out
     }
 
     in_the_key = {"ports.environment", "ports.data", "missing_keys.data"}  # the variable PORT, and names of keys
-    in_the_key |= {"guessed_waits.facts", "guessed_waits.described"}  # the guess and its Service
-    in_the_key |= {"variants.written"}  # one of the sizes of the group, and not the written objects
+    in_the_key |= {"playback.described"}  # the guess and its Service
     assert found == in_the_key | {"excused.described"}  # for a line of the report, and no cell
 
 

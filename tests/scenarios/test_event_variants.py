@@ -98,11 +98,11 @@ def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):
 
 @pytest.mark.parametrize("largest", [100, 1000])
 def test_a_huge_maximum_is_named_as_not_simulated(run, largest):
-    """It is no error, and the proof at the minimum stands."""
+    """It is no error, and the proof at the minimum stands with a limit."""
     shown, output = run("check --event rollout", web(pod=apart()), autoscaler(1, largest))
 
-    assert shown == "PROVED"
-    assert f"did not finish with {largest}" in output
+    assert shown == "PROVED, but"
+    assert f"is not checked with {largest:,} pods, because that simulation did not finish" in output
 
 
 def test_a_proof_says_if_it_needs_the_spare_worker(run):

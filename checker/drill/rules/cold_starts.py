@@ -16,18 +16,14 @@ from clusterproof.models.kubernetes.api.admission import Webhook, WebhookRule
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.decisions.webhooks import (
+    NODES,
+    VITAL,
     AdmissionRequest,
     namespace_labels,
     rule_matches,
     should_call_hook,
 )
 
-_LEASES, _CONFIG_MAPS, _NODES = (
-    [AdmissionRequest(operation=operation, group=group, resource=resource) for operation in ("CREATE", "UPDATE")]
-    for group, resource in (("coordination.k8s.io", "leases"), ("", "configmaps"), ("", "nodes"))
-)
-_VITAL = (("kube-node-lease", _LEASES), ("kube-system", _LEASES), ("kube-system", _CONFIG_MAPS))
-"""The objects that kubelets and the control plane must write: heartbeats, leader elections and their own settings."""
 _PODS, _BINDINGS = (AdmissionRequest(operation="CREATE", group="", resource=each) for each in ("pods", "pods/binding"))
 _TOLERATED_BY_DNS = ("CriticalAddonsOnly", "node-role.kubernetes.io/control-plane")
 """Source: the CoreDNS Deployment of kubeadm, cmd/kubeadm/app/phases/addons/dns/manifests.go"""
@@ -170,9 +166,9 @@ def _guarded(webhook: Webhook, labels: Mapping[str, api.Labels]) -> Iterator[str
     if not _fails_closed(webhook):
         return
     for_nodes = [evolve(each, scope="*") for each in webhook.rules if each.scope != "Namespaced"]
-    if any(rule_matches(each, request) for each in for_nodes for request in _NODES):
+    if any(rule_matches(each, request) for each in for_nodes for request in NODES):
         yield "nodes"
-    for namespace, requests in _VITAL:
+    for namespace, requests in VITAL:
         is_selected = matches(webhook.namespace_selector, namespace_labels(namespace, labels.get(namespace, {})))
         if is_selected and any(rule_matches(each, request) for each in webhook.rules for request in requests):
             yield f"{namespace}/{requests[0].resource}"

@@ -8,7 +8,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, REGION, ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import is_well_formed, term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.volume_zone import TOPOLOGY_LABELS, volume_topologies
@@ -48,6 +48,23 @@ def with_wanted_labels(topology: api.Topology, manifests: api.Manifests) -> api.
     return attrs.evolve(topology, nodes=tuple(changed.get(node.name, node) for node in topology.nodes))
 
 
+def in_one_region(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
+    """Give all nodes the same region, as a cloud does, if a rule needs that label and no pod asks for several."""
+    specs = [spec for spec, _ in pod_counts(manifests)]
+    spreads = (each for spec in specs for each in hard_constraints(spec) if each.topology_key == REGION)
+    asks_for_several = any((each.min_domains or 0) > 1 for each in spreads)
+    if asks_for_several or not any(REGION in topology_keys_of(spec) for spec in specs):
+        return topology
+    nodes = (attrs.evolve(node, labels={REGION: "region-1", **node.labels}) for node in topology.nodes)
+    return attrs.evolve(topology, nodes=tuple(nodes))
+
+
+def topology_keys_of(spec: api.PodSpec) -> list[str]:
+    """The keys of the node labels by which a pod must be near others, or apart from them."""
+    rules = (*spec.required_pod_affinity, *spec.required_pod_anti_affinity)
+    return [*(each.topology_key for each in rules), *(each.topology_key for each in hard_constraints(spec))]
+
+
 def with_wanted_names(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
     """Give the last workers the names that pods have as their nodeName."""
     wanted = dict.fromkeys(spec.node_name for spec, _ in pod_counts(manifests) if spec.node_name)
@@ -64,7 +81,7 @@ def contested_labels(manifests: api.Manifests) -> frozenset[str]:
     """The label keys for which workloads require different values. These mark node pools of unknown size."""
     wanted: dict[str, set[frozenset[str]]] = {}
     for spec, _ in pod_counts(manifests):
-        for key, values in _pod_requirements(spec):
+        for key, values in pod_requirements(spec):
             wanted.setdefault(key, set()).add(frozenset(values))
     return frozenset(key for key, found in wanted.items() if len(found) > 1 and key not in (HOSTNAME, ZONE))
 
@@ -73,7 +90,7 @@ def shunned_labels(topology: api.Topology, manifests: api.Manifests) -> Iterator
     """The keys of assumed labels that keep a pod off every worker. The real cluster may have workers without them."""
     workers = _workers(topology)
     for spec, _ in pod_counts(manifests):
-        terms, own = spec.required_node_affinity or (), {HOSTNAME, ZONE, *dict(_pod_requirements(spec))}
+        terms, own = spec.required_node_affinity or (), {HOSTNAME, ZONE, *dict(pod_requirements(spec))}
         if not any(term_matches(term, node) for term in terms for node in workers):
             found = (each for term in terms for each in term.match_expressions if is_well_formed(each))
             yield from (e.key for e in found if e.operator in ("NotIn", "DoesNotExist") and e.key not in own)
@@ -111,7 +128,8 @@ def without_labels(manifests: api.Manifests, keys: Collection[str]) -> api.Manif
     return with_each_workload(manifests, indifferent) if keys else manifests
 
 
-def _pod_requirements(spec: api.PodSpec) -> Iterator[LabelRequirement]:
+def pod_requirements(spec: api.PodSpec) -> Iterator[LabelRequirement]:
+    """The labels that a pod requires of its node."""
     yield from ((key, (value,)) for key, value in spec.node_selector.items())
     yield from _term_requirements(spec.required_node_affinity)
 
@@ -133,7 +151,7 @@ def _topology_keys(manifests: api.Manifests) -> Iterator[tuple[str, int]]:
 def wanted_labels(manifests: api.Manifests) -> Iterator[LabelRequirement]:
     """The labels without which some pod or its volume fits on no node."""
     for spec, _ in pod_counts(manifests):
-        yield from _pod_requirements(spec)
+        yield from pod_requirements(spec)
     claims = any(spec.claims for spec, _ in pod_counts(manifests))
     if claims or any(each.volume_claim_templates for each in manifests.stateful_sets):
         for volume in manifests.persistent_volumes:

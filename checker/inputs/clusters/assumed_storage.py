@@ -39,6 +39,13 @@ def assumed_disks(workload: Workload, manifests: api.Manifests, topology: api.To
     return [each.storage_class for each in claims_given([manifests], disks).values()]
 
 
+def has_zonal_volume(workload: Workload, manifests: api.Manifests, topology: api.Topology) -> bool:
+    """Whether a volume of a workload may be made in any of several zones, and then stays there."""
+    if not (template_of(workload).spec.claims or isinstance(workload, api.StatefulSet)):
+        return False
+    return any(each.reach == "zone" for each in _storage_of(workload, manifests, topology).volumes.values())
+
+
 def claims_a_host_path(workload: Workload, manifests: api.Manifests) -> bool:
     """Whether a claim can get a hostPath without node affinity. On another worker, that is another folder."""
     loose = {f"PersistentVolume/{e.metadata.name}" for e in manifests.persistent_volumes if e.is_loose_host_path}

@@ -1,4 +1,4 @@
-"""The sizes at which events strike a workload with a HorizontalPodAutoscaler.
+"""The sizes at which events strike a workload with a HorizontalPodAutoscaler, or with a ScaledObject of KEDA.
 
 While the demand is steady, an autoscaler keeps one size. So the workload gets that size, and no autoscaler.
 Source: pkg/controller/podautoscaler/horizontal.go (reconcileAutoscaler)
@@ -6,12 +6,15 @@ Source: pkg/controller/podautoscaler/horizontal.go (reconcileAutoscaler)
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers
+from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers, scalers
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, RECOVERY, Request
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, with_each_workload, workloads_of
@@ -34,11 +37,19 @@ def fixed_size(request: Request) -> str:
     return size if size != BY_DEMAND and request.is_on(RECOVERY) else ""
 
 
-def autoscaled_sizes(manifests: api.Manifests) -> dict[str, Sizes]:
-    """The sizes of each workload whose autoscaler acts. No replicas, or a second autoscaler, turn it off."""
-    replicas = {full_name(each): replicas_of(each) for each in workloads_of(manifests)}
+def autoscaled_sizes(manifests: api.Manifests, release: Release) -> dict[str, Sizes]:
+    """The sizes of each workload whose autoscaler acts."""
+    replicas = {full_name(each): replicas_of(each) or 0 for each in workloads_of(manifests)}
+    found = dict(_of_autoscalers(manifests, replicas))
+    if release >= Release.V0_6:
+        found.update(_of_ambiguous_autoscalers(manifests, replicas))
+        found.update(_of_scaled_objects(manifests, replicas))
+    return found
+
+
+def _of_autoscalers(manifests: api.Manifests, replicas: Mapping[str, int]) -> Iterator[tuple[str, Sizes]]:
+    """A workload without replicas turns its autoscaler off."""
     without_metrics = {full_name(workload) for _, workload in idle_autoscalers(manifests)}
-    found = {}
     for each in build_autoscalers([manifests]).values():
         name, least, most = "/".join(each.target), each.manifest.min_replicas, each.manifest.max_replicas
         if each.ambiguous or not (written := replicas[name]):
@@ -48,16 +59,38 @@ def autoscaled_sizes(manifests: api.Manifests) -> dict[str, Sizes]:
             least = written
         if name in without_metrics or (behavior and behavior.up.select_policy == "Disabled"):
             most = written
-        found[name] = Sizes(least, written, most)
-    return found
+        yield name, Sizes(least, written, most)
 
 
-def at_fixed_size(manifests: api.Manifests, size: str) -> api.Manifests:
+def _of_ambiguous_autoscalers(manifests: api.Manifests, replicas: Mapping[str, int]) -> Iterator[tuple[str, Sizes]]:
+    """Autoscalers that select the same pods read no metrics, but each still keeps its workload within its range."""
+    ambiguous = (each for each in build_autoscalers([manifests]).values() if each.ambiguous)
+    for name, own in grouped(("/".join(each.target), each.manifest) for each in ambiguous).items():
+        if replicas[name]:
+            size = max(min(replicas[name], *(e.max_replicas for e in own)), *(e.min_replicas for e in own))
+            yield name, Sizes(size, size, size)
+
+
+def _of_scaled_objects(manifests: api.Manifests, replicas: Mapping[str, int]) -> Iterator[tuple[str, Sizes]]:
+    """KEDA also scales from and to zero. No event strikes zero pods, so the smallest size is one."""
+    for name, scaler in scalers(manifests).items():
+        if scaler.kind == "ScaledObject" and name in replicas and scaler.max_replicas:
+            least = max(scaler.min_replicas, 1)
+            most = max(scaler.max_replicas, least)
+            yield name, Sizes(least, min(max(replicas[name], least), most), most)
+
+
+def at_fixed_size(manifests: api.Manifests, size: str, release: Release) -> api.Manifests:
     """The manifests without autoscalers. size: a field of `Sizes`."""
-    replicas = {name: getattr(sizes, size) for name, sizes in autoscaled_sizes(manifests).items()}
+    replicas = {name: getattr(sizes, size) for name, sizes in autoscaled_sizes(manifests, release).items()}
+    return attrs.evolve(with_replicas(manifests, replicas), autoscalers=())
+
+
+def with_replicas(manifests: api.Manifests, replicas: Mapping[str, int]) -> api.Manifests:
+    """The manifests with other numbers of pods for some workloads."""
 
     def sized(workload: Any) -> Any:
         name = full_name(workload)
         return attrs.evolve(workload, replicas=replicas[name]) if name in replicas else workload
 
-    return attrs.evolve(with_each_workload(manifests, sized), autoscalers=())
+    return with_each_workload(manifests, sized)

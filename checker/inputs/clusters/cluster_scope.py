@@ -13,6 +13,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.release import MODEL, Release
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
+    OWN_NODES,
     RECOVERY,
     SPARE_WORKERS,
     STORAGE_CLASSES,
@@ -55,6 +56,7 @@ SETTINGS = (
     STORAGE_CLASSES,
     AUTOSCALED,
     SPARE_WORKERS,
+    OWN_NODES,
     *node_pools.SETTINGS,
 )
 SCHEDULERS = ("any-feasible-node", "highest-score")

@@ -17,6 +17,7 @@ from clusterproof.checker.inputs.clusters.assumed_capacity import (
     with_unlimited_capacity,
 )
 from clusterproof.checker.inputs.clusters.assumed_labels import (
+    in_one_region,
     shunned_labels,
     wanted_labels,
     with_wanted_labels,
@@ -28,17 +29,25 @@ from clusterproof.checker.inputs.clusters.assumed_storage import (
     assumed_disks,
     with_assumed_storage,
 )
+from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_topology
 from clusterproof.checker.inputs.clusters.invented import Invented, missing_claims
+from clusterproof.checker.inputs.clusters.invention_limits import limits_of_claims, limits_of_labels, unread_claims
 from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import SPARE_WORKERS, Request
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, REGION, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
-from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    template_of,
+    with_each_workload,
+    with_pod_spec,
+    workloads_of,
+)
 from clusterproof.wording import counted, listed, series
 
 MAX_CHECKED_WORKERS = 5
@@ -124,7 +133,7 @@ def with_drill_preset(inputs: Inputs, request: Request, given: Collection[str]) 
 
 def with_events_preset(inputs: Inputs, request: Request) -> Inputs:
     """The inputs with nodes and storage that are as harmless as the request allows, and with these assumptions."""
-    return _with_storage(inputs if request.nodes else _with_nodes(inputs, request))
+    return _with_storage(inputs if request.nodes else _with_nodes(inputs, request), request.release)
 
 
 def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
@@ -140,10 +149,13 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
         zones = {node.labels[ZONE] for node in topology.nodes if ZONE in node.labels}
         if zones and "zones" not in request.settings:
             assumed.insert(0, counted(len(zones), "zone"))
+        if len({node.labels[REGION] for node in topology.nodes if REGION in node.labels}) == 1:
+            assumed.insert(0, f"one region ({REGION})")
         if any(wanted_labels(manifests)):
             assumed.append("the labels that pods ask for")
         usual = {key for node in inputs.topology.nodes for key in node.labels}
         shunned = set(shunned_labels(topology, manifests)) - usual
+        inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_labels(manifests, topology, shunned)))
         applied = tuple(without_labels(each, shunned) for each in applied)
     lines = [SpecificAssumption(f"nodes: unknown without --nodes, so they have {series(assumed)}")] if assumed else []
     topology = with_unlimited_capacity(topology, manifests, keep=sizes)
@@ -173,6 +185,8 @@ def _candidates(inputs: Inputs, request: Request, manifests: api.Manifests) -> I
     for number in [int(given)] if given else range(workers, workers * max(pools, 1) + 1):
         size = {"workers": str(number), **({"zones": str(min(zones, number))} if zones else {})}
         topology = read_topology(attrs.evolve(request, settings={**defaults, **size, **request.settings}))
+        if request.release >= Release.V0_6:
+            topology = in_one_region(topology, manifests)
         yield with_wanted_labels(with_wanted_names(topology, manifests), manifests)
 
 
@@ -200,13 +214,16 @@ def _workers(topology: api.Topology) -> list[api.NodeSpec]:
     return [node for node in topology.nodes if node.role == "worker"]
 
 
-def _with_storage(inputs: Inputs) -> Inputs:
+def _with_storage(inputs: Inputs, release: Release) -> Inputs:
+    if release >= Release.V0_6:
+        inputs = _without_unread_claims(inputs)
     topology, manifests = inputs.topology, with_assumed_storage(inputs.applied[0])
     if "network disk" not in topology.default_storage:
         return inputs
     topology = attrs.evolve(topology, default_storage=("network disk",))
     lines = []
     if missing := missing_claims(manifests):
+        inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_claims(manifests, missing, ())))
         claims = (*manifests.persistent_volume_claims, *Invented(claims=missing).shared_claims)
         manifests = attrs.evolve(manifests, persistent_volume_claims=claims)
         lines.append(f"{listed(map(str, missing))}: in no manifest, so any number of nodes can mount it")
@@ -215,3 +232,17 @@ def _with_storage(inputs: Inputs) -> Inputs:
         lines.append(f"volumes: a claim of an unknown class gets a network disk; {instead}")
     assumed = (*map(SpecificAssumption, lines), *inputs.assumed)
     return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)
+
+
+def _without_unread_claims(inputs: Inputs) -> Inputs:
+    """Any volume in the place of such a claim would be a guess. So pods do without it, and get no proof."""
+    first, *later = inputs.applied
+    unread = unread_claims(first, missing_claims(first)) if first.errors else []
+
+    def without(workload: Workload) -> Workload:
+        return with_pod_spec(workload, claims=tuple(each.name for each in claims_of(workload) if each not in unread))
+
+    if not unread:
+        return inputs
+    invented = (*inputs.invented, *limits_of_claims(first, (), unread))
+    return attrs.evolve(inputs, applied=(with_each_workload(first, without), *later), invented=invented)

@@ -8,7 +8,13 @@ from typing import Any, Self
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.autoscaled import Sizes, at_fixed_size, autoscaled_sizes, fixed_size
+from clusterproof.checker.inputs.clusters.autoscaled import (
+    Sizes,
+    at_fixed_size,
+    autoscaled_sizes,
+    fixed_size,
+    with_replicas,
+)
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.cycles import follows_cycles
@@ -17,6 +23,7 @@ from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
 from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
@@ -24,7 +31,7 @@ from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.release import Release
-from clusterproof.checker.inputs.targets.request import RECOVERY, SPARE_WORKERS, Request
+from clusterproof.checker.inputs.targets.request import OWN_NODES, RECOVERY, SPARE_WORKERS, Request
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
@@ -48,6 +55,7 @@ class WholeCluster:
     own: Mapping[Action[Any], Budget]
     """The budget of each action that a test has added to the cluster."""
     _parts: dict[object, Inputs] = attrs.field(init=False, factory=dict)
+    _arounds: dict[object, Inputs] = attrs.field(init=False, factory=dict)
 
     @classmethod
     def of(cls, inputs: Inputs, request: Request, preparation: Preparation) -> Self:
@@ -80,7 +88,7 @@ class WholeCluster:
     @cached_property
     def sizes(self) -> dict[str, Sizes]:
         """The sizes of its autoscaled workloads."""
-        return autoscaled_sizes(self.described.applied[0])
+        return autoscaled_sizes(self.described.applied[0], self.request.release)
 
     @cached_property
     def facts(self) -> CheckedFacts:
@@ -96,7 +104,8 @@ class WholeCluster:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
         if missing := set(request.group) - self.names:
             raise unknown("object", min(missing), sorted(self.names))
-        key = request.group, self._has_own_nodes(request), fixed_size(request), request.settings.get(SPARE_WORKERS)
+        of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES))
+        key = request.group, fixed_size(request), of_nodes
         if key not in self._parts:
             self._parts[key] = self._part(request)
         inputs = self._parts[key]
@@ -109,12 +118,29 @@ class WholeCluster:
             return _restricted(self.inputs_for(attrs.evolve(request, group=(), faults={})), request.group)
         if not request.is_on(RECOVERY):
             return self.inputs
-        inputs = _restricted(self.described, request.group) if request.group else self.described
-        if size := fixed_size(request):
-            inputs = attrs.evolve(inputs, applied=tuple(at_fixed_size(each, size) for each in inputs.applied))
-        return with_events_preset(
-            inputs, attrs.evolve(self.request, settings={**self.request.settings, **request.settings})
-        )
+        if not request.group:
+            return self._with_preset(_at_size(self.described, request), request)
+        if request.is_on(OWN_NODES, default=True):
+            own = self._with_preset(_at_size(_restricted(self.described, request.group), request), request)
+            if request.release < Release.V0_6 or not notices_nodes(own, self._around(request).topology):
+                return own
+        return _at_size(_restricted(self._around(request), request.group), request)
+
+    def _around(self, request: Request) -> Inputs:
+        """All objects as they are written, on nodes that also suffice for the size of a group."""
+        largest = {name: each.max for name, each in self.sizes.items() if name in request.group}
+        replicas = largest if fixed_size(request) == "max" else {}
+        if not replicas and request.settings.get(SPARE_WORKERS) == self.request.settings.get(SPARE_WORKERS):
+            return self.inputs
+        key = *replicas, request.settings.get(SPARE_WORKERS)
+        if key not in self._arounds:
+            applied = tuple(with_replicas(each, replicas) for each in self.described.applied)
+            self._arounds[key] = self._with_preset(attrs.evolve(self.described, applied=applied), request)
+        return self._arounds[key]
+
+    def _with_preset(self, inputs: Inputs, request: Request) -> Inputs:
+        settings = {**self.request.settings, **request.settings}
+        return with_events_preset(inputs, attrs.evolve(self.request, settings=settings))
 
     def scope_for(self, request: Request) -> Scope:
         """The faults and the actions of a request, as far as they are about its group. Raises UsageError."""
@@ -130,11 +156,17 @@ class WholeCluster:
         return bool(self.request.nodes or self.request.cluster or request.settings.keys() & {"workers", *SIZES})
 
     def _has_own_nodes(self, request: Request) -> bool:
-        """Whether nodes are assumed for the group alone. An action may name a node or an object outside it."""
+        """Whether nodes may be assumed for the group alone. An action may name a node or an object outside it."""
         if request.release < Release.V0_5 or self.has_given_nodes(request) or not request.is_on(RECOVERY):
             return False
         actions = with_manifests(request).actions
         return all(each.action == "rollout" and objects_called(each.object_name, request.group) for each in actions)
+
+
+def _at_size(inputs: Inputs, request: Request) -> Inputs:
+    if size := fixed_size(request):
+        return attrs.evolve(inputs, applied=tuple(at_fixed_size(e, size, request.release) for e in inputs.applied))
+    return inputs
 
 
 def _restricted(inputs: Inputs, objects: Collection[str]) -> Inputs:

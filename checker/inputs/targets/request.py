@@ -42,6 +42,8 @@ RECOVERY, UPGRADES, STORAGE_CLASSES = "recovery", "upgrades", "storage_classes"
 """The settings with which an event becomes an ordinary request, and so the request of a trace."""
 AUTOSCALED, SPARE_WORKERS = "autoscaled", "spare_workers"
 """The settings for the size of autoscaled workloads under events, and for the spares of the assumed cluster."""
+OWN_NODES = "own_nodes"
+"""The setting that is off if a group runs on the nodes that are assumed for the whole cluster."""
 ALL_EVENTS = "all"
 
 

@@ -31,11 +31,11 @@ from clusterproof.checker.running.events.cells import (
     with_one_trace_for_each_cell,
     without_bystanders,
 )
-from clusterproof.checker.running.events.guessed_waits import guessed_wait_limits
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_its_guards
+from clusterproof.checker.running.events.playback import Playback
 from clusterproof.checker.running.events.questions import Question
-from clusterproof.checker.running.events.variants import Variants
+from clusterproof.checker.running.events.simplifications import SIMULATED_SIZES, Cover, limited_cells
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_searches import joined_searches
@@ -59,6 +59,8 @@ INSTANTS = (None, 0, 1, 2, 3, 5, 8)
 ORDERS = 256
 DRAWING_END = 0.8
 """The share of the time after which only fixes are tried."""
+PLAYED = (Cover.NOTHING, *SIMULATED_SIZES, Cover.RUN_WITH_GUESS)
+"""The simplifications that matter without a proof."""
 NOTHING_FOUND = joined_reasons(["no scenario broke it", PROVES_NOTHING])
 
 
@@ -107,20 +109,20 @@ class _Scenarios:
         end = self.started + self.search.seconds
         simulation = simulation_of(self.plan, group, attrs.evolve(self._preparation(end), for_walks=True))
         found = []
-        for failure in played_alone(self.plan, group, simulation, lambda: not self._cut(end)):
+        for failure in played_alone(self.plan, group, simulation, lambda _: not self._cut(end)):
             found.append(failure)
             self.has_finding = True
-        variants = Variants(self.plan, group, lambda: not self._cut(end))
-        variants.try_other_sizes(() if found else group.questions)
-        found += ((each.question, each.result) for each in variants.refuted)
-        variants.limits += guessed_wait_limits(self.plan, group, variants.may_go_on)
+        records = tuple(each for each in group.simplifications if each.cover in PLAYED and not found)
+        playback = Playback.of(self.plan, attrs.evolve(group, simplifications=records), lambda: not self._cut(end))
+        found += ((each.question, each.result) for each in playback.refuted)
+        limits = [e for own in group.questions for e in limited_cells(playback.unanswered(own), own, group.rows(own))]
         self.has_finding |= bool(found)
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
         cut = self._cut(end) or (quoting("", problem) if problem else None)
         by_question = grouped((each, one) for by, one in found for each in ([by] if by else group.questions))
         result = self._result(group, simulation, by_question, cut)
         others = self._open_cells(group, simulation, result.properties)
-        return attrs.evolve(result, cells=(*result.cells, *others, *variants.limits))
+        return attrs.evolve(result, cells=(*result.cells, *others, *limits))
 
     def _open_cells(
         self, group: WorkloadGroup, simulation: Simulation, results: Sequence[PropertyResult]

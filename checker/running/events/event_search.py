@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import io
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 import attrs
 
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
 from clusterproof.checker.inputs.targets.division import with_only_groups_of
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
@@ -20,11 +20,14 @@ from clusterproof.checker.results.result import CheckResult, Exploration, Proper
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.events.cells import owners_in, with_cells
+from clusterproof.checker.running.events.cells import Owners, owners_in, with_cells, workloads_behind
+from clusterproof.checker.running.events.guarantees import with_allowance
 from clusterproof.checker.running.events.impossible import limits_of_event
-from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.running.events.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_its_guards
+from clusterproof.checker.running.events.playback import is_real
 from clusterproof.checker.running.events.questions import Question
+from clusterproof.checker.running.events.simplifications import SEARCHED_SIZES, Simplification, limited_cells
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import CONTRADICTED, OneCheck, with_time_left, without_proofs
@@ -33,10 +36,10 @@ from clusterproof.checker.search.engines.searches import CONTRADICTION
 from clusterproof.checker.search.shared.machines import ShowProgress
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
-from clusterproof.data_classes import frozen
-from clusterproof.limits import Limit, LimitKind
+from clusterproof.data_classes import define, frozen
+from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays
 from clusterproof.models.kubernetes.state.scope import ClusterScope
-from clusterproof.models.kubernetes.webhook_outages import with_delayed_creations
 from clusterproof.properties.own import workload_of
 from clusterproof.system import Bounds
 
@@ -54,6 +57,8 @@ class EventResult(GroupResult):
     cells: tuple[EventCell, ...] = ()
     unsearched: StopReason | None = None
     """Why its system was not built, although that could have decided something."""
+    lifted: frozenset[Limit] = frozenset()
+    """As in `EventSearch`."""
 
 
 @frozen(kw_only=True, eq=False)
@@ -73,10 +78,16 @@ class EventSearch:
     """Whether the simulator has played an event of its group to the end."""
     too_late: StopReason | None = None
     """Why its simulations have not ended. They also try other sizes, so no cell is proved without them."""
-    limits: tuple[EventCell, ...] = ()
-    """The limits that simulations of other inputs put on its cells."""
+    unanswered: tuple[Simplification, ...] = attrs.field()
+    """The simplifications that limit its cells. These are all that concern it, until something answers them."""
+    lifted: frozenset[Limit] = frozenset()
+    """The limits that the guarantees about its guards have answered."""
     assumed: tuple[str, ...] = ()
     """Further assumptions, which come first."""
+
+    @unanswered.default
+    def _all_simplifications(self) -> tuple[Simplification, ...]:
+        return tuple(each for each in self.group.simplifications if each.concerns(self.question))
 
     @property
     def request(self) -> Request:
@@ -93,8 +104,8 @@ class EventSearch:
             return self.skipped(self.too_late)
         is_bounded = bounds.states is not None and bounds.states <= MAX_ADDED_STATES
         if is_bounded or not (self.question.is_added and self.is_simulated):
-            return self._beside_webhooks(check, bounds, progress)
-        found = self._beside_webhooks(check, attrs.evolve(bounds, states=MAX_ADDED_STATES), progress)
+            return _Attempts(check, bounds, progress).at_all_sizes(self)
+        found = _Attempts(check, attrs.evolve(bounds, states=MAX_ADDED_STATES), progress).at_all_sizes(self)
         verdicts = {one.verdict for one in found.result.properties} - {Verdict.PROVED, None}
         is_too_large = found.is_stopped_by(StoppedBy.STATES) and verdicts == {Verdict.UNDETERMINED}
         return self._only_simulated() if is_too_large else found
@@ -106,34 +117,17 @@ class EventSearch:
             EventCell(workload=row, event=event, limits=(Limit(LimitKind.ONLY_SIMULATED, row, event),))
             for row in self.group.rows(self.question)
         )
-        return attrs.evolve(self._without_system(()), cells=(*cells, *self.limits))
+        return attrs.evolve(self._without_system(()), cells=(*cells, *self._limited_cells()))
 
-    def _beside_webhooks(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> EventResult:
-        if self.question not in self.group.delayed:
-            return self._searched(check, bounds, progress)
-        limit = TimeLeft(bounds.seconds, more_seconds=0.0)
-        delayed = self._searched(check, bounds, progress, is_delayed=True)
-        if not delayed.refuted:
-            return delayed
-        # No trace may rest on a delay, which the real webhook need not cause.
-        check = attrs.evolve(check, checkpoints=None)
-        alone = self._searched(check, attrs.evolve(bounds, seconds=limit.left()), progress)
-        if _proved(alone) <= _proved(delayed):
-            return alone
-        together = attrs.evolve(self, group=with_its_guards(self.plan, self.group), within_reach=frozenset())
-        return together.run(check, attrs.evolve(bounds, seconds=limit.left()), progress)
-
-    def _searched(
-        self, check: OneCheck, bounds: Bounds, progress: ShowProgress, *, is_delayed: bool = False
-    ) -> EventResult:
+    def searched(self, check: OneCheck, bounds: Bounds, progress: ShowProgress, delays: Delay) -> EventResult:
+        """Search the model of its group once. delays: what its guards may do to it."""
         request = self.request
         preparation = Preparation(bounds=bounds, separate_groups=request.reductions and request.sliced is not False)
         with deferred_interrupts() as preparation.interrupted:
             subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         if preparation.interrupted:
             return self.skipped(INTERRUPTED)
-        if is_delayed:
-            subject = attrs.evolve(subject, system=with_delayed_creations(subject.system))
+        subject = attrs.evolve(subject, system=with_delays(subject.system, delays))
         check = attrs.evolve(check, audit=False)
         if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search
             check = attrs.evolve(check, stop_at_first=False)
@@ -182,21 +176,33 @@ class EventSearch:
     def _with_cells(self, found: GroupResult, constants: ClusterScope, limits: Sequence[Limit] = ()) -> EventResult:
         """The result of the search together with that of the simulator, whose traces are real in any case."""
         result, properties = self._compared(found.result)
-        simulated = {one.key for one in properties}
+        simulated, owners = {one.key for one in properties}, owners_in(constants)
         for one in result.properties:
             if one.key not in simulated:
                 traces = (_with_event(each, self.question) for each in one.traces)
-                properties.append(
-                    limited(attrs.evolve(one, traces=tuple(traces), reason=self._reason(one, result)), limits)
-                )
-        properties, cells = with_cells(self.group, self.question, properties, owners_in(constants))
+                standing = tuple(each for each in one.limits if each not in self.lifted)
+                own = attrs.evolve(one, traces=tuple(traces), reason=self._reason(one, result), limits=standing)
+                properties.append(limited(own, (*limits, *self._voiding(one, owners))))
+        properties, cells = with_cells(self.group, self.question, properties, owners)
         return EventResult(
             result=attrs.evolve(result, properties=tuple(properties), assumptions=(*self.assumed, *result.assumptions)),
             initial_states=found.initial_states,
             incomplete=found.incomplete,
             independence_property="",
-            cells=(*cells, *self.limits),
+            cells=(*cells, *self._limited_cells()),
+            lifted=self.lifted,
         )
+
+    def _limited_cells(self) -> Iterator[EventCell]:
+        standing = (each for each in self.unanswered if each.limit not in self.lifted)
+        return limited_cells(standing, self.question, self.group.rows(self.question))
+
+    def _voiding(self, one: PropertyResult, owners: Owners) -> Iterator[Limit]:
+        """The limits of simplifications that leave no proof of a property."""
+        behind = workloads_behind(one, owners)
+        for each in self.unanswered:
+            if each.limit.kind.effect is Effect.VOIDS and not (behind and behind.isdisjoint(each.rows)):
+                yield each.limit
 
     def _reason(self, one: PropertyResult, result: CheckResult) -> str:
         """A search that is too large names what has joined its workloads."""
@@ -220,8 +226,83 @@ class EventSearch:
         return without_proofs(result, CONTRADICTED) if wrong else result, simulated
 
 
+@define(eq=False)
+class _Attempts:
+    """The searches that one question needs to answer its simplifications. They share one time limit."""
+
+    check: OneCheck
+    bounds: Bounds
+    progress: ShowProgress
+    _limit: TimeLeft = attrs.field(init=False)
+
+    @_limit.default
+    def _from_now(self) -> TimeLeft:
+        return TimeLeft(self.bounds.seconds, more_seconds=0.0)
+
+    def at_all_sizes(self, search: EventSearch) -> EventResult:
+        """Search the other sizes at which placements matter, and then the smallest."""
+        is_void = any(each.limit.kind.effect is Effect.VOIDS for each in search.unanswered)
+        for record in [each for each in search.unanswered if each.cover in SEARCHED_SIZES and not is_void]:
+            plan = search.plan.altered({AUTOSCALED: SEARCHED_SIZES[record.cover]})
+            other = EventSearch(plan=plan, group=search.group, question=search.question)
+            found = self._optional().beside_guards(other)
+            if found.is_stopped_by(StoppedBy.USER):
+                return search.skipped(INTERRUPTED)
+            search = _with_other_size(search, record, found)
+        return self.beside_guards(search)
+
+    def beside_guards(self, search: EventSearch) -> EventResult:
+        """Search with the delays that the guards may cause. No trace may rest on one, because none need happen."""
+        promise = search.group.promises.get(search.question, Promise())
+        if promise.fallback is not None and not search.refuted:
+            found = self._optional().once(attrs.evolve(search, lifted=promise.answered), promise.delays)
+            if found.is_stopped_by(StoppedBy.USER):
+                return search.skipped(INTERRUPTED)
+            if _is_proved(found):
+                return found
+        promise = promise.fallback or promise
+        search = attrs.evolve(search, lifted=promise.answered)
+        delayed = self.once(search, promise.delays)
+        if not (promise.delays and delayed.refuted):
+            return delayed
+        again = self._without_checkpoints(self.bounds)
+        alone = again.once(search)
+        if _proved(alone) <= _proved(delayed):
+            return alone
+        group = with_its_guards(search.plan, search.group)
+        followed = frozenset(each.limit for each in search.group.modelled_guards)
+        together = attrs.evolve(search, group=group, within_reach=frozenset(), lifted=followed)
+        return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else again.once(together)
+
+    def once(self, search: EventSearch, delays: Delay = Delay.NONE) -> EventResult:
+        """Search in the time that is left."""
+        return search.searched(self.check, attrs.evolve(self.bounds, seconds=self._limit.left()), self.progress, delays)
+
+    def _optional(self) -> _Attempts:
+        """The attempts that can only lift a limit or find a flaw, and so have an allowance."""
+        return self._without_checkpoints(with_allowance(self.bounds))
+
+    def _without_checkpoints(self, bounds: Bounds) -> _Attempts:
+        left = attrs.evolve(bounds, seconds=self._limit.left())
+        return _Attempts(attrs.evolve(self.check, checkpoints=None), left, self.progress)
+
+
+def _with_other_size(search: EventSearch, record: Simplification, found: EventResult) -> EventSearch:
+    """A proof at another size answers its record, unless it has needed a limit that the smallest may do without."""
+    if _is_proved(found) and found.lifted >= search.group.promises.get(search.question, Promise()).answered:
+        return attrs.evolve(search, unanswered=tuple(each for each in search.unanswered if each is not record))
+    size, known = SEARCHED_SIZES[record.cover], {one.key for one in search.refuted}
+    refuted = (one for one in found.result.properties if one.verdict is Verdict.REFUTED and one.key not in known)
+    real = (one for one in refuted if is_real(search.plan, size, has_event=all(each.events for each in one.traces)))
+    return attrs.evolve(search, refuted=(*search.refuted, *real))
+
+
 def _proved(found: EventResult) -> set[PropertyKey]:
     return {one.key for one in found.result.properties if one.verdict is Verdict.PROVED}
+
+
+def _is_proved(found: EventResult) -> bool:
+    return {one.verdict for one in found.result.properties} - {None} == {Verdict.PROVED}
 
 
 def _with_event(trace: Trace, question: Question) -> Trace:

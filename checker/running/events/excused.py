@@ -8,7 +8,7 @@ from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.cell import EventCell
-from clusterproof.checker.running.events.plan import EventPlan
+from clusterproof.checker.running.events.plan import EventPlan, Promise
 from clusterproof.checker.running.events.questions import (
     JOB_KINDS,
     LOSS,
@@ -38,8 +38,11 @@ def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
     """The excuse of each cell in which a worker may stay away. A DaemonSet misses no pod then, so it does not wait."""
     for group in plan.groups:
         found = _excuses_in(group.constants) if group.constants.excuses_lost_workers else {}
-        waiting = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
-        for question in group.questions if waiting else ():
+        own = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
+        for question in group.questions:
+            waiting = dict.fromkeys(group.promises.get(question, Promise()).waiting, Excuse.NEED.value) | own
+            if not waiting:
+                continue
             request = plan.request_for(group, [question])
             if LOSS in request.faults and request.faults[LOSS].budget and CONVERGE in map(dashed, request.properties):
                 rows = (row for row in group.rows(question) if row in waiting)

@@ -66,11 +66,10 @@ class GroupKeys:
             names = names_in(applied)
             further = partial(self.plan.whole.facts.limits, group.scope, names)
             limits = ClusterLimits(group.constants, applied, group.scope, further).reaches
-            guesses = [*map(self.plan.whole.facts.guessed_waits.get, group.workloads)]
             request = attrs.evolve(self.plan.request_for(group, group.questions), group=())
             hasher = _Hasher(self, {Ref.named(name).namespace for name in names}, _port_keys(applied))
             clients = self._drain_blockers(group)
-            self._known[group] = hasher.digest([hasher.fields(group), request, limits, guesses, clients])
+            self._known[group] = hasher.digest([hasher.fields(group), request, limits, clients])
         return self._known[group]
 
     def _drain_blockers(self, group: WorkloadGroup) -> list[WorkloadGroup]:

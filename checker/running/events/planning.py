@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
 
 import attrs
@@ -11,6 +11,8 @@ from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND, fixed_siz
 from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING
+from clusterproof.checker.inputs.clusters.facts.dependencies.one_way import without_waits
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
 from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects
 from clusterproof.checker.inputs.clusters.subjects import CheckedCluster, chosen_properties, with_together_lines
@@ -26,7 +28,9 @@ from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.running.events.excused import excused_lines
 from clusterproof.checker.running.events.group_keys import GroupKeys
-from clusterproof.checker.running.events.plan import EventPlan, EventSubject, Guard, WorkloadGroup
+from clusterproof.checker.running.events.guarded_groups import name_of_need, with_guards
+from clusterproof.checker.running.events.left_out import simplifications_of
+from clusterproof.checker.running.events.plan import EventPlan, EventSubject, WorkloadGroup
 from clusterproof.checker.running.events.questions import (
     JOB_KINDS,
     Question,
@@ -42,9 +46,8 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.cluster import constants_of
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
+from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
 from clusterproof.models.kubernetes.setup.initial.groups import Group
-from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
-from clusterproof.models.kubernetes.webhook_outages import guards_deletions
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed, listed
@@ -130,8 +133,24 @@ def _divided(
     with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
     cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
     may_divide = request.reductions and request.sliced is not False and not request.group
-    groups = cluster.groups(for_proofs=True, one_way=_has_single_events(request)) if may_divide else ()
-    return cluster, groups
+    if not may_divide:
+        return cluster, ()
+    if not _has_single_events(request):
+        return cluster, cluster.groups(for_proofs=True)
+    waits = [each for each in whole.facts.waits if each.can_be_proved] if request.is_on(SETTING) else []
+    groups = _groups_without(cluster, waits)
+    served = {name for each in groups if not each.only_services for name in each.objects}
+    # A Service over several groups has no group that could be proved first, so its clients join them all.
+    divisible = [each for each in waits if f"Service/{each.service}" in served]
+    return cluster, groups if divisible == waits else _groups_without(cluster, divisible)
+
+
+def _groups_without(cluster: CheckedCluster, waits: Sequence[Wait]) -> Sequence[Group]:
+    """The groups that neither a webhook nor one of these waits joins."""
+    if waits:
+        applied = tuple(without_waits(each, waits) for each in cluster.inputs.applied)
+        cluster = attrs.evolve(cluster, inputs=attrs.evolve(cluster.inputs, applied=applied))
+    return cluster.groups(for_proofs=True, one_way=True)
 
 
 def _plan(
@@ -142,13 +161,17 @@ def _plan(
     if len(groups) > 1 and not any(each.is_crowded or each.shares for each in groups):
         by_size = sorted(groups, key=lambda each: len(each.objects) + each.pods)
         divided = [tuple(sorted(each.objects)) for each in by_size]
-    planned = (_group(cluster.whole, attrs.evolve(request, group=objects), questions) for objects in divided)
-    return EventPlan(
-        title=cluster.title,
-        request=request,
-        whole=cluster.whole,
-        groups=tuple(each for each in _with_drain_blockers([*_with_guards([*planned], groups)]) if each.questions),
-    )
+    whole, by_objects = cluster.whole, {tuple(sorted(e.objects)) if len(groups) > 1 else (): e for e in groups}
+    waits = whole.facts.waits if _has_single_events(request) else {}
+    planned: list[WorkloadGroup] = []
+    needs: dict[tuple[str, ...], list[OneWayNeed]] = {}
+    for objects in divided:
+        planned.append(_group(whole, attrs.evolve(request, group=objects), questions))
+        if objects in by_objects:
+            planned[-1] = attrs.evolve(planned[-1], joined_by=by_objects[objects].joined_by)
+            needs[objects] = [*by_objects[objects].guards, *(each for each in waits if each.workload in objects)]
+    guarded = tuple(each for each in with_guards(whole, planned, needs) if each.questions)
+    return EventPlan(title=cluster.title, request=request, whole=whole, groups=guarded)
 
 
 def _has_single_events(request: Request) -> bool:
@@ -157,56 +180,36 @@ def _has_single_events(request: Request) -> bool:
     return is_plain and request.settings.get("start", "deployed") == "deployed"
 
 
-def _with_guards(planned: Sequence[WorkloadGroup], groups: Sequence[Group]) -> Iterator[WorkloadGroup]:
-    """Add what joins the workloads of each group, and the webhooks on which it depends."""
-    by_objects = {tuple(sorted(each.objects)) if len(groups) > 1 else (): each for each in groups}
-    servers = {s: each for each in planned for s in each.constants.services}
-    for group in planned:
-        if group.objects not in by_objects:
-            yield group
-            continue
-        guards, clients = [], [group.objects]
-        for client in clients:
-            for webhook in by_objects[client].guards:
-                server = servers[webhook.service]
-                guards.append(Guard(webhook=webhook, server=server, client=client))
-                if server.objects not in clients:
-                    clients.append(server.objects)
-        is_idle = group.is_idle and not any(guards_deletions(each.webhook) for each in guards)
-        yield attrs.evolve(group, guards=tuple(guards), is_idle=is_idle, joined_by=by_objects[group.objects].joined_by)
-
-
-def _with_drain_blockers(groups: Sequence[WorkloadGroup]) -> Iterator[WorkloadGroup]:
-    """A budget waits for replacements, and a drain for deletions."""
-    drain_blockers: dict[tuple[str, ...], dict[WebhookScope, frozenset[str]]] = {each.objects: {} for each in groups}
-    for client in groups:
-        webhooks = (*client.constants.webhooks, *(each.webhook for each in client.guards))
-        if client.constants.budgets or any(map(guards_deletions, webhooks)):
-            for guard in client.guards:
-                own = drain_blockers[guard.server.objects]
-                own[guard.webhook] = own.get(guard.webhook, frozenset()).union(client.with_guarding_objects)
-    return (attrs.evolve(each, drain_blockers=drain_blockers[each.objects]) for each in groups)
-
-
 def with_its_guards(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
-    """The group with the same cells, whose model also has its webhooks and their pods."""
-    if not group.guards:
+    """The group with the same cells, whose model also has the guards that a search can follow, and their pods."""
+    if not group.modelled_guards:
         return group
-    return joined_group(plan, group, group.with_guarding_objects, [each.webhook for each in group.guards])
+    return joined_group(plan, group, group.with_modelled_guards, [each.need for each in group.modelled_guards])
 
 
 def joined_group(
-    plan: EventPlan, group: WorkloadGroup, objects: Iterable[str], webhooks: Iterable[WebhookScope]
+    plan: EventPlan, group: WorkloadGroup, objects: Iterable[str], needs: Iterable[OneWayNeed]
 ) -> WorkloadGroup:
-    """The group with the same cells, in a model of more objects, which these webhooks join."""
-    joined = _group(plan.whole, attrs.evolve(plan.request, group=tuple(sorted(objects))), group.questions)
-    why = f"{listed(dict.fromkeys(each.configuration for each in webhooks))} may refuse their requests"
-    others = frozenset(joined.workloads).difference(group.workloads)
-    return attrs.evolve(joined, workloads=group.workloads, judged_elsewhere=others, joined_by=why)
+    """The group with the same cells, in a model of more objects, which these needs join."""
+    request = attrs.evolve(plan.request, group=tuple(sorted(objects)))
+    joined = _group(plan.whole, request, group.questions, rows=group.workloads)
+    names = grouped((isinstance(each, Wait), name_of_need(each)) for each in needs)
+    reasons = [
+        f"pods need {listed(dict.fromkeys(own))}"
+        if is_wait
+        else f"{listed(dict.fromkeys(own))} may refuse their requests"
+        for is_wait, own in names.items()
+    ]
+    # No guarantee is asked for a joined group, so the limits of the waits that it ignores stand.
+    ignored = {*group.unmodelled_blockers.values(), *(each.limit for each in group.guards if not each.is_modelled)}
+    kept = (each for each in group.simplifications if each.limit in ignored)
+    return attrs.evolve(joined, joined_by="; ".join(reasons), simplifications=(*joined.simplifications, *kept))
 
 
-def _group(whole: WholeCluster, request: Request, questions: Sequence[Question]) -> WorkloadGroup:
-    """The group that a request names, with those of the questions that are about it."""
+def _group(
+    whole: WholeCluster, request: Request, questions: Sequence[Question], rows: Sequence[str] = ()
+) -> WorkloadGroup:
+    """The group that a request names, with the questions about it. rows: its own workloads, if not all are."""
     stop_if_overdue()
     workloads = tuple(name for name in sorted(request.group or whole.names) if is_workload(name))
     own = tuple(each for each in questions if not each.workload or each.workload in workloads)
@@ -219,7 +222,8 @@ def _group(whole: WholeCluster, request: Request, questions: Sequence[Question])
             raise
         constants, exceeds = constants_of(inputs.applied, inputs.topology, scope, for_check=False), True
     group = WorkloadGroup(
-        workloads=workloads,
+        workloads=tuple(rows) or workloads,
+        judged_elsewhere=frozenset(workloads).difference(rows or workloads),
         objects=request.group,
         questions=own,
         inputs=inputs,
@@ -227,8 +231,14 @@ def _group(whole: WholeCluster, request: Request, questions: Sequence[Question])
         constants=constants,
         exceeds_the_model=exceeds,
     )
-    if fixed_size(asked) == "min":
-        group = attrs.evolve(group, sizes={name: whole.sizes[name] for name in workloads if name in whole.sizes})
+    is_smallest, names_recovery = (
+        fixed_size(asked) == "min",
+        any(means_recovery(e, request) for e in request.properties),
+    )
+    if is_smallest or (names_recovery and not request.actions and AUTOSCALED not in request.settings):
+        sizes = {name: whole.sizes[name] for name in workloads if name in whole.sizes}
+        group = attrs.evolve(group, sizes=sizes, has_smallest_size=is_smallest)
+    group = attrs.evolve(group, simplifications=tuple(simplifications_of(whole, asked, group)))
     is_plain = not (request.properties or request.faults or request.actions)
     return attrs.evolve(group, is_idle=is_plain and _has_only_harmless_jobs(group, whole))
 
@@ -262,6 +272,7 @@ def _changed_subject(
     changed.update(name for each in touched for name in each.workloads)
 
     def is_changed(group: WorkloadGroup, _: Question) -> bool:
-        return not group.objects or group.objects not in before or not changed.isdisjoint(group.with_guarding_objects)
+        objects = (*group.objects, *(name for each in group.guards for name in each.server.objects))
+        return not group.objects or group.objects not in before or not changed.isdisjoint(objects)
 
     return with_plan(subject, subject.plan.only(is_changed))

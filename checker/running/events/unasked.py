@@ -68,7 +68,7 @@ def _unrecovered(subject: Subject, request: Request) -> Iterator[tuple[str, Prop
     )
     simulations: list[Simulation] = []
 
-    def may_go_on() -> bool:
+    def may_go_on(_: object = None) -> bool:
         return sum(each.steps for each in simulations) < MAX_STEPS
 
     for group in (with_its_guards(plan, each) for each in plan.searched):

@@ -20,6 +20,7 @@ HOSTNAME = "kubernetes.io/hostname"
 """The label with the name of a node, which tells workers apart."""
 
 ZONE = "topology.kubernetes.io/zone"
+REGION = "topology.kubernetes.io/region"
 """The label with the zone of a node."""
 
 

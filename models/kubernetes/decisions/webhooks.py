@@ -50,6 +50,16 @@ REQUEST_WORDS = {
 """The requests that a drain causes, as reports call them."""
 
 
+def writes_of(group: str, resource: str) -> tuple[AdmissionRequest, ...]:
+    """The requests that create and that update a resource."""
+    return tuple(AdmissionRequest(operation=each, group=group, resource=resource) for each in ("CREATE", "UPDATE"))
+
+
+LEASES, NODES = writes_of("coordination.k8s.io", "leases"), writes_of("", "nodes")
+VITAL = (("kube-node-lease", LEASES), ("kube-system", LEASES), ("kube-system", writes_of("", "configmaps")))
+"""What kubelets and the control plane must write besides Nodes: heartbeats, leader elections and their own settings."""
+
+
 class Attributes(NamedTuple):
     """A request with what selectors see of it."""
 

@@ -3,11 +3,12 @@
 from collections.abc import Collection, Iterator, Sequence
 
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
-from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
 from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import needs_of_registries
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import finds_unready_peers, readiness_needs_quorum
+from clusterproof.checker.inputs.clusters.facts.dropped_webhooks import dropped_webhooks
 from clusterproof.checker.inputs.clusters.facts.gates import gates_in
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader
@@ -55,6 +56,7 @@ def facts_in(
         *_missing_objects(applied or [manifests]),
         *gates_in(applied or [manifests]),
         *unasked_admission(applied or [manifests]),
+        *dropped_webhooks(applied or [manifests]),
         *_other_owners(applied or [manifests], kinds),
     ]
 
@@ -130,11 +132,16 @@ def _needs(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fac
         if finds_unready_peers(each, manifests, dependencies) and each.workload not in with_quorum:
             continue
         if each.is_certain and each.origin is not Origin.WEBHOOK and each.service in services:
-            kind, stake = FactKind.NEED_OF_PODS, Stake.ALL
-            if each.purpose is Purpose.REQUESTS:
-                kind, stake = FactKind.NEED_OF_REQUESTS, Stake.SERVICES
-            assumed = f"do without {each.service}, which it needs for its {each.purpose.value}"
-            yield Fact(kind, Ref.named(each.workload), assumed, each.source, stake, is_declared=True)
+            yield fact_of_need(each)
+
+
+def fact_of_need(need: Dependency) -> Fact:
+    """The fact for a certain dependency."""
+    kind, stake = FactKind.NEED_OF_PODS, Stake.ALL
+    if need.purpose is Purpose.REQUESTS:
+        kind, stake = FactKind.NEED_OF_REQUESTS, Stake.SERVICES
+    assumed = f"do without {need.service}, which it needs for its {need.purpose.value}"
+    return Fact(kind, Ref.named(need.workload), assumed, need.source, stake, is_declared=True)
 
 
 def _registries(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fact]:

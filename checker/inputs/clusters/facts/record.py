@@ -31,6 +31,8 @@ class FactKind(Enum):
     """A quota with scopes, or on storage or objects, that the manifests may exceed."""
     UNASKED_ADMISSION = auto()
     """A webhook or a policy that the model does not ask about a request, such as an eviction."""
+    DROPPED_WEBHOOK = auto()
+    """A webhook that may be away, and that the model does not call for a request that recovery needs."""
     OTHER_OWNER = auto()
     """An object for which a controller outside the model makes pods."""
     TINY_LIMIT = auto()

@@ -33,14 +33,14 @@ def named_by_containers(
 ) -> Iterator[Dependency]:
     """The Services that the containers of these workloads name.
 
-    own: the Services of each workload. A workload never depends on its own Services.
+    own: the Services of each workload. Among the calls of these, only those of probes and init containers count.
     """
     configurations, settings = Configurations(written), _GuessCollector(hosts, own)
     for name, workload in workloads.items():
         namespace = workload.metadata.namespace
         for configuration in configurations.of(workload):
             for each in _command_dependencies(name, configuration, hosts, namespace):
-                if each.service not in own[name] and (each.is_certain or with_guesses):
+                if each.is_certain or (with_guesses and each.service not in own[name]):
                     yield each
             if with_guesses:
                 settings.add(name, namespace, configuration)
@@ -62,6 +62,8 @@ def _command_dependencies(
                 is_certain=call.is_certain,
                 evidence=command.name,
                 source=command.source,
+                is_exact=call.is_exact,
+                is_lookup=call.is_lookup,
             )
 
     for probe in configuration.probes:

@@ -55,6 +55,10 @@ class Dependency:
     source: Source
     container: str = ""
     """The init container that needs the Service."""
+    is_exact: bool = True
+    """Whether the workload has what it needs whenever the Service answers: see `Call`."""
+    is_lookup: bool = False
+    """Whether it only asks DNS for the addresses of the pods."""
 
     @property
     def why(self) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 
+from clusterproof.checker.inputs.clusters.facts.dependencies.called_ports import reaches_a_port
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 
@@ -68,6 +69,10 @@ class Call:
     service: api.Service
     is_certain: bool
     """Whether a known client program connects, and the script does not ignore its failure."""
+    is_exact: bool = True
+    """Whether it succeeds whenever the Service answers: it names no single pod, and no port that the Service lacks."""
+    is_lookup: bool = False
+    """Whether it only asks DNS."""
 
 
 class Hosts:
@@ -133,17 +138,23 @@ class Hosts:
             yield from (Call(service, is_certain=False) for service in named)
             return
         start = command.find(program) + len(program) if "/dev/tcp/" not in command else 0
-        hosts, words = list[api.Service](), list[api.Service]()
+        hosts, words = list[tuple[re.Match[str], api.Service]](), list[tuple[re.Match[str], api.Service]]()
         for match, service in self._matches(command, namespace):
             before = command[max(match.start() - _CONTEXT, 0) : match.start()]
             key = _KEY.search(before)
             if _is_host(match, before, service) or (key and _HOST_KEY.search(key[1])):
-                hosts.append(service)
+                hosts.append((match, service))
             elif match.start() > start and before.rstrip("\"'").endswith(" ") and not _NO_HOST_FLAG.search(before):
-                words.append(service)
+                words.append((match, service))
         takes_a_word = not re.search(r"sql|pg_|maria|-cli|mongo", program)  # for these a bare word is a database
-        for service in hosts or (words if takes_a_word else ()):
-            yield Call(service, is_certain=is_certain and (not is_lookup or service.cluster_ip == "None"))
+        for match, service in hosts or (words if takes_a_word else ()):
+            names_a_pod = match[0].partition(".")[0] != service.metadata.name
+            yield Call(
+                service,
+                is_certain=is_certain and (not is_lookup or service.cluster_ip == "None"),
+                is_exact=not names_a_pod and (bool(is_lookup) or reaches_a_port(program, match, service)),
+                is_lookup=bool(is_lookup),
+            )
 
     def _matches(self, text: str, namespace: str) -> Iterator[tuple[re.Match[str], api.Service]]:
         for match in _NAME.finditer(text):

@@ -7,9 +7,13 @@ from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.facts.dependencies.declarations import QUORUM
-from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
-from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import readiness_needs_quorum
+from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import (
+    effect_of,
+    finds_unready_peers,
+    readiness_needs_quorum,
+)
 from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
@@ -22,7 +26,7 @@ from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, 
 
 @frozen(kw_only=True)
 class GuessedWait:
-    """A workload whose readiness probe may need its peers. Nobody has declared or rejected that."""
+    """A workload that may need its peers. Nobody has declared or rejected that."""
 
     workload: Workload
     service: api.Service | None
@@ -30,6 +34,8 @@ class GuessedWait:
 
     A workload with both signs gets the second guess only after the first, because either may be true alone.
     """
+    call: Dependency | None = None
+    """The probe or the init container that calls this Service; None if only the settings name it."""
 
     @property
     def target(self) -> str:
@@ -39,6 +45,8 @@ class GuessedWait:
     @property
     def need(self) -> Need:
         """The need that it would have with that declaration."""
+        if self.call and (effect := effect_of(self.call)):
+            return Need(target=self.call.service, effect=effect, container=self.call.container)
         if self.service:
             return Need(target=service_name(self.service), effect="readiness")
         majority = (replicas_of(self.workload) or 0) // 2 + 1
@@ -61,6 +69,17 @@ def guessed_waits(manifests: api.Manifests, dependencies: Dependencies) -> Itera
         has_peers = bool(named) or quorum_of(workload, manifests.pod_disruption_budgets) > 1
         if service or (has_peers and _may_need_later_pods(workload, dependencies)):
             yield GuessedWait(workload=workload, service=service)
+
+
+def waits_for_own_services(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[GuessedWait]:
+    """A pod calls a Service that selects it. If that lists unready pods, a probe and a lookup find the pod itself."""
+    workloads = {full_name(each): each for each in workloads_of(manifests)}
+    services = {service_name(each): each for each in manifests.services}
+    for call in (each for each in dependencies.own_calls if each.workload in workloads and each.service in services):
+        service = services[call.service]
+        finds_its_address = call.is_lookup and service.publish_not_ready_addresses
+        if not (finds_its_address or finds_unready_peers(call, manifests, dependencies)):
+            yield GuessedWait(workload=workloads[call.workload], service=service, call=call)
 
 
 def _is_for_peers(service: api.Service, workload: Workload) -> bool:

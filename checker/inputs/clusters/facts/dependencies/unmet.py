@@ -36,16 +36,16 @@ MAX_STEPS = 20_000
 """A needed Service whose deployment takes more steps is not known to answer."""
 
 
-def releases_of(whole: Inputs, dependencies: Dependencies, scope: Scope) -> list[Release]:
+def after_each_apply(whole: Inputs, dependencies: Dependencies, scope: Scope) -> list[AppliedCluster]:
     """The cluster after each `kubectl apply`; none if it has no needs. The scope's faults and users do not matter."""
     if not (dependencies.edges or scope.traffic):
         return []
     counts = range(1, len(whole.applied) + 1)
-    return [Release(whole.applied[:count], whole.topology, scope, dependencies) for count in counts]
+    return [AppliedCluster(whole.applied[:count], whole.topology, scope, dependencies) for count in counts]
 
 
 @define(slots=False, eq=False)
-class Release:
+class AppliedCluster:
     """The cluster after some manifests were applied."""
 
     applied: Sequence[api.Manifests]

@@ -1,0 +1,87 @@
+"""The requests that recovery needs, that a webhook may refuse, and about which the model does not ask it.
+
+The model asks a webhook only about new objects and deleted pods, and only if it knows when the webhook is called and
+which pods answer. Anything else that a webhook with failurePolicy Fail may see is a fact.
+"""
+
+from collections.abc import Iterator, Sequence
+
+from clusterproof.checker.inputs.clusters.facts.record import Fact, FactKind
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.admission import Webhook
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.components.webhooks import REQUESTS
+from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
+from clusterproof.models.kubernetes.decisions.webhooks import (
+    CREATE,
+    DELETE,
+    NODES,
+    VITAL,
+    AdmissionRequest,
+    Attributes,
+    may_call_hook,
+    writes_of,
+)
+from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
+from clusterproof.models.kubernetes.setup.constants.admission import can_refuse, service_of
+from clusterproof.models.kubernetes.setup.constants.documents import name_of
+from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
+from clusterproof.models.kubernetes.state.names import ServiceId
+from clusterproof.wording import listed
+
+MAX_RESOURCES = 3
+_OF_NODES = (*NODES, AdmissionRequest(operation="UPDATE", group="", resource="nodes/status"))
+_OF_SERVICES = writes_of("discovery.k8s.io", "endpointslices")
+_OF_DEPLOYMENTS = (*writes_of("apps", "replicasets"), *writes_of("apps", "replicasets/status"))
+_OF_SETS = writes_of("apps", "controllerrevisions")
+"""What the controllers of workloads write besides pods. These objects have the labels of the pods."""
+
+
+def dropped_webhooks(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
+    """A fact for each webhook configuration that may refuse such a request while it is away."""
+    configurations = [each for manifests in applied for each in manifests.webhook_configurations]
+    if not configurations:
+        return
+    services = {ServiceId(name_of(each)): each for manifests in applied for each in manifests.services}
+    sent = [*_requests(applied)]
+    for configuration in configurations:
+        for webhook in (each for each in configuration.webhooks if each.failure_policy == "Fail"):
+            asked = REQUESTS.values() if can_refuse(webhook, services) else ()
+            seen = (e.request for e in sent if e.request not in asked and may_call_hook(webhook, e) is not False)
+            if resources := dict.fromkeys(each.resource for each in seen):
+                assumed = f"admit all writes of {listed(resources, MAX_RESOURCES)}, {_why(webhook, services)}"
+                about = Ref.to(configuration)
+                yield Fact(FactKind.DROPPED_WEBHOOK, about, assumed, configuration.source, is_cluster_wide=True)
+                break
+
+
+def _why(webhook: Webhook, services: dict[ServiceId, api.Service]) -> str:
+    if webhook.service is None:
+        return "although the server behind its URL may be away"
+    if service_of(webhook) not in services:
+        return f"although no manifest has its Service {service_of(webhook)}"
+    if webhook.conditional:
+        return "even while its pods are away, because its matchConditions are not evaluated"
+    return "even while its pods are away"
+
+
+def _requests(applied: Sequence[api.Manifests]) -> Iterator[Attributes]:
+    namespaces = Surroundings(applied).namespaces
+
+    def inside(namespace: str, requests: Sequence[AdmissionRequest], labels: api.Labels) -> Iterator[Attributes]:
+        return (Attributes(each, namespace, namespaces.get(namespace), labels) for each in requests)
+
+    for manifests in applied:
+        for origin in pod_origins(manifests):
+            yield from inside(origin.owner.namespace, (CREATE, DELETE), origin.template.labels)
+    for namespace, requests in VITAL:
+        yield from inside(namespace, requests, {})
+    yield from (Attributes(each, "", None, {}) for each in _OF_NODES)
+    for manifests in applied:
+        for service in manifests.services:
+            yield from inside(service.metadata.namespace, _OF_SERVICES, service.metadata.labels)
+        for deployment in manifests.deployments:
+            yield from inside(deployment.metadata.namespace, _OF_DEPLOYMENTS, deployment.template.labels)
+        sets: list[Workload] = [*manifests.stateful_sets, *manifests.daemon_sets]
+        for each in sets:
+            yield from inside(each.metadata.namespace, _OF_SETS, template_of(each).labels)

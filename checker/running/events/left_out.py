@@ -1,0 +1,191 @@
+"""Compares the model of a group with the manifests, and records each simplification."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.autoscaled import at_fixed_size
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Kind
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
+from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
+from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.whole import WholeCluster
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.targets.request import OWN_NODES, SPARE_WORKERS, Request
+from clusterproof.checker.running.events.plan import WorkloadGroup
+from clusterproof.checker.running.events.questions import (
+    DRAIN,
+    LOSS,
+    OUTAGE,
+    ROLLOUT,
+    Question,
+    asks_for_convergence,
+)
+from clusterproof.checker.running.events.simplifications import SIMULATED_SIZES, Cover, Simplification
+from clusterproof.limits import Limit, LimitKind
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.needs import ANNOTATION
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
+from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
+from clusterproof.models.kubernetes.setup.initial.groups import restricted
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
+from clusterproof.models.kubernetes.state.user_actions import UserActions
+from clusterproof.wording import counted, listed, series
+
+FEWEST_WORKERS = 2
+"""Nobody needs to be told that recovery takes a second worker."""
+NEED_ROOM = (ROLLOUT, DRAIN, LOSS)
+"""The faults and commands after which a pod needs another place."""
+UNFINISHED = "because that simulation did not finish"
+
+
+def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
+    """The records of a group, but for its guards. request: the ordinary request for all its questions."""
+    for limit in group.inputs.invented:
+        if limit.about in group.workloads:
+            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=(limit.about,))
+    yield from _other_sizes(whole, request, group)
+    yield from _other_nodes(whole, request, group)
+    yield from _spare_workers(whole, request, group)
+    if asks_for_convergence(request):
+        guesses = whole.facts.guessed_waits
+        yield from (each for name in group.workloads if name in guesses for each in _guess(guesses[name], group))
+
+
+def unplayed(cover: Cover, rows: Sequence[str], detail: str) -> Simplification:
+    """The record for something that concerns a whole group, and that a run or a search is to play back."""
+    return Simplification(cover=cover, limit=Limit(LimitKind.NOT_PLAYED_BACK, listed(rows), detail), rows=tuple(rows))
+
+
+# ---------------------------------------------------------------- sizes
+
+
+def pods_at(group: WorkloadGroup, size: str) -> str:
+    """Such as `5 pods of Deployment/web`. size: a field of `Sizes`."""
+    if [*group.sizes] == [*group.workloads] and len(group.workloads) == 1:
+        return counted(getattr(group.sizes[group.workloads[0]], size), "pod")
+    return series(f"{counted(getattr(of, size), 'pod')} of {name}" for name, of in group.sizes.items())
+
+
+def _other_sizes(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
+    """The search has one size of each autoscaled workload."""
+    sizes = group.sizes.values()
+    if any(each.min < each.written for each in sizes):
+        if group.has_smallest_size:
+            yield from _at_size(whole, request, group, Cover.WRITTEN_RUN, Cover.WRITTEN_SEARCH)
+        else:
+            yield from _at_size(whole, request, group, Cover.SMALLEST_RUN, None)
+    if any(each.written < each.max for each in sizes):
+        search = Cover.LARGEST_SEARCH if group.has_smallest_size else None
+        yield from _at_size(whole, request, group, Cover.LARGEST_RUN, search)
+
+
+def _at_size(
+    whole: WholeCluster, request: Request, group: WorkloadGroup, run: Cover, search: Cover | None
+) -> Iterator[Simplification]:
+    """search: None if the user has named properties, which need not hold at another size."""
+    size = SIMULATED_SIZES[run]
+    pods, advice = pods_at(group, size), f"--set autoscaled={size} searches that size"
+    yield unplayed(run, group.workloads, f"with {pods}, {UNFINISHED}. {advice}")
+    yield from _quotas_at(whole, request, group, size)
+    starts = tuple(each.start for each in group.questions if each.start != OUTAGE)
+    if starts and search and _placement_matters(whole, request, group):
+        record = unplayed(search, group.workloads, f"with {pods} in every placement. {advice}")
+        yield attrs.evolve(record, starts=starts)
+
+
+def _placement_matters(whole: WholeCluster, request: Request, group: WorkloadGroup) -> bool:
+    """Whether one pod can take something from another, or one worker can hold all that the others need."""
+    model = group.constants
+    may_be_full = whole.request.nodes or not request.settings.keys().isdisjoint(SIZES)
+    competes = model.neighbours or model.claims or model.quotas or model.lock_rivals or may_be_full
+    return bool(competes or model.webhooks or model.needed)
+
+
+def _quotas_at(whole: WholeCluster, request: Request, group: WorkloadGroup, size: str) -> Iterator[Simplification]:
+    """No run shows a quota that the model does not enforce. Workloads of other groups may count towards it, too."""
+    namespaces = {Ref.named(name).namespace for name in group.sizes}
+    if not any(each.metadata.namespace in namespaces for one in whole.inputs.applied for each in one.resource_quotas):
+        return
+    objects = {name for name in whole.names if Ref.named(name).namespace in namespaces}
+    applied = [at_fixed_size(restricted(each, objects), size, request.release) for each in whole.inputs.applied]
+    scope = build_scope(applied, whole.inputs.topology, UserActions(), for_check=False)
+    for quota, key, _ in quotas_at_risk(applied, scope):
+        if quota.metadata.namespace not in namespaces:
+            continue
+        pods = pods_at(group, size)
+        detail = f"{key} ({quota.source}), which the manifests may exceed with {pods}"
+        limit = Limit(LimitKind.UNMODELLED_INPUT, str(Ref.to(quota)), detail)
+        if size == "max":  # that many pods may never run
+            detail = f"stay within {key} of {Ref.to(quota)}, which the manifests may exceed with {pods}"
+            limit = Limit(LimitKind.UNMODELLED_PROGRAM, listed(group.sizes), detail)
+        yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads)
+
+
+# ---------------------------------------------------------------- nodes
+
+
+def _other_nodes(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
+    """The search has only the nodes that the group needs."""
+    nodes = _topology_with(whole, request, OWN_NODES)
+    labels = [each.labels for each in nodes.nodes]
+    if labels != [each.labels for each in group.inputs.topology.nodes]:
+        workers = counted(len(workers_of(nodes.nodes)), "worker")
+        detail = f"on the {workers} of the whole cluster, {UNFINISHED}. --set {OWN_NODES}=off searches them"
+        yield attrs.evolve(unplayed(Cover.WRITTEN_RUN, group.workloads, detail), omitted=tuple(labels))
+
+
+def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
+    """The search has a spare worker in each zone and pool."""
+    workers = len(workers_of(group.inputs.topology.nodes))
+    if workers <= FEWEST_WORKERS:
+        return
+    fewer = len(workers_of(_topology_with(whole, request, SPARE_WORKERS).nodes))
+    for row in group.workloads if fewer < workers else ():
+        detail = f"on {counted(fewer, 'worker')} instead of {workers}, {UNFINISHED}. Write your number with --workers N"
+        record = unplayed(Cover.RUN_WITHOUT_SPARES, [row], detail)
+        yield attrs.evolve(record, starts=NEED_ROOM, omitted=(workers, fewer))
+
+
+def _topology_with(whole: WholeCluster, request: Request, off: str) -> api.Topology:
+    """The nodes of a group if a setting is off."""
+    return whole.inputs_for(attrs.evolve(request, settings={**request.settings, off: "off"})).topology
+
+
+# ---------------------------------------------------------------- guessed waits
+
+
+def _guess(guess: GuessedWait, group: WorkloadGroup) -> Iterator[Simplification]:
+    """The search lacks a circular wait that the manifests only suggest."""
+    name = full_name(guess.workload)
+    if starts := tuple(each.start for each in group.questions if _may_stop_all(each, guess)):
+        limit = Limit(LimitKind.GUESSED_WAIT, name, _advice(guess))
+        yield Simplification(cover=Cover.RUN_WITH_GUESS, limit=limit, rows=(name,), starts=starts, omitted=(guess,))
+
+
+def _may_stop_all(question: Question, guess: GuessedWait) -> bool:
+    """If a pod itself calls its Service, not even the first deployment may end."""
+    event = CHECKED_EVENTS[question.event]
+    if guess.call:
+        return True
+    if replicas_of(guess.workload) == 1:
+        return event.kind is not Kind.CONTROL_PLANE
+    return event.takes_a_worker or event.is_for_cycles
+
+
+def _advice(guess: GuessedWait) -> str:
+    purpose = Purpose.READINESS
+    needed, fix = "its readiness probe needs a majority of them", "podManagementPolicy: Parallel"
+    if guess.call:
+        purpose, fix = guess.call.purpose, "to let the first pod start without it"
+        needed = f"each pod waits for its own {guess.call.service} ({guess.call.evidence})"
+    elif guess.service:
+        needed = "its readiness probe needs to find its peers"
+        fix = f"publishNotReadyAddresses: true in {service_name(guess.service)}"
+    return (
+        f'{needed}, which is a guess. If so, annotate it with {ANNOTATION}: "{guess.target}: {purpose.value}"; '
+        f'the fix is {fix}. If not, write "{guess.target}: nothing"'
+    )

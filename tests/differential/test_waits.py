@@ -1,0 +1,176 @@
+"""A client that waits for a database is proved after it, or keeps its limit. The joined search agrees."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from support.kubernetes.builder import (
+    HOSTNAME,
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    init,
+    probe,
+    quota,
+    requests,
+    said,
+    thing,
+    webhook,
+    with_metadata,
+    workload,
+)
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import planning
+
+pytestmark = pytest.mark.slow
+
+PLAIN, BUT, MAY_WAIT, REFUTED = "PROVED", "PROVED, but", "may wait", "REFUTED"
+PINNED = {"nodeSelector": {HOSTNAME: "worker-1"}}
+STUCK = {"tolerations": [{"operator": "Exists"}]}
+WAITS = init("until nc -z db 80; do sleep 1; done")
+ASKS, DIES = (probe(kind, "curl", "http://db") for kind in ("readiness", "liveness"))
+GUARD = webhook("web", objectSelector={"matchLabels": {"app": "db"}})
+DENY = thing(
+    "NetworkPolicy",
+    "db",
+    "networking.k8s.io/v1",
+    spec={
+        "podSelector": {"matchLabels": {"app": "db"}},
+        "ingress": [{"from": [{"namespaceSelector": {"matchLabels": {"team": "shop"}}}]}],
+    },
+)
+
+INPUTS = {
+    "start": ("upgrade", [app("db"), app(pod=WAITS)], PLAIN, PLAIN),
+    "readiness": ("container-crash", [app("db"), app("web", ASKS)], PLAIN, PLAIN),
+    "rollout": ("rollout", [app("db"), app("web", ASKS)], PLAIN, PLAIN),
+    "outage": ("control-plane-away", [app("db"), app("web", ASKS)], PLAIN, PLAIN),
+    "liveness": ("container-crash", [app("db"), app("web", DIES)], BUT, PLAIN),
+    "lost worker": ("worker-lost", [app("db"), app(pod=WAITS)], PLAIN, PLAIN),
+    "may wait": ("worker-lost", [app("db", kind="StatefulSet"), app(pod=WAITS)], MAY_WAIT, MAY_WAIT),
+    "need not wait": (
+        "worker-lost",
+        [app("db", kind="StatefulSet", replicas=2, pod=apart("db")), app(pod=WAITS)],
+        PLAIN,
+        MAY_WAIT,
+    ),
+    "needs a quorum": (
+        "worker-lost",
+        [app("db", kind="StatefulSet", replicas=2, pod=apart("db"), marks=said(quorum="2")), app(pod=WAITS)],
+        MAY_WAIT,
+        MAY_WAIT,
+    ),
+    "lost for ever": ("worker-lost", [app("db", pod=STUCK), app(pod=WAITS)], BUT, REFUTED),
+    "own flaw": ("worker-lost", [app("db", kind="StatefulSet"), app(pod=WAITS | STUCK)], REFUTED, MAY_WAIT),
+    "gets the uncordon": ("upgrade", [app("db", pod=PINNED), app(pod=WAITS)], PLAIN, PLAIN),
+    "holds the drain": ("upgrade", [app("db", pod=PINNED), app(pod=WAITS, replicas=2), budget()], BUT, BUT),
+    "unready pods hold it": ("upgrade", [app("db", pod=PINNED), app("web", ASKS, replicas=2), budget()], BUT, BUT),
+    "holds no drain": ("upgrade", [app("db"), app("web", ASKS, replicas=2), budget()], PLAIN, PLAIN),
+    "exits without the API": (
+        "control-plane-away",
+        [app("db", needs="kubernetes: requests"), app("web", ASKS)],
+        BUT,
+        REFUTED,
+    ),
+    "wrong port": ("rollout", [app("db"), app(pod=init("until nc -z db 81; do sleep 1; done"))], BUT, PLAIN),
+    "one pod": ("rollout", [app("db", kind="StatefulSet"), app(pod=init("nc -z db-7.db 80"))], BUT, PLAIN),
+    "a policy may block it": ("rollout", [app("db"), app(pod=WAITS), DENY], BUT, PLAIN),
+    "limited server": ("rollout", [app("db", pod={"schedulerName": "other"}), app(pod=WAITS)], BUT, BUT),
+    "one group": ("rollout", [app("db"), app(pod=WAITS), quota({"pods": 9})], BUT, PLAIN),
+    "circle": ("rollout", [app("db", pod=init("nc -z web 80")), app(pod=WAITS)], BUT, BUT),
+    "circle through a webhook": ("worker-lost", [app("db"), app(pod=WAITS), GUARD], BUT, BUT),
+}
+"""The event, the objects, and the cells of the client and of the database."""
+JOINED = ("start", "readiness", "rollout", "outage", "gets the uncordon", "exits without the API")
+"""The inputs whose joined search ends soon."""
+
+
+@pytest.fixture
+def cells(tmp_path, monkeypatch):
+    """Return a function that gives the word of each workload under an event."""
+    monkeypatch.chdir(tmp_path)
+
+    def checked(event: str, objects, *options: str, command: str = "check"):
+        (tmp_path / "app.yaml").write_text(as_text(*objects))
+        main([*f"{command} -f app.yaml --json out.json --event {event} --cores 1 --try-fixes off".split(), *options])
+        found = json.loads((tmp_path / "out.json").read_text())["cells"]
+        return {each["workload"].rpartition("/")[2]: each["shown"] for each in found}
+
+    return checked
+
+
+@pytest.mark.parametrize("name", INPUTS)
+def test_a_client_is_plain_only_beside_a_proved_database(cells, name):
+    """A finding blames only its cause, and the client keeps its limit wherever the argument does not apply."""
+    event, objects, web, db = INPUTS[name]
+
+    assert cells(event, objects) == {"web": web, "db": db}
+
+
+@pytest.mark.parametrize("name", ["lost for ever", "may wait", "holds the drain", "limited server", "start"])
+def test_a_selected_client_still_needs_its_database(cells, name):
+    """`--workload`, `--part` and `--accept` leave out or excuse the cells of the database, but not its guarantee."""
+    event, objects, web, _ = INPUTS[name]
+    parts = [cells(event, objects, f"--part={number}/2") for number in (1, 2)]
+
+    assert cells(event, objects, "--workload", "web") == {"web": web}
+    assert cells(event, objects, "--accept", f"db:{event}")["web"] == web
+    assert [each["web"] for each in parts if "web" in each] == [web]
+
+
+def test_a_change_of_the_database_searches_its_client_again(cells, tmp_path):
+    """The key of a client includes that of its database."""
+    event, objects, *_ = INPUTS["lost worker"]
+    (tmp_path / "old.yaml").write_text(as_text(*objects))
+
+    assert cells(event, objects, "--from", "old.yaml") == {"web": "unchanged", "db": "unchanged"}
+    assert cells(event, INPUTS["lost for ever"][1], "--from", "old.yaml") == {"web": BUT, "db": REFUTED}
+
+
+@pytest.mark.parametrize("name", JOINED)
+def test_the_joined_search_agrees(cells, monkeypatch, name):
+    """With `dependencies=on`, the divided searches give the cells of one search that has both workloads."""
+    event, objects, web, _ = INPUTS[name]
+    divided = cells(event, objects, "--set", "dependencies=on")
+
+    monkeypatch.setattr(planning, "_has_single_events", lambda _: False)
+    joined = cells(event, objects, "--set", "dependencies=on")
+
+    assert divided == joined
+    assert joined["web"] == PLAIN or web != PLAIN
+
+
+@pytest.mark.parametrize("name", ["holds the drain", "unready pods hold it"])
+def test_a_held_drain_is_real(cells, name):
+    """With both workloads in one model, the explorer finds the flaw that the limit of these cells names."""
+    event, objects, *_ = INPUTS[name]
+
+    found = cells(event, objects, "--set=dependencies=on", "--seed=1", "--database=none", command="explore")
+
+    assert found["web"] == REFUTED
+
+
+def test_waiting_is_passed_along_a_chain(cells):
+    """Each link is proved after the next, and a limit of the last reaches the first."""
+    chain = [app("front", pod=init("until nc -z web 80; do sleep 1; done")), app("web", ASKS)]
+
+    assert set(cells("worker-lost", [*chain, app("db")]).values()) == {PLAIN}
+    assert set(cells("worker-lost", [*chain, app("db", kind="StatefulSet")]).values()) == {MAY_WAIT}
+    assert cells("worker-lost", [*chain, app("db", pod=STUCK)]) == {"front": BUT, "web": BUT, "db": REFUTED}
+
+
+def test_a_database_that_fails_at_another_size_gives_no_guarantee(cells):
+    """Its search has one pod, and only the playback shows that a second one is refused."""
+    scaled = with_metadata(autoscaler(1, 2), namespace="data")
+    database = app("web", requests(cpu="1"), replicas=2, namespace="data")
+    client = workload("front", pod=init("until nc -z web.data 80; do sleep 1; done"))
+
+    def front(pods: int) -> str:
+        limit = with_metadata(quota({"pods": pods}), namespace="data")
+        return cells("container-crash", [database, scaled, limit, client], "--workload", "front")["front"]
+
+    assert (front(1), front(2)) == (BUT, PLAIN)

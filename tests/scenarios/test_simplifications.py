@@ -1,0 +1,276 @@
+"""Whatever a search leaves out or invents is played back, or limits its cells. Each flaw has a mended twin."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+
+import attrs
+import pytest
+from support.kubernetes.builder import (
+    HOSTNAME,
+    ZONE,
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    claim,
+    default_class,
+    disk,
+    init,
+    mounts,
+    probe,
+    quota,
+    requests,
+    scaled_object,
+    thing,
+    webhook,
+    with_metadata,
+    workload,
+)
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import guarantees, planning, variants
+from clusterproof.checker.running.events.simplifications import Cover, Simplification
+from clusterproof.limits import Limit, LimitKind
+
+pytestmark = pytest.mark.slow
+
+PLAIN, BUT, REFUTED = "PROVED", "PROVED, but", "REFUTED"
+REGION = "topology.kubernetes.io/region"
+CPU = requests(cpu="100m")
+RECREATE = {"type": "Recreate"}
+SURGE = {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}
+IN_PLACE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+STUCK = {"tolerations": [{"operator": "Exists"}]}
+BESIDE_CACHE = {"affinity": {"podAffinity": apart("cache")["affinity"]["podAntiAffinity"]}}
+THREE_APART = with_metadata(workload("db", kind="StatefulSet", replicas=3, pod=apart("db")), namespace="other")
+IN_TWO_ZONES = workload("db", replicas=2, pod=apart("db", ZONE), strategy=IN_PLACE)
+TWO_DISKS = {"volumes": [{"name": each, "persistentVolumeClaim": {"claimName": each}} for each in ("data", "log")]}
+LEASES = [{"apiGroups": ["coordination.k8s.io"], "apiVersions": ["*"], "operations": ["*"], "resources": ["leases"]}]
+SLICES = [{"apiGroups": ["discovery.k8s.io"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}]
+OTHER_KIND = [{"apiGroups": ["example.com"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}]
+ONLY_WEB = {"objectSelector": {"matchLabels": {"app": "web"}}}
+NOT_KUBELETS = {"matchConditions": [{"name": "people", "expression": "true"}]}
+
+
+def storage(size: str):
+    """Return a quota on storage, which the model does not enforce."""
+    return quota({"requests.storage": size})
+
+
+def gate(**pod):
+    """Return a webhook on the pods of `web`, and the workload that serves it."""
+    return as_text(app("gate", pod=pod), webhook("gate", **ONLY_WEB))
+
+
+PAIRS = {
+    "KEDA's maximum": (
+        "rollout",
+        [workload(replicas=2, strategy=SURGE), scaled_object(minReplicaCount=2, maxReplicaCount=4)],
+        (quota({"pods": 4}), REFUTED),
+        quota({"pods": 5}),
+    ),
+    "KEDA's minimum": (
+        "upgrade",
+        [workload(replicas=2), budget(minAvailable=1)],
+        (scaled_object(maxReplicaCount=3), REFUTED),
+        scaled_object(minReplicaCount=2, maxReplicaCount=3),
+    ),
+    "two autoscalers": (
+        "upgrade",
+        [workload("web", CPU), budget(minAvailable=1), with_metadata(autoscaler(1, 3), name="other")],
+        (autoscaler(1, 3), REFUTED),
+        autoscaler(2, 3),
+    ),
+    "storage at the written size": (
+        "container-crash",
+        [
+            workload("web", CPU, kind="StatefulSet", replicas=2, volumeClaimTemplates=[disk()]),
+            autoscaler(1, 2, kind="StatefulSet"),
+        ],
+        (storage("1Gi"), "UNDETERMINED"),
+        storage("2Gi"),
+    ),
+    "storage at the largest size": (
+        "container-crash",
+        [workload("web", CPU, kind="StatefulSet", volumeClaimTemplates=[disk()]), autoscaler(1, 2, kind="StatefulSet")],
+        (storage("1Gi"), BUT),
+        storage("2Gi"),
+    ),
+    "a budget behind a webhook": (
+        "upgrade --stop-at-first --workload web",
+        [workload("web", CPU, replicas=2), autoscaler(1, 2), budget()],
+        (gate(nodeSelector={HOSTNAME: "worker-1"}), REFUTED),
+        gate(),
+    ),
+    "a DaemonSet under a quota": (
+        "rollout --workload web",
+        [workload(kind="DaemonSet"), THREE_APART],
+        (quota({"pods": 2}), REFUTED),
+        quota({"pods": 4}),
+    ),
+    "zonal disks": (
+        "rollout --workload web",
+        [workload(pod=TWO_DISKS, strategy=RECREATE), disk(), disk("log"), IN_TWO_ZONES],
+        (default_class() | {"volumeBindingMode": "Immediate"}, REFUTED),
+        default_class() | {"volumeBindingMode": "WaitForFirstConsumer"},
+    ),
+    "matchConditions": (
+        "upgrade",
+        [app("gate"), workload()],
+        (webhook("gate", **ONLY_WEB, **NOT_KUBELETS), BUT),
+        webhook("gate", **ONLY_WEB),
+    ),
+    "Leases": ("upgrade", [app()], (webhook(rules=LEASES), BUT), webhook(rules=LEASES, failurePolicy="Ignore")),
+    "EndpointSlices": ("upgrade", [app()], (webhook(rules=SLICES), BUT), webhook(rules=OTHER_KIND)),
+    "a missing Service": ("rollout", [app()], (webhook("typo"), BUT), webhook("typo", rules=OTHER_KIND)),
+    "a probe of its own Service": (
+        "rollout",
+        [],
+        (app("web", probe("readiness", "curl", "http://web")), BUT),
+        app("web", probe("readiness", "curl", "http://web"), service={"publishNotReadyAddresses": True}),
+    ),
+    "a wait for its own Service": (
+        "rollout",
+        [],
+        (app(pod=init("until nc -z web 80; do sleep 1; done")), BUT),
+        app(pod=init("until nc -z web 80; do sleep 1; done"), needs="web: nothing"),
+    ),
+    "a DaemonSet lends no excuse": (
+        "worker-lost",
+        [workload("cache", kind="DaemonSet")],
+        (workload(pod=BESIDE_CACHE | STUCK), REFUTED),
+        workload(pod=BESIDE_CACHE),
+    ),
+    "one region": (
+        "rollout",
+        [],
+        (workload(pod=apart(key=REGION)), REFUTED),
+        workload(pod=apart(key=REGION), strategy=RECREATE),
+    ),
+    "an unknown topology key": ("rollout", [], (workload(pod=apart(key="rack")), BUT), workload(pod=apart())),
+    "the label of the control plane": (
+        "control-plane-away",
+        [],
+        (workload(pod={"nodeSelector": {"node-role.kubernetes.io/control-plane": ""}}), BUT),
+        workload(pod={"nodeSelector": {"pool": "web"}}),
+    ),
+    "a missing claim": ("rollout", [workload(pod=mounts("data"))], (claim("other"), BUT), claim("data")),
+    "a refused claim": (
+        "rollout",
+        [workload(pod=mounts("data"))],
+        (thing("PersistentVolumeClaim", "data", spec={"accessModes": ["ReadWriteOnce"]}), "UNDETERMINED"),
+        claim("data"),
+    ),
+}
+"""The event with further options, the common objects, the flaw with the cell of `web`, and what mends it."""
+
+
+@pytest.fixture
+def cell(tmp_path, monkeypatch):
+    """Return a function that gives the first cell of `web`."""
+    monkeypatch.chdir(tmp_path)
+
+    def checked(event: str, *objects):
+        Path("app.yaml").write_text(as_text(*objects))
+        main(f"check -f app.yaml --json out.json --out traces --cores 1 --try-fixes off --event {event}".split())
+        cells = json.loads(Path("out.json").read_text())["cells"]
+        return next(each for each in cells if each["workload"].endswith("/web"))
+
+    return checked
+
+
+@pytest.mark.parametrize("name", PAIRS)
+def test_the_flawed_version_gets_no_plain_proof(cell, name):
+    """The mended version gets one, and each counterexample is an ordinary trace."""
+    event, objects, (flawed, word), mended = PAIRS[name]
+
+    assert cell(event, *objects, flawed)["shown"] == word
+    assert all(main(["replay", str(each)]) == 0 for each in Path("traces").glob("*.json"))
+    assert cell(event, *objects, mended)["shown"] == PLAIN
+
+
+def test_an_accepted_finding_hides_none_at_another_size(cell):
+    """One pod blocks the drain, and with two, the disk keeps one from starting."""
+    objects = workload("web", CPU, replicas=2, pod=mounts("data"), strategy=RECREATE), disk(), autoscaler(1, 2)
+
+    found = cell("upgrade --accept web:drain-is-not-blocked", *objects, budget(minAvailable=1))
+
+    assert found["properties"]["replicas-converge"] == REFUTED
+    assert json.loads(Path("out.json").read_text())["exit_code"] == 1
+
+
+def test_a_joined_webhook_excuses_its_client_only_while_it_is_away(cell):
+    """A harmless quota puts both into one search, where the client still never leaves a lost worker."""
+    objects = app("gate", kind="StatefulSet"), webhook("gate", **ONLY_WEB), quota({"pods": 99})
+
+    assert cell("worker-lost --stop-at-first", *objects, workload(pod=STUCK))["shown"] == REFUTED
+
+
+@pytest.mark.parametrize(
+    ("objects", "words"),
+    [
+        ([workload("web", CPU, replicas=2), autoscaler(1, 2)], "with 2 pods"),
+        ([workload(), THREE_APART], "on the 4 workers of the whole cluster"),
+        ([workload(), gate()], "together with the pods of ValidatingWebhookConfiguration/policy"),
+        ([workload(replicas=2, pod=apart())], "on 2 workers instead of 3"),
+    ],
+    ids=["size", "nodes", "webhook", "spare workers"],
+)
+def test_a_simulation_that_does_not_finish_leaves_a_limit(cell, monkeypatch, objects, words):
+    """The limit says what was not played back."""
+    assert cell("container-crash --workload web", *objects)["shown"] == PLAIN
+
+    monkeypatch.setattr(variants, "MAX_INSTANCES", 0)
+    found = cell("rollout --workload web", *objects)
+
+    assert found["shown"] == BUT
+    assert any(words in each["text"] and each["code"] == "not-played-back" for each in found["limits"])
+
+
+def test_one_run_answers_for_no_size_whose_placement_matters(cell, monkeypatch):
+    """Without its search, such a size is a limit, although its simulation has passed."""
+    objects = workload("web", CPU, pod=apart(), strategy=IN_PLACE), autoscaler(1, 2)
+    assert cell("rollout", *objects)["shown"] == PLAIN
+
+    monkeypatch.setattr(guarantees, "MAX_OPTIONAL_STATES", 1)
+
+    assert [each["text"] for each in cell("rollout", *objects)["limits"]] == [
+        "Deployment/web is not checked with 2 pods in every placement. --set autoscaled=max searches that size"
+    ]
+
+
+def test_a_group_that_lost_nothing_is_not_played_back(cell, monkeypatch):
+    """Its first simulation already had all that is written."""
+    monkeypatch.setattr(variants, "simulation_of", None)
+
+    assert cell("all", workload(replicas=2), workload("other"))["shown"] == PLAIN
+
+
+def test_a_record_that_nothing_answers_limits_its_cells(cell, monkeypatch):
+    """A new simplification is safe before anyone has written its answer."""
+    limit = Limit(LimitKind.NOT_PLAYED_BACK, "Deployment/web", "with something new")
+    record = Simplification(cover=Cover.GUARANTEE, limit=limit, rows=("Deployment/web",))
+    monkeypatch.setattr(planning, "simplifications_of", lambda *_: [record])
+    assert cell("rollout", workload())["limits"] == [limit.to_json()]
+
+    monkeypatch.setattr(planning, "simplifications_of", lambda *_: [attrs.evolve(record, starts=("drain",))])
+    assert cell("rollout", workload())["shown"] == PLAIN
+
+
+def test_other_nodes_of_the_whole_cluster_are_a_change(cell):
+    """The group itself is the same, but its playback is not."""
+    Path("old.yaml").write_text(as_text(workload(kind="DaemonSet"), workload("other")))
+
+    assert cell("rollout --from old.yaml", workload(kind="DaemonSet"), workload("new"))["shown"] == "unchanged"
+    assert cell("rollout --from old.yaml", workload(kind="DaemonSet"), THREE_APART)["shown"] == PLAIN
+
+
+def test_the_manual_names_each_limit(checkout):
+    """The table of limits has a row for each code."""
+    rows = re.findall(r"^\| `([a-z-]+)` \|", (checkout.root / "docs/verdicts.md").read_text(), re.MULTILINE)
+
+    assert {each.code for each in LimitKind} <= {*rows}
