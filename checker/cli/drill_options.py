@@ -60,7 +60,7 @@ def _add_what_to_drill(drill: argparse._ArgumentGroup) -> None:
         "--startup", metavar="DURATION", default=None, help="how long after its start a container listens (10s)"
     )
     add_list(drill, "--set", "KEY=VALUE", "such as deployment/web.startup=30s, .replicas=3 or .memory=2Gi")
-    add_list(drill, "--event", "NAME", "only this event")
+    add_list(drill, "--event", "NAME", "only this event; default: all")
     place = drill.add_mutually_exclusive_group()
     add_list(place, "--drain", "NODE", "can this node be drained now? The exit code answers. Repeat for several")
     add_list(place, "--node", "NAME", "drain, reboot and lose only this node. Repeat for several")

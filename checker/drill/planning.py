@@ -161,9 +161,10 @@ def _cluster(
     manifests, topology = inputs.applied[0], inputs.topology
     text, is_given = request.settings.get("startup", DEFAULT_STARTUP), "startup" in request.settings
     startup = startup_seconds(text, request.place("scope", "startup") or f"--startup {text}")
+    classes = topology.storage_classes or (request.drill or DrillChoice()).storage_classes  # --set wins, as in a check
     bare = DrilledCluster(
         applications=tuple(applications),
-        topology=attrs.evolve(topology, storage_classes=(request.drill or DrillChoice()).storage_classes),
+        topology=attrs.evolve(topology, storage_classes=classes),
         startup_seconds=startup,
         startup_given=is_given,
         present=present_of(request, manifests, applications, topology),

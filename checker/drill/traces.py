@@ -18,7 +18,7 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.world import why_unanswered
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number
+from clusterproof.checker.inputs.targets.request import STORAGE_CLASSES, DrillChoice, Request, is_number
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.render.escape import printable
@@ -152,13 +152,15 @@ def _choice_to_json(plan: DrillPlan) -> dict[str, object]:
         "now": now,
         "nodes": [*choice.node],
         "zone": choice.zone,
-        "storage_classes": dict(choice.storage_classes),
+        "storage_classes": dict(plan.cluster.topology.storage_classes),
     }
 
 
 def _as_then(request: Request, choice: Any) -> Request:
     """The request with these options. Without them, the trace is of a release that read no status and no Nodes."""
     classes = choice.get("storage_classes") if isinstance(choice, Mapping) else None
+    # The recorded classes were in effect. Earlier releases kept the setting in the request, but ignored it.
+    request = attrs.evolve(request, settings={k: v for k, v in request.settings.items() if k != STORAGE_CLASSES})
     if not isinstance(classes, Mapping):  # the releases that recorded none repaired no node
         classes = {}
         request = attrs.evolve(request, settings={**request.settings, "node_repair": "none"})

@@ -38,7 +38,7 @@ from clusterproof.checker.drill.traces import refuse_large, write_traces
 from clusterproof.checker.drill.written_fixes import deliver_fixes, refuse_to_lose_fixes
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import unit_rows
-from clusterproof.checker.inputs.targets.request import DrillChoice, Request, is_number, parse_settings
+from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DrillChoice, Request, is_number, parse_settings
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
@@ -240,8 +240,12 @@ def _request(options: argparse.Namespace) -> Request:
     settings = fields.pop("settings") | parse_settings(options.set)
     if options.startup is not None:
         settings["startup"] = options.startup
+    named = tuple(each for each in options.event if each != ALL_EVENTS)
+    if named and ALL_EVENTS in options.event:
+        raise UsageError(f"--event {ALL_EVENTS} includes the other events; leave out either it or --event {named[0]}")
     choice = DrillChoice(
-        events=("upgrade",) if options.drain else tuple(options.event),
+        events=("upgrade",) if options.drain else named,
+        has_all_events=ALL_EVENTS in options.event,
         once=tuple(options.once),
         twice=tuple(options.twice),
         kinds=tuple(options.kinds),

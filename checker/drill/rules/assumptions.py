@@ -89,7 +89,7 @@ def network_disk(facts: Facts) -> Iterator[Note]:
 def shared_file_system(facts: Facts) -> Iterator[Note]:
     """No manifest has the class."""
     for each in assumed_classes(facts.manifests):
-        if each.metadata.name not in facts.choice.storage_classes:
+        if each.metadata.name not in facts.cluster.topology.storage_classes:
             yield note_on(Ref.to(each), origin=Basis.ASSUMED)
 
 

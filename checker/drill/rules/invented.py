@@ -54,7 +54,8 @@ def _feared(facts: Facts, kind: str) -> Iterator[Note]:
         "shared": "Does the StorageClass {1} make network disks? Then {0} can hang on Multi-Attach, "
         "because pods on different nodes share a claim.",
     },
-    "Write {setting} in clusterproof.yaml, or local, regional, network or shared.",
+    "Write {setting} in clusterproof.yaml, or local, regional, network or shared. "
+    "Until then, the drill assumes a kind that does no harm here, whereas `check` assumes network disks.",
 )
 def disk_kind(facts: Facts) -> Iterator[Note]:
     """The outage is gone with a local disk or with a shared file system."""

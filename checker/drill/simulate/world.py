@@ -308,6 +308,8 @@ class World:
     def _take(self, step: EventStep) -> bool:
         if step.when_quiet or (step.when is not None and not step.when(self.state)):
             return False
+        if step.only_if is not None and not step.only_if(self.state):
+            return True
         self._choice, self.sim.arrival = step.choice, step.arrival or self.sim.arrival
         try:
             is_taken = self.sim.do(step.action, *step.arguments)

@@ -87,6 +87,8 @@ class DrillChoice:
 
     events: tuple[str, ...] = ()
     """The events to run; empty for the default ones."""
+    has_all_events: bool = False
+    """Whether the user asks for the default events, even if a check file names others."""
     accept: tuple[str, ...] = ()
     """Accepted outages, such as "worker-lost<=60s"."""
     once: tuple[str, ...] = ()
@@ -341,7 +343,7 @@ def _merged_drills(first: DrillChoice | None, over: DrillChoice | None) -> Drill
         return first or over
     return attrs.evolve(
         over,
-        events=over.events or first.events,
+        events=() if over.has_all_events else over.events or first.events,
         accept=(*first.accept, *over.accept),
         once=(*first.once, *over.once),
         twice=(*first.twice, *over.twice),

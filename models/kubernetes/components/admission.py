@@ -44,6 +44,12 @@ def admit_deletion(c: Cluster, p: PodId) -> None:
         webhooks.admit(c, "DELETE", "Pod", c.scope.namespace(p, owner), labels_of(c, p, owner))
 
 
+def refuses_deletion(c: Cluster, p: PodId) -> bool:
+    """Whether a webhook that does not answer refuses the DELETE of a pod."""
+    owner = c.pods[p].owner
+    return bool(webhooks.refusing(c, "DELETE", "Pod", c.scope.namespace(p, owner), labels_of(c, p, owner)))
+
+
 def admit(c: Cluster, kind: str, namespace: str, labels: Labels) -> None:
     """POST of an object other than a pod."""
     if may_refuse(c):

@@ -45,6 +45,8 @@ class EventStep:
     """The delay after the previous step."""
     when: Callable[[Cluster], bool] | None = None
     """A condition that the step waits for."""
+    only_if: Callable[[Cluster], bool] | None = None
+    """A condition without which the step is left out when it is due."""
     blocked_by: Callable[[Cluster], Sequence[PodId]] | None = None
     """The pods that keep `when` from becoming true. They are reported and deleted, so that the others are drilled."""
     limit_seconds: int | None = None

@@ -29,7 +29,8 @@ class Command:
 
 
 def _limit(fact: Fact, *, voids: bool) -> Limit:
-    if voids and fact.kind not in DRILL.honours:  # the sentence of a declared fact recommends the drill
+    is_simulated = fact.kind in DRILL.honours and fact.kind is not FactKind.TINY_LIMIT  # of which it only warns
+    if voids and not is_simulated:  # the sentence of a declared fact recommends the drill
         return Limit(LimitKind.UNMODELLED_INPUT, str(fact.about), f"whether its pods {fact.assumed}")
     kind = LimitKind.DECLARED_FACT if voids else LimitKind.UNMODELLED_PROGRAM
     return Limit(kind, str(fact.about), fact.assumed, fact.is_minor)

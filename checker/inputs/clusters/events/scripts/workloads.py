@@ -10,7 +10,7 @@ from clusterproof.checker.inputs.clusters.events.script import EventStep, Phrase
 from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.components import faults, kubectl, kubectl_sets
+from clusterproof.models.kubernetes.components import admission, faults, kubectl, kubectl_sets
 from clusterproof.models.kubernetes.decisions.deletion import PropagationPolicy
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, pods_of, template_of
@@ -129,10 +129,20 @@ def restart_of_all(site: Site) -> Iterator[EventStep]:
     workers = site.struck(workers_of(site.nodes))
     yield from (EventStep(action=faults.reboot_node, arguments=(n,), is_optional=True) for n in workers)
     lost = EventStep(action=kubectl.delete_pod, tells=Phrase("its pod is lost", "its {n} pods are lost"))
-    for each in site.workloads:
-        pods = () if isinstance(each, api.Pod) else site.pods.get(full_name(each), ())
-        yield from (attrs.evolve(lost, arguments=(p,), is_optional=True) for p in pods)
+    pods = [p for each in site.workloads if not isinstance(each, api.Pod) for p in site.pods.get(full_name(each), ())]
+    yield from (attrs.evolve(lost, arguments=(p,), is_optional=True) for p in pods)
+    # A webhook can refuse a deletion, but no loss. The deletions come first, because stored traces have them.
+    yield EventStep(
+        action=faults.lose_all_pods,
+        only_if=partial(_webhook_keeps_any, pods),
+        is_optional=True,
+        tells=Phrase("all pods are lost"),
+    )
     yield from (EventStep(action=faults.start_node, arguments=(n,), is_optional=True) for n in workers)
+
+
+def _webhook_keeps_any(pods: Sequence[PodId], c: Cluster) -> bool:
+    return any(p in c.pods and not c.pods[p].deleting and admission.refuses_deletion(c, p) for p in pods)
 
 
 def apply_change(site: Site) -> list[Script]:
