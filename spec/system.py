@@ -79,6 +79,10 @@ class BrokenClaim:
     """The text of the claim."""
     about: tuple[object, ...] = ()
     """The ids to blame."""
+    object_name: str = ""
+    """The object that the property is about, such as Deployment/web; empty for the whole system."""
+    follows_event: bool = True
+    """Whether a fault or an action from outside has come before."""
 
 
 @frozen(kw_only=True)
@@ -91,6 +95,8 @@ class Diagnosis:
     """Sentences that say what the user can change. Each may be a `SuggestedChange`."""
     about: tuple[object, ...] = field(default=(), eq=False)
     """The ids of the objects that are held up, if it is about single ones. A picture writes it in their lanes."""
+    codes: tuple[str, ...] = field(default=(), eq=False)
+    """The names of the causes, such as multi-attach."""
 
 
 def _no_diagnosis(*_: object) -> Diagnosis:

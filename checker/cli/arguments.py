@@ -380,6 +380,7 @@ def _add_result_options(parser: argparse.ArgumentParser) -> None:
         help="check the manifests again with the proposed fixes; default: auto, as far as that is quick",
     )
     add_finding_options(what)
+    add_list(what, "--explain", "CODE", "explain the code of a finding, such as multi-attach, and check nothing")
     what.add_argument("--out", metavar="DIR", help="save a trace and a picture of each counterexample in this folder")
     what.add_argument("--strict", action="store_true", help="exit code 3 if there are warnings")
 

@@ -34,7 +34,7 @@ def cores_of(options: argparse.Namespace) -> int:
 
 def add_finding_options(parser: argparse._ActionsContainer) -> None:
     """Add --accept, --baseline, and an option for each kind of report file."""
-    examples = '"worker-lost<=60s", "db:any<=2m", "web:replicas-converge" or "web:upgrade"'
+    examples = '"worker-lost<=60s", "db:any<=2m", "web:multi-attach", "web:replicas-converge" or "web:upgrade"'
     add_list(parser, "--accept", "FINDING", f"accept this finding, such as {examples}")
     since = "fail only on what is new since --json wrote this file; may be repeated for the parts of a check"
     add_list(parser, "--baseline", "FILE", since)

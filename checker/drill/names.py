@@ -7,8 +7,5 @@ def drill_names() -> DrillNames:
     """The names. This loads the model, for which a small check must not wait."""
     from clusterproof.checker.drill.rules.table import RULES  # noqa: PLC0415
     from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHECKED_EVENTS  # noqa: PLC0415
-    from clusterproof.checker.mistakes.rules.services import never_answers, wrong_selector  # noqa: PLC0415
 
-    return DrillNames(
-        events=BY_NAME.keys(), rules=(*RULES, wrong_selector.name, never_answers.name), columns=CHECKED_EVENTS.keys()
-    )
+    return DrillNames(events=BY_NAME.keys(), rules=RULES.keys(), columns=CHECKED_EVENTS.keys())

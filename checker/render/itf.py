@@ -47,7 +47,7 @@ SPECIFICATION = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 META = "#meta"
 KEYS = {"object_name": "object", "arguments": "args"}
 """The fields of records whose keys have other names."""
-OPTIONAL = ("final", "focus", "events", "outnumbered_pods", "place", "process", "line", "trial", "false_in")
+OPTIONAL = ("final", "focus", "events", "outnumbered_pods", "place", "process", "line", "trial", "false_in", "codes")
 """The fields that are left out if they are empty."""
 
 # Other readers of JSON lose digits of larger numbers.
@@ -250,10 +250,10 @@ def _message_from_json(item: Reader, states: int) -> Message:
 
 
 def _why_from_json(why: Reader) -> Why:
-    """An explanation. Those of earlier releases lack `happened` and `change`."""
+    """An explanation. Those of earlier releases lack `happened`, `change` and `codes`."""
     witnesses = tuple(item.record(Witness) for item in why.inners("witnesses"))
     trial = _trial_from_json(why.inner("trial")) if "trial" in why else None
-    return why.record(Why, ("happened", "change"), witnesses=witnesses, trial=trial)
+    return why.record(Why, ("happened", "change", "codes"), witnesses=witnesses, trial=trial)
 
 
 def _trial_from_json(trial: Reader) -> Trial | None:

@@ -12,6 +12,7 @@ from clusterproof.checker.render.outages.text import outage_lines
 from clusterproof.checker.render.phrases import (
     ChangeCells,
     change_cells,
+    code_rows,
     ending,
     final_parts,
     headline_parts,
@@ -184,7 +185,7 @@ def _ending_lines(trace: Trace, columns: Columns) -> Iterator[str]:
 
 def _reason_lines(trace: Trace, width: int) -> Iterator[str]:
     later = " " * (HEADING_WIDTH + 2)
-    for heading, lines in reasons(trace):
+    for heading, lines in (*reasons(trace), *code_rows(trace)):
         first = f"  {heading:<{HEADING_WIDTH}}"
         for line in lines:
             yield from _wrapped(line, width, first, later + ("  " if line.startswith(" ") else ""))

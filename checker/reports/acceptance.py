@@ -1,7 +1,8 @@
 """The findings that the user accepts: `--accept`, `accept:` in a check file, and an annotation in a manifest.
 
 All three have the same syntax: `[OBJECT:]EVENT<=DURATION` or `[OBJECT:]RULE` for a drill, and `[OBJECT:]PROPERTY` or
-`[OBJECT:]EVENT` for a check, optionally followed by `until DATE` and `because REASON`.
+`[OBJECT:]EVENT` for a check, or `[OBJECT:]CODE` for both, optionally followed by `until DATE` and
+`because REASON`.
 """
 
 from __future__ import annotations
@@ -18,7 +19,9 @@ from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
 from clusterproof.checker.reports.answers import Answer, name_of
+from clusterproof.checker.results.codes import ACCEPTABLE, CODES
 from clusterproof.data_classes import frozen
+from clusterproof.wording import series
 
 ANNOTATION = "clusterproof/accept"
 ANY = "any"
@@ -26,6 +29,8 @@ ANY = "any"
 OVERLAP = "overlap"
 """The name of the findings of `explore --overlaps`, which are accepted like those of an event."""
 FOR_GOOD = "for good"
+_MAY_HIDE = "only the first cause is found, so another one may hide behind it"
+"""A search ends at one counterexample for each property, object and event, and a drill names one cause."""
 
 
 @frozen(kw_only=True)
@@ -43,7 +48,7 @@ class Accepted:
     """An entry that accepts findings."""
 
     name: str
-    """The event or the property."""
+    """The event, the property or the code."""
     about: str = ""
     """The object or the Service; empty for all."""
     seconds: float = inf
@@ -59,6 +64,14 @@ class Accepted:
         name = answer.after if self.is_for_cells else answer.name
         is_named = bool(answer.event) if self.name == ANY else self.name == name
         return is_named and (not self.about or self._is_about(answer)) and answer.seconds <= self.seconds
+
+    def names_a_cause_of(self, answer: Answer) -> bool:
+        """Whether this entry has one of the codes of a finding, and means its object."""
+        return self.name in ACCEPTABLE and self.name in answer.codes and (not self.about or self._is_about(answer))
+
+    def is_valid(self, today: date) -> bool:
+        """Whether it has not expired."""
+        return self.until is None or self.until >= today
 
     def _is_about(self, answer: Answer) -> bool:
         """`web:upgrade` means the row of web, and not those that fail because of web or of a budget of that name."""
@@ -128,13 +141,17 @@ def _parse(text: str, place: str, known: DrillNames, own: Collection[str], may_b
     about, colon, name = before.rpartition(":")
     about, name = about.strip(), name.strip()
     events = (*known.events, OVERLAP, ANY)
-    if name not in events and name not in own and name not in _properties() and name not in known.rules:
-        raise unknown("event or property", name, (*events, *own, *_properties(), *known.rules), place)
+    names = dict.fromkeys((*events, *own, *_properties(), *known.rules, *ACCEPTABLE))
+    if name in CODES and name not in names:
+        raise UsageError.at(place, f"{name} names no cause in the manifests; accept an event or a property instead")
+    if name not in names:
+        raise unknown("event or property", name, names, place)
     is_for_cells = may_be_cell and name in known.columns and not sign
     if (name in events and not length.strip() and not is_for_cells) or (colon and not about):
         raise UsageError.at(place, f"{text!r} is not EVENT<=DURATION; write for example worker-lost<=60s")
     if sign and name not in events:
-        raise UsageError.at(place, f"{text!r}: a property has no duration; write {name}")
+        kind = "code" if name in CODES else "property"
+        raise UsageError.at(place, f"{text!r}: a {kind} has no duration; write {name}")
     return Accepted(
         name=name,
         about=about,
@@ -163,15 +180,25 @@ def with_accepted(answers: Iterable[Answer], accepted: Sequence[Accepted]) -> It
     today = date.today()  # noqa: DTZ011  (the user's local date)
     for answer in answers:
         found = [each for each in accepted if each.covers(answer)] if _can_be_accepted(answer) else []
-        valid = next((each for each in found if each.until is None or each.until >= today), None)
-        if valid:
+        by_code = [each for each in accepted if each.names_a_cause_of(answer)] if answer.state == "finding" else []
+        if valid := next((each for each in found if each.is_valid(today)), None):
             yield evolve(answer, state="accepted", note=str(valid))
-        elif found:
-            yield evolve(answer, note=f"was {found[0]}")
+        elif valid_codes := [each for each in by_code if each.is_valid(today)]:
+            yield _with_codes_accepted(answer, valid_codes)
+        elif found or by_code:
+            yield evolve(answer, note=f"was {(found or by_code)[0]}")
         elif answer.state == "finding" and any(each.lacks_duration_for(answer) for each in accepted):
             yield evolve(answer, note=f"accepted only for check; for a drill, write for example {answer.name}<=60s")
         else:
             yield answer
+
+
+def _with_codes_accepted(finding: Answer, accepted: Sequence[Accepted]) -> Answer:
+    """A finding is accepted only if all its causes are."""
+    codes = dict.fromkeys(each.name for each in accepted)
+    if others := [each for each in finding.codes if each not in codes]:
+        return evolve(finding, note=f"not accepted: besides {series(codes)}, it has {series(others)}")
+    return evolve(finding, state="accepted", note=f"{accepted[0]} (as {series(codes)}; {_MAY_HIDE})")
 
 
 def _can_be_accepted(answer: Answer) -> bool:

@@ -36,6 +36,8 @@ class Answer:
     """The cause in a few words."""
     code: str = ""
     """For an outage, the code of its diagnostic. Its `rule` names a fix, and stays the same across releases."""
+    codes: tuple[str, ...] = ()
+    """For a finding about a cluster, the codes of all its causes. They are the same in every command."""
     help: str = ""
     """An explanation for all findings with this rule."""
     change: str = ""
@@ -91,6 +93,7 @@ class Answer:
             **({"workload": self.about} if self.after else {}),
             "accepted": self.note if self.state == "accepted" else None,
             "cause": self.cause,
+            **({"codes": [*self.codes]} if self.codes else {}),
             "change": self.change,
             "file": self.file or None,
             "line": self.line or None,
@@ -115,6 +118,11 @@ class Alert:
     def is_weakness(self) -> bool:
         """Whether none of the findings fails the run."""
         return all(each.is_weakness for each in self.findings)
+
+    @property
+    def codes(self) -> tuple[str, ...]:
+        """The codes of all its findings."""
+        return tuple(dict.fromkeys(code for each in self.findings for code in each.codes))
 
     @property
     def what_happens(self) -> str:

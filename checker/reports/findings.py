@@ -10,7 +10,7 @@ from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.focus import initial_in_focus, is_event
 from clusterproof.checker.render.outages.text import outage_lines
-from clusterproof.checker.render.phrases import change_cells, claim_of, ending, reasons, step_text, time_text
+from clusterproof.checker.render.phrases import change_cells, claim_of, code_rows, ending, reasons, step_text, time_text
 from clusterproof.checker.render.text import Printed, execution_lines
 from clusterproof.checker.reports.change_diffs import diff_lines, with_diffs
 from clusterproof.checker.reports.terminal import Terminal
@@ -87,9 +87,10 @@ class Finding:
         return [*lines[:1], *(f"or {line}" for line in lines[1:])]
 
     def cause_lines(self, terminal: Terminal) -> Iterator[str]:
-        """The rows `expected` and `happened`."""
+        """The rows `expected`, `happened` and `code`."""
         for heading, lines in reasons(self.traces[0], brief=True, with_fixes=False):
             yield from terminal.rows([(heading, limited(lines, MAX_REASONS, MORE_LINES))], COLUMN)
+        yield from terminal.rows(code_rows(self.traces[0]), COLUMN)
 
     def fix_lines(self, terminal: Terminal, applied: Sequence[Manifests]) -> Iterator[str]:
         """The fixes with their diffs, and what became of them."""
@@ -104,7 +105,7 @@ class Finding:
         first = self.traces[0]
         yield from headline(terminal, Verdict.REFUTED, self.property_name, self.objects)
         shown = [f"the steps for {first.object_name}; -v shows the others"] if len(self.objects) > 1 else []
-        yield from terminal.rows([*reasons(first), ("shown", shown)], COLUMN)
+        yield from terminal.rows([*reasons(first), *code_rows(first), ("shown", shown)], COLUMN)
         yield from execution_lines(first, terminal.width, printed)
 
 
@@ -142,7 +143,8 @@ def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
         if one.verdict is Verdict.REFUTED:
             for trace in one.traces or (None,):
                 says = claim_of(trace) if trace else one.reason or one.doc
-                groups.setdefault((one.name, says, trace and _cause(trace)), []).append((one.object_name, trace))
+                cause = trace and (trace.codes, _cause(trace))
+                groups.setdefault((one.name, says, cause), []).append((one.object_name, trace))
     merged = [
         Finding(
             property_name=name,

@@ -96,6 +96,7 @@ def _answer(mistake: Mistake) -> Answer:
         text=mistake.text.removesuffix("."),
         rule=mistake.code,
         cause=mistake.title,
+        codes=(mistake.code,),
         change=mistake.fix,
         file=file,
         line=line,

@@ -54,7 +54,7 @@ def sarif_text(report: Report) -> str:
                 "level": level,
                 "message": _message(f"{finding.cause}: {text}"),
                 "locations": [_location(finding, lines)],
-                "properties": {"code": finding.code or finding.rule},
+                "properties": _properties(finding),
                 "partialFingerprints": {FINGERPRINT: printable(f"{finding.rule}:{finding.about}")},
             }
             for finding, text, level in found
@@ -66,13 +66,18 @@ def sarif_text(report: Report) -> str:
 def _results(report: Report) -> Iterator[tuple[Answer, str, str]]:
     """Each finding with its message and its level. Gaps are among them, because few people read notifications."""
     for alert in alerts(report.answers):
-        yield alert.first, alert.text, "warning" if alert.is_weakness else "error"
+        yield evolve(alert.first, codes=alert.codes), alert.text, "warning" if alert.is_weakness else "error"
     for each in (*report.warnings, *report.cautions):
         if each.state in _LEVELS:
             yield each, Alert(findings=(each,)).text, _LEVELS[each.state]
     for gap in report.gaps:
         if gap.file:
             yield evolve(gap.as_answer(), help=_GAP_HELP[gap.kind], file=gap.file, line=gap.line), gap.text, _level(gap)
+
+
+def _properties(finding: Answer) -> dict[str, Any]:
+    """For a check, `code` stays the name of the property, on which earlier users rely."""
+    return {"code": finding.code or finding.rule, **({"codes": [*finding.codes]} if finding.codes else {})}
 
 
 def _message(text: str) -> dict[str, str]:

@@ -383,3 +383,7 @@ _CODES = (
 )
 
 CODES: Mapping[str, Code] = {each.name: each for each in _CODES}
+
+UNKNOWN_CAUSE = "unknown-cause"
+ACCEPTABLE = (*(each.name for each in _CODES if each.title and each.name != UNKNOWN_CAUSE), "no-prestop")
+"""The codes by which users can accept findings. The others name no cause in the manifests."""

@@ -120,6 +120,8 @@ class Why:
     """Sentences that say what happened instead, if the system knows."""
     change: tuple[str, ...] = ()
     """Sentences that say what the user can change."""
+    codes: tuple[str, ...] = ()
+    """For a cluster, the codes of all causes, such as multi-attach."""
     trial: Trial | None = None
     """What became of the changes that are patches; None if nobody has tried them."""
 
@@ -198,6 +200,11 @@ class Trace(Displayed):
     def is_whole(self) -> bool:
         """Whether the trace has every field of its first and last state, and reports may leave out none of it."""
         return bool(self.final)
+
+    @property
+    def codes(self) -> tuple[str, ...]:
+        """As in `Why`."""
+        return self.why.codes if self.why else ()
 
     @property
     def shown_objects(self) -> tuple[str, ...]:

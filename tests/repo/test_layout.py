@@ -165,7 +165,7 @@ LAYERS = {
         engine
     """,
     "checker/cli": """
-        drain_option from_option help_texts overlaps_option ray_option reports shared_options
+        drain_option explain_option from_option help_texts overlaps_option ray_option reports shared_options
         input_options
         drill_options local_server
         arguments

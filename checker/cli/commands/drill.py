@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 import attrs
 
 from clusterproof.checker.cli.drain_option import drain_report, refuse_conflicts, save_dump
+from clusterproof.checker.cli.explain_option import explain_codes
 from clusterproof.checker.cli.from_option import planned_comparison
 from clusterproof.checker.cli.input_options import input_fields
 from clusterproof.checker.cli.ray_option import machines_at, ray_address_of
@@ -21,7 +22,7 @@ from clusterproof.checker.drill.change.environments import ReviewPlan
 from clusterproof.checker.drill.change.judging import since_baseline, with_weaknesses
 from clusterproof.checker.drill.change.report import baseline_summary, review_report
 from clusterproof.checker.drill.planning import drilled_names, planned_drill
-from clusterproof.checker.drill.reference.entries import entries, is_code
+from clusterproof.checker.drill.reference.entries import is_code
 from clusterproof.checker.drill.report.coverage import gaps_of
 from clusterproof.checker.drill.report.drain_data import drain_json
 from clusterproof.checker.drill.report.drain_remarks import node_remarks
@@ -75,7 +76,7 @@ def run(options: argparse.Namespace) -> int:
                 request, planned = planned_comparison(options, _request, partial(_needs_plan, options))
             if planned is not None:
                 return _compare(request, planned, options, progress)
-    return _list_units(request) if options.list_units else _explain_codes(options.explain)
+    return _list_units(request) if options.list_units else explain_codes(options.explain)
 
 
 def _planned(options: argparse.Namespace, progress: ProgressLine) -> tuple[Request, DrillPlan | None]:
@@ -259,13 +260,6 @@ def _request(options: argparse.Namespace) -> Request:
         placements=_number(options.placements, "--placements", MAX_PLACEMENTS),
     )
     return Request(target=options.target, settings=settings, accept=tuple(options.accept), drill=choice, **fields)
-
-
-def _explain_codes(codes: Sequence[str]) -> int:
-    """Print the entries of the reference, and return the exit code."""
-    known = entries()
-    print("\n\n".join(known[code].text(Terminal.of(sys.stdout).width) for code in codes))
-    return 0
 
 
 def _list_units(request: Request) -> int:

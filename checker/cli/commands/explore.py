@@ -10,6 +10,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.cli.arguments import request_of
+from clusterproof.checker.cli.explain_option import explain_codes
 from clusterproof.checker.cli.shared_options import cores_of
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.explore import PROFILES
@@ -30,6 +31,8 @@ from clusterproof.checker.running.one_search import OneSearch
 
 def run(options: argparse.Namespace) -> int:
     """Search, report, and return the exit code."""
+    if options.explain:
+        return explain_codes(options.explain)
     asked = request_of(options)
     numbers = {name: _number(options, name) for name in ("examples", "steps", "seed", "show")}
     workers, request = cores_of(options), expanded(asked)

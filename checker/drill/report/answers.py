@@ -45,7 +45,7 @@ class _Answers:
         self._result, self.rows = result, result.by_name
         self._names = short_names(self.rows)
         self._describer = Describer(result)
-        self._harms = {each.key: each for each in reversed(result.harms)}
+        self._harms = grouped((each.key, each) for each in result.harms)
         own = sorted((each for each in result.harms if not each.inherited_from), key=lambda each: each.outcome.badness)
         self._worst_own = {(each.cause, each.event): each for each in own}
         # The addresses that lead to or through each Service.
@@ -78,7 +78,8 @@ class _Answers:
             text += f"; this counts as the finding of {self._names[same]}"
             return attrs.evolve(answer, state="not checked", text=text)
         causes = fact.fails_with if fact.seconds and not broken else ()
-        harm = self._harms.get((event.name, row.name, bool(fact.stuck)))  # applying a change has none
+        harms = self._harms.get((event.name, row.name, bool(fact.stuck)), [])  # applying a change has none
+        harm = next(iter(harms), None)
         cause = harm.cause if harm else None
         cure = self._result.cures.get(cause) if cause else None
         place, _ = self._result.places(self.rows[(row.name, *causes)[-1]].workloads[0])
@@ -104,6 +105,7 @@ class _Answers:
             rule="never-answers" if broken else self._rule((row.name, *causes), event, fact),
             cause=self._describer.title(cause) if cause else "Outage",
             code=cause.code if cause else "",
+            codes=tuple(dict.fromkeys(each.cause.code for each in harms if each.outcome.is_outage or each is harm)),
             help=HELP,
             change="; ".join(broken.change) if broken else change,
             change_has_place=any(SuggestedChange.of(each).place for each in (broken.change[:1] if broken else ())),

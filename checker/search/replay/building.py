@@ -12,6 +12,7 @@ from typing import Any
 import attrs
 from attrs import field
 
+from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.trace import Change, FieldHistory, Starved, Trace, TraceStep, Why, Witness, place_of
 from clusterproof.checker.search.replay.deadlocks import waiting_processes
@@ -81,6 +82,7 @@ class _TraceBuilder:
     """The numbers of the steps that the trace shows, from 1."""
     loop: list[int] = field(init=False)
     """The indexes of the rows in the loop; without a loop, that of the last row."""
+    _follows_event: bool = field(init=False, default=True)
 
     def __attrs_post_init__(self) -> None:
         self.differences = Differences(self.compiled)
@@ -106,6 +108,7 @@ class _TraceBuilder:
             pairs = zip(steps, self.shown, strict=True)
             steps = [with_single_messages(compiled, step, rows[number - 1], rows[number]) for step, number in pairs]
         starts = compiled.initial_rows()
+        self._follows_event = any(map(is_event, steps))
         why = self._why()
         false = {} if prop is RUN else false_states(compiled, found)
         marked = () if prop.kind == "reachable" else false
@@ -306,9 +309,17 @@ class _TraceBuilder:
             if one is not self.compiled.clock
         )
         notes += narration.explain(state, why.says)
-        broken = BrokenClaim(property_name=instance.prop.name, says=why.says, about=(*instance.arguments, *blamed))
+        broken = BrokenClaim(
+            property_name=instance.prop.name,
+            says=why.says,
+            about=(*instance.arguments, *blamed),
+            object_name=instance.object_name,
+            follows_event=self._follows_event,
+        )
         diagnosis = narration.diagnose(state, broken)
-        return attrs.evolve(why, notes=tuple(notes), happened=diagnosis.happened, change=diagnosis.change)
+        return attrs.evolve(
+            why, notes=tuple(notes), happened=diagnosis.happened, change=diagnosis.change, codes=diagnosis.codes
+        )
 
     def _never_chosen(self) -> Iterator[tuple[Instance, str]]:
         """For each fair action of the user in the loop, the first choice that would leave the loop."""

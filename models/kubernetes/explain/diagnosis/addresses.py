@@ -9,6 +9,7 @@ from clusterproof.models.kubernetes.components.endpoints import is_answered
 from clusterproof.models.kubernetes.components.load_balancers import is_excluded
 from clusterproof.models.kubernetes.explain.catalogue.pauses import add_pause
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.services import service_unanswered
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, workload_of
 from clusterproof.models.kubernetes.state import Cluster
@@ -31,9 +32,11 @@ def address_unanswered(c: Cluster, targets: Targets, a: AddressId) -> Iterator[D
             yield Diagnosis(
                 happened=(f"the old pods are gone, and {group.sender.name} still waits for a health check",),
                 change=(f"add a readiness gate, usually with the label {INJECT_GATE}: enabled on the Namespace",),
+                codes=(codes.NO_READINESS_GATE,),
             )
         elif TargetState.HEALTHY not in states and group.sender.targets == "pods":
-            yield Diagnosis(happened=(f"no pod is ready, and {group.sender.name} does not rely on a terminating one",))
+            happened = f"no pod is ready, and {group.sender.name} does not rely on a terminating one"
+            yield Diagnosis(happened=(happened,), codes=(codes.UNKNOWN_CAUSE,))
 
 
 def pod_stops_early(c: Cluster, g: TargetGroupId) -> Iterator[Diagnosis]:
@@ -42,6 +45,7 @@ def pod_stops_early(c: Cluster, g: TargetGroupId) -> Iterator[Diagnosis]:
     yield Diagnosis(
         happened=(f"a pod of Service/{group.service} has stopped, and {group.sender.name} has not dropped it yet",),
         change=tuple(dict.fromkeys(_pauses(c, group.service))),
+        codes=(codes.NO_PRESTOP,),
     )
 
 
@@ -58,7 +62,8 @@ def address_unreachable(c: Cluster, a: AddressId) -> Iterator[Diagnosis]:
     """The load balancer of an address has no node to send to."""
     for backend in c.scope.traffic.addresses[a].backends:
         if backend.load_balancer is not None and all(is_excluded(c, n) for n in c.scope.nodes):
-            yield Diagnosis(happened=(f"load balancers leave out every node, for its label {EXCLUDE_NODE}",))
+            happened = f"load balancers leave out every node, for its label {EXCLUDE_NODE}"
+            yield Diagnosis(happened=(happened,), codes=(codes.UNKNOWN_CAUSE,))
         elif backend.group is not None and c.scope.traffic.groups[backend.group].sender.targets == "nodes":
             yield from _on_excluded_nodes(c, backend.service)
 
@@ -80,4 +85,8 @@ def _on_excluded_nodes(c: Cluster, s: ServiceId) -> Iterator[Diagnosis]:
             f"leave these out ({', '.join(nodes[:3])}) for their label {EXCLUDE_NODE}"
         )
         to_do = "move its pods to other nodes, or write externalTrafficPolicy: Cluster, which hides the client's IP"
-        yield Diagnosis(happened=(happened,), change=(change(c.scope.services[s].source, f"Service/{s}", to_do),))
+        yield Diagnosis(
+            happened=(happened,),
+            change=(change(c.scope.services[s].source, f"Service/{s}", to_do),),
+            codes=(codes.UNKNOWN_CAUSE,),
+        )

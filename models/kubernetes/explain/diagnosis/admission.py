@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import head_of
 from clusterproof.models.kubernetes.explain.catalogue.resources import hard_limits
 from clusterproof.models.kubernetes.explain.catalogue.starts import leave_out_own_namespace
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, setting, workload_of
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
@@ -63,7 +64,8 @@ def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId,
 def pods_refused(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
     """A diagnosis for every workload whose new pods are refused."""
     for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in _refusals(c)).items():
-        yield Diagnosis(happened=tuple(happened), change=tuple(dict.fromkeys(_changes(c, targets, p, owner))))
+        changes = tuple(dict.fromkeys(_changes(c, targets, p, owner)))
+        yield Diagnosis(happened=tuple(happened), change=changes, codes=(codes.POD_REFUSED,))
 
 
 def against_refusal(by: Ref) -> str:

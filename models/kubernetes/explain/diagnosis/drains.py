@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.components.disruption_controller import budg
 from clusterproof.models.kubernetes.explain.catalogue.budgets import deleting, head_of_budget, one_at_a_time
 from clusterproof.models.kubernetes.explain.catalogue.replicas import more_pods
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, pods_text, workload_of
 from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, PodId
@@ -35,11 +36,13 @@ def drains_blocked(c: Cluster, targets: Targets = no_targets, missing: Diagnosis
             yield Diagnosis(
                 happened=(f"kubectl refused to drain {n} without {flags}",),
                 change=(f"kubectl drain {n}: add {flags}, if its pods may be removed like this",),
+                codes=(codes.UNKNOWN_CAUSE,),
             )
         if drain is DrainState.ABORTED:
             yield Diagnosis(
                 happened=(f"kubectl gave up draining {n} when the connection to the API server was refused",),
                 change=(f"run kubectl drain {n} again once the API server answers",),
+                codes=(codes.UNKNOWN_CAUSE,),
             )
         if drain is DrainState.DRAINING:
             waiting = [p for p, pod in c.pods.items() if pod.node == n and pod.awaited and not pod.deleting]
@@ -64,6 +67,7 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
             happened=(f"kubectl drain {n} fails: {names} select {pods_text(c, pods)}, and a pod may have only one",),
             change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", fixes[b]) for b in others),
             about=tuple(pods),
+            codes=(codes.EVICTION_REFUSED,),
         )
 
 
@@ -81,7 +85,9 @@ def _blocked(
     happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({counts})"
     if can_count and budget.desired_healthy < budget.expected_pods:
         if missing and missing.change and all(c.pods[p].ready for p in pods):
-            return Diagnosis(happened=(happened, *missing.happened), change=missing.change, about=tuple(pods))
+            return Diagnosis(
+                happened=(happened, *missing.happened), change=missing.change, about=tuple(pods), codes=missing.codes
+            )
         words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
         text: str = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)
     else:
@@ -89,4 +95,9 @@ def _blocked(
         target = targets(owner.name) if owner else None
         fix = (one_at_a_time(target) or more_pods(target)) if target else None
         text = advice(fix, of=name) or "let it allow an eviction"
-    return Diagnosis(happened=(happened,), change=(change(manifest.source, name, text),), about=tuple(pods))
+    return Diagnosis(
+        happened=(happened,),
+        change=(change(manifest.source, name, text),),
+        about=tuple(pods),
+        codes=(codes.EVICTION_REFUSED,),
+    )

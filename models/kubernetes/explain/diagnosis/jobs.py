@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.decisions.job_containers import endless_container
 from clusterproof.models.kubernetes.explain.catalogue.nodes import tolerates_lost_node
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.lost_workers import delete_node_advice
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of_job
 from clusterproof.models.kubernetes.state import Cluster
@@ -25,6 +26,7 @@ def jobs_with_servers(c: Cluster) -> Iterator[Diagnosis]:
             yield Diagnosis(
                 happened=(f"{j} waits for its container {endless.name}, {what}",),
                 change=(workload_of_job(j, fixed).change(text),),
+                codes=(codes.UNKNOWN_CAUSE,),
             )
 
 
@@ -41,4 +43,6 @@ def jobs_with_lost_pods(c: Cluster) -> Iterator[Diagnosis]:
             if pod.deleting or tolerates_lost_node(c.scope.template(p, pod.owner).spec):
                 stays = "stays Terminating" if pod.deleting else "tolerates lost nodes permanently and stays"
                 happened = f"{j} waits for {p}, which {stays} while {pod.node} is down"
-                yield Diagnosis(happened=(happened,), change=(delete_node_advice(pod.node),))
+                yield Diagnosis(
+                    happened=(happened,), change=(delete_node_advice(pod.node),), codes=(codes.UNKNOWN_CAUSE,)
+                )

@@ -13,6 +13,7 @@ from clusterproof.models.kubernetes.decisions.tolerations import find_untolerate
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.nodes import leave_at_all, tolerates_lost_node
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     PodOwner,
     advice,
@@ -37,6 +38,7 @@ def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
                 happened=(f"{series(pods)} {stay} Terminating while {n} is down, and {are} not replaced",),
                 change=(delete_node_advice(n),),
                 about=tuple(pods),
+                codes=(codes.PARTIAL_RECOVERY,),
             )
 
 
@@ -51,6 +53,7 @@ def pods_that_never_leave(c: Cluster, targets: Targets) -> Iterator[Diagnosis]:
                 happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes permanently",),
                 change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(targets, workload),),
                 about=(p,),
+                codes=(codes.NEVER_EVICTED,),
             )
 
 
@@ -73,6 +76,7 @@ def pods_put_on_lost_workers(c: Cluster, targets: Targets) -> Iterator[Diagnosis
             yield Diagnosis(
                 happened=(f"{new_pods}, which is down, again and again, because they tolerate its taints",),
                 change=(_name_taints(targets, workload),),
+                codes=(codes.NEVER_EVICTED,),
             )
 
 
@@ -91,7 +95,11 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
             words = f"set {field} to {len(down) + 1} or more, or {' and '.join(map(delete_node_advice, down))}"
             text = edit(head_of_workload(manifest), field, len(down) + 1, words)
             happened = f"the rollout of DaemonSet/{d} waits for its pods on lost workers: {series(down)}"
-            yield Diagnosis(happened=(happened,), change=(change(manifest.source, f"DaemonSet/{d}", text),))
+            yield Diagnosis(
+                happened=(happened,),
+                change=(change(manifest.source, f"DaemonSet/{d}", text),),
+                codes=(codes.UNKNOWN_CAUSE,),
+            )
 
 
 def _name_taints(targets: Targets, workload: PodOwner) -> str:

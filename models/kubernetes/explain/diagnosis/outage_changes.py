@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import count
 from math import ceil
@@ -19,24 +20,69 @@ from clusterproof.models.kubernetes.decisions.statefulset import POD_NAME
 from clusterproof.models.kubernetes.explain.catalogue import budgets, nodes, readiness, replicas, rollouts, spread
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.scheduling import ADD_WORKER
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, change, workload_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import template_of
+from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of
 from clusterproof.models.kubernetes.state import Cluster, ConditionStatus, ContainerState, DrainState, PodPhase
 from clusterproof.models.kubernetes.state.names import DeploymentId, PodId
 
 
 def changes_against_outages(c: Cluster, targets: Targets, service: Service, pods: Sequence[PodId]) -> Iterator[str]:
     """A line for each workload behind a Service of which no pod answers."""
-    owners = {p: each for p in pods if p in c.pods and (each := workload_of(c.scope, p, c.pods[p].owner))}
-    for own in grouped((each.name, p) for p, each in owners.items()).values():
-        workload = owners[own[0]]
+    for workload, own in _by_workload(c, pods):
         if POD_NAME in (service.selector or {}) and (workload.replicas or 0) > 1:
             text = "accept this if clients can wait or use another pod, because it selects one pod by its name"
             yield change(service.source, str(Ref.to(service)), text)
         else:
             yield from _changes(c, targets, workload, own)
+
+
+def codes_of_outage(c: Cluster, targets: Targets, pods: Sequence[PodId]) -> Iterator[str]:
+    """The cause for each workload behind a Service of which no pod answers."""
+    for workload, own in _by_workload(c, pods):
+        target = targets(workload.name)
+        yield codes.UNKNOWN_CAUSE if target is None else _code(c, target, own)
+
+
+def _by_workload(c: Cluster, pods: Sequence[PodId]) -> Iterator[tuple[PodOwner, list[PodId]]]:
+    owners = {p: each for p in pods if p in c.pods and (each := workload_of(c.scope, p, c.pods[p].owner))}
+    return ((owners[own[0]], own) for own in grouped((each.name, p) for p, each in owners.items()).values())
+
+
+def _code(c: Cluster, target: Target, own: Sequence[PodId]) -> str:
+    """The drill's cause for what this state shows. Several pods that different faults have stopped have none."""
+    manifest, spec = target.workload, template_of(target.workload).spec
+    lost, crashed = any(_is_on_lost_node(c, p) for p in own), any(_has_crashed(c, p) for p in own)
+    drained = any(drain is not DrainState.NONE for drain in c.drains.values())
+    if (lost or drained) and workers_for(c, spec) == 1 < len(_workers(c)):
+        return codes.PINNED
+    if not (lost or crashed or drained) and isinstance(manifest, Deployment):
+        return _code_of_release(target, manifest)
+    if isinstance(manifest, Pod) or replicas_of(manifest) == 1:
+        return _code_of_one_replica(target)
+    if lost and on_one_lost_node(c, own):
+        return codes.SHARED_VOLUME if _share_a_disk(c, own) else codes.SAME_NODE
+    is_protected = any(c.budgets[b].desired_healthy for p in own for b in c.scope.budgets_of_pod.get(p, ()))
+    return codes.NO_BUDGET if drained and not (lost or crashed or is_protected) else codes.UNKNOWN_CAUSE
+
+
+def _code_of_release(target: Target, manifest: Deployment) -> str:
+    fields = manifest.strategy, manifest.replicas, manifest.max_surge, manifest.max_unavailable
+    if manifest.strategy == "Recreate" or max_unavailable(*fields) >= manifest.replicas:
+        return codes.NO_STANDBY if manifest.replicas == 1 and target.twice.is_against else codes.STOPS_FIRST
+    has_probe = any(each.readiness_probe for each in manifest.template.spec.containers)
+    return codes.UNKNOWN_CAUSE if has_probe else codes.NO_READINESS_PROBE
+
+
+def _code_of_one_replica(target: Target) -> str:
+    return codes.NO_STANDBY if target.twice.is_against else codes.SINGLE_REPLICA
+
+
+def _share_a_disk(c: Cluster, pods: Sequence[PodId]) -> bool:
+    claims = Counter(claim for p in pods for claim in c.scope.claims_of(p, c.pods[p].owner))
+    return any(users > 1 and c.claims[claim].attached is not None for claim, users in claims.items())
 
 
 def _changes(c: Cluster, targets: Targets, workload: PodOwner, own: Sequence[PodId]) -> Iterator[str]:

@@ -8,6 +8,7 @@ from clusterproof.models.kubernetes.api import Labels, Service
 from clusterproof.models.kubernetes.components.endpoints import port_targets
 from clusterproof.models.kubernetes.decisions.service_ports import Target, ports_listened_on
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_service
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, change, edit, pods_text, setting
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.state import Cluster
@@ -24,7 +25,7 @@ def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
         versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
         for missing in missing_keys(c.scope, p, pod.owner, versions) if all(versions) else ():
             text = f"name a key that {missing.kind}/{missing.name} has, or add {missing.key} to it"
-            yield about_pod(c, p, f"cannot start: {missing}", text)
+            yield about_pod(c, p, codes.NEVER_ANSWERS, f"cannot start: {missing}", text)
 
 
 def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -> Iterator[Diagnosis]:
@@ -44,6 +45,7 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
                     selector_advice(service.selector or {}, _labels_of_namesake(c, s), service),
                 ),
             ),
+            codes=(codes.WRONG_SELECTOR,),
         )
     there = (p for p in c.scope.pods_of_service[s] if p in c.pods and p in c.containers)
     pods = [p for p in there if not among or p in among]
@@ -60,6 +62,7 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         yield Diagnosis(
             happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {pods_text(c, pods)}, where {why}",),
             change=(change(service.source, f"Service/{s}", setting("spec.selector" if among else "spec.ports", text)),),
+            codes=(codes.NEVER_ANSWERS,),
         )
 
 

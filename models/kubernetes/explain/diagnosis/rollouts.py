@@ -8,6 +8,7 @@ from clusterproof.models.kubernetes.api import DaemonSet, Deployment
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.rollouts import stop_first
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, change, edit
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.workloads import Workload
@@ -44,4 +45,8 @@ def paused_deployments(c: Cluster, among: Collection[PodId] | None = None) -> It
         if written.paused and written.replicas and matters and pool.isdisjoint(c.pods):
             why = f"Deployment/{d} has no pods, because it is created with spec.paused: true"
             unpaused = edit(head_of_workload(written), "spec.paused", None, "remove {field}")
-            yield Diagnosis(happened=(why,), change=(change(written.source, f"Deployment/{d}", unpaused),))
+            yield Diagnosis(
+                happened=(why,),
+                change=(change(written.source, f"Deployment/{d}", unpaused),),
+                codes=(codes.NEVER_ANSWERS,),
+            )

@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import I
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import PodOwner, advice, pods_text, setting, workload_of
@@ -46,7 +47,7 @@ def refusals_of_nodes(c: Cluster, p: PodId, pod: Pod) -> Mapping[str, Refusal] |
 
 def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
     """A diagnosis for the pods that no node accepts; those with the same reasons are combined."""
-    groups: dict[tuple[str, tuple[str, ...]], list[PodId]] = {}
+    groups: dict[tuple[str, tuple[str, ...], str], list[PodId]] = {}
     for p, pod in c.pods.items():
         if (reasons := refusals_of_nodes(c, p, pod)) is not None:
             incoming, there = scheduler.placed(c, p, pod), scheduler.snapshot(c, p)
@@ -56,10 +57,17 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
             fix = stopping_first(c, targets, workload)
             if workload and fix and _fits_instead(incoming, there, workload.selector):
                 changes = _for_a_surge(workload, fix, changes)
-            groups.setdefault((refusals_text(incoming.spec, reasons), changes), []).append(p)
-    for (error, changes), pods in groups.items():
+            groups.setdefault((refusals_text(incoming.spec, reasons), changes, _code(reasons)), []).append(p)
+    for (error, changes, code), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
-        yield Diagnosis(happened=(f"{pods_text(c, pods)} {fit} no node: {error}",), change=changes, about=tuple(pods))
+        happened = f"{pods_text(c, pods)} {fit} no node: {error}"
+        yield Diagnosis(happened=(happened,), change=changes, about=tuple(pods), codes=(code,))
+
+
+def _code(reasons: Mapping[str, Refusal]) -> str:
+    """A pod is pinned if only its rules for nodes are to blame, beside the taints of the nodes that are away."""
+    fields = {field for each in reasons.values() for field in each.fields} - {"tolerations"}
+    return codes.PINNED if fields and all(each.startswith("node") for each in fields) else codes.UNSCHEDULABLE
 
 
 def _for_empty_classes(c: Cluster, p: PodId, pod: Pod) -> Iterator[str]:

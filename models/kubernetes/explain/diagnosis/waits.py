@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.starts import start_in_parallel
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets, no_targets
 from clusterproof.models.kubernetes.explain.catalogue.waits import do_without, list_unready_pods, release_lock_first
+from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import about_pod, advice, pods_text, workload_of
 from clusterproof.models.kubernetes.state import Cluster, Container, ContainerState
 from clusterproof.models.kubernetes.state.names import NeededId, PodId, WorkloadId
@@ -42,10 +43,12 @@ def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Di
         waits = f"is not ready while {holder if c.scope.has_trace else 'another one'} has the lock"
         if _holds_up_its_set(c, p):
             fixes = (start_in_parallel(target), release_lock_first(target)) if target else ()
-            yield about_pod(c, p, f"{waits}, and {_IN_ORDER}", advice(*fixes))
+            yield about_pod(c, p, codes.DEPENDENCY_CYCLE, f"{waits}, and {_IN_ORDER}", advice(*fixes))
         elif _is_rolling_out(c, p):
             happened = f"{waits}, and the rollout goes on only when more pods are ready"
-            yield about_pod(c, p, happened, advice(release_lock_first(target) if target else None))
+            yield about_pod(
+                c, p, codes.DEPENDENCY_CYCLE, happened, advice(release_lock_first(target) if target else None)
+            )
         reported.add(pod.owner)
 
 
@@ -67,7 +70,20 @@ def pods_without_dependencies(
                 reported.add((c.pods[p].owner, need))
                 cycle, fixes = _cycle(c, p, need, targets)
                 happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}{cycle}"
-                yield about_pod(c, p, happened, advice(*fixes) or _change(need))
+                yield about_pod(
+                    c, p, _code(c, p, need, is_cycle=bool(cycle)), happened, advice(*fixes) or _change(need)
+                )
+
+
+def _code(c: Cluster, p: PodId, need: Need, *, is_cycle: bool) -> str | None:
+    """The cause of an unmet need. Without a cycle, it is whatever keeps the other pods from answering."""
+    if need.target == API_SERVER:
+        return codes.NEEDS_API_SERVER
+    if not is_cycle:
+        return None
+    needed = c.scope.needed[NeededId(need.target)]
+    waits_for_peers = p in needed.pods and needed.least > 1 and _holds_up_its_set(c, p)
+    return codes.ORDERED_START if waits_for_peers else codes.DEPENDENCY_CYCLE
 
 
 def _unmet_needs(c: Cluster, p: PodId) -> list[Need]:

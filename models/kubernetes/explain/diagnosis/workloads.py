@@ -128,11 +128,16 @@ def pods_text(c: Cluster, pods: Sequence[PodId]) -> str:
     return series([*(p for p in pods if p not in owners), *counts])
 
 
-def about_pod(c: Cluster, p: PodId, happened: str, *changes: str) -> Diagnosis:
-    """What happens to a pod, with alternative changes to its workload if it has one. happened: without its subject."""
+def about_pod(c: Cluster, p: PodId, code: str | None, happened: str, *changes: str) -> Diagnosis:
+    """What happens to a pod, with alternative changes to its workload if it has one.
+
+    code: None if this is only the effect of another cause.
+    happened: without its subject.
+    """
     workload, name = workload_of(c.scope, p, c.pods[p].owner), pods_text(c, [p])
     edits = tuple(map(workload.change, filter(None, changes))) if workload else ()
-    return Diagnosis(happened=(f"{'Pod/' * (name == p)}{name} {happened}",), change=edits, about=(p,))
+    subject = f"Pod/{name}" if name == p else name
+    return Diagnosis(happened=(f"{subject} {happened}",), change=edits, about=(p,), codes=(code,) if code else ())
 
 
 def workload_of_job(name: str, job: JobScope) -> PodOwner:
