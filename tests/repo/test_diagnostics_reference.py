@@ -32,11 +32,14 @@ HEAD = f"""\
 
 Each diagnostic of a [drill](drill.md) has a code, and `clusterproof drill --explain CODE` prints its entry.
 A Service or workload of that name comes first.
+The findings of `check` and `explore` have [the same codes](events.md#codes),
+and these commands take `--explain`, too.
 `tests/repo/test_diagnostics_reference.py` makes this page from the code, and drills every example.
 
 Each example changes {BASE}. A dump has its Pods on the Nodes n1 and n2, and an empty n3.
 
 `--accept "web: tiny-limit"` or `--accept tiny-limit` silences a rule, which is any code from [Errors](#errors) on.
+The code of an outage [accepts](ci.md#accepted-findings) the findings with that cause.
 A rule that rests on an assumption becomes a question.
 """
 SECTIONS = {
