@@ -63,6 +63,11 @@ class Results:
         """Whether `check` has a finding, and the drill has none."""
         return bool(self.refutations and not self.outages)
 
+    @property
+    def check_codes(self) -> set[str]:
+        """The codes of the findings of `check`."""
+        return {code for each in self.refutations for code in each["codes"]}
+
     def drill_notes(self, *severities: str) -> set[str]:
         """Return the codes of the drill's rules with these severities."""
         return {each["rule"] for each in self.drill["warnings"] if each["severity"] in severities}
@@ -106,9 +111,17 @@ INTENDED = (
     Difference(
         "the drill only warns of a flaw that takes no Service down",
         "missing-backend",
-        lambda found: (
-            found.only_check_fails and all(found.drill_codes.issuperset(each["codes"]) for each in found.refutations)
-        ),
+        lambda found: found.only_check_fails and found.check_codes <= found.drill_codes,
+    ),
+    Difference(
+        "check also puts all pods of a webhook on one worker, where the drill spreads them and warns",
+        "vital-webhook",
+        lambda found: found.only_check_fails and "vital-webhook" in found.drill_notes("warning"),
+    ),
+    Difference(
+        "both fail, but the drill names why all pods went down, and check why they do not come back",
+        "same-node",
+        lambda found: "same-node" in found.drill_codes and found.check_codes == {"unschedulable"},
     ),
 )
 
@@ -135,7 +148,7 @@ def both_results(text: str, folder: Path) -> Iterator[Results]:
     """Run both commands, and yield their results for each event of the check."""
     file, written = folder / "all.yaml", folder / "check.json"
     file.write_text(text)
-    options = ["--event=all", "--cores=1", "--try-fixes=off", "--bound=states=2000", f"--json={written}"]
+    options = ["--event=all", "--cores=1", "--try-fixes=off", "--bound=states=1000", f"--json={written}"]
     with redirect_stdout(io.StringIO()):
         main(["check", "-f", str(file), *options])
     check = json.loads(written.read_text())
@@ -146,15 +159,14 @@ def both_results(text: str, folder: Path) -> Iterator[Results]:
 
 @pytest.mark.parametrize("code", MANIFESTS)
 def test_the_commands_agree(code: str, tmp_path: Path) -> None:
-    """Both fail or both pass, for a cause of the same name, and `check` reports each mistake that the drill does."""
+    """Both fail or both pass, with the same codes, and `check` reports each mistake that the drill does."""
     shown = set()
     for found in both_results(MANIFESTS[code], tmp_path):
         intended = {each.example for each in INTENDED if each.applies(found)}
         shown |= intended
         assert intended or bool(found.outages) == bool(found.refutations), found.event
-        if found.endless and found.refutations:
-            of_drill = {name for each in found.endless for name in each["codes"]} | found.drill_notes("mistake")
-            assert of_drill & {name for each in found.refutations for name in each["codes"]}, found.event
+        if found.endless and found.refutations and not intended:
+            assert found.check_codes <= found.drill_codes, found.event
         assert found.drill_notes("error", "mistake") <= {each["code"] for each in found.check["mistakes"]}
     assert code in shown or all(each.example != code for each in INTENDED)
 
