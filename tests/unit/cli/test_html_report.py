@@ -75,7 +75,7 @@ def test_a_check_as_a_page(command: Callable[..., Any]) -> None:
     data = data_of("out.html")
 
     assert data["headline"] == "service-available does not hold."
-    assert [heading for heading, _ in data["cards"][0]["facts"]] == ["Expected", "Happened", "Fix"]
+    assert [heading for heading, _ in data["cards"][0]["facts"]] == ["Expected", "Happened", "Code", "Fix"]
     story = data["stories"][data["cards"][0]["stories"][0]]
     assert [frame["text"] for frame in story["frames"] if frame["struck"]] == ["crash-node(worker-1)"]
     assert states(story)[-1]["Nodes/worker-1"]["really"] == "lost"
