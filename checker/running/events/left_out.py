@@ -141,13 +141,14 @@ def _other_nodes(whole: WholeCluster, request: Request, group: WorkloadGroup) ->
 def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
     """The search has a spare worker in each zone and pool."""
     workers = len(workers_of(group.inputs.topology.nodes))
-    if workers <= FEWEST_WORKERS:
+    starts = tuple(each.start for each in group.questions if each.start in NEED_ROOM)
+    if workers <= FEWEST_WORKERS or not starts:
         return
     fewer = len(workers_of(_topology_with(whole, request, SPARE_WORKERS).nodes))
     for row in group.workloads if fewer < workers else ():
         detail = f"on {counted(fewer, 'worker')} instead of {workers}, {UNFINISHED}. Write your number with --workers N"
         record = unplayed(Cover.RUN_WITHOUT_SPARES, [row], detail)
-        yield attrs.evolve(record, starts=NEED_ROOM, omitted=(workers, fewer))
+        yield attrs.evolve(record, starts=starts, omitted=(workers, fewer))
 
 
 def _topology_with(whole: WholeCluster, request: Request, off: str) -> api.Topology:

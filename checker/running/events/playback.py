@@ -110,9 +110,8 @@ class Playback:
                 self._judge(self._runs[cover], size)
         if Cover.RUN_WITHOUT_SPARES in covers:
             group = attrs.evolve(self.group, questions=tuple(each for each in questions if each.start in NEED_ROOM))
-            if group.questions:
-                without = played(self.plan.altered({SPARE_WORKERS: "off"}), group, self.may_go_on)
-                self._runs[Cover.RUN_WITHOUT_SPARES] = without
+            plan = self.plan.altered({SPARE_WORKERS: "off"})
+            self._runs[Cover.RUN_WITHOUT_SPARES] = played(plan, group, self.may_go_on)
         for record in self.group.simplifications:
             if record.cover is Cover.RUN_WITH_GUESS:
                 (guess,) = record.omitted
