@@ -203,6 +203,16 @@ def test_an_accepted_finding_hides_none_at_another_size(cell):
     assert json.loads(Path("out.json").read_text())["exit_code"] == 1
 
 
+def test_an_accepted_cause_hides_no_other_at_another_size(cell):
+    """The disk holds up the rollout of one pod, and the second pod of the written size never starts."""
+    objects = workload("web", CPU, replicas=2, pod=mounts("data"), strategy=SURGE), disk(), autoscaler(1, 2)
+
+    cell("rollout --accept web:multi-attach", *objects)
+
+    found = json.loads(Path("out.json").read_text())
+    assert (found["exit_code"], [each["codes"] for each in found["findings"]]) == (1, [["missing-replicas"]])
+
+
 def test_a_joined_webhook_excuses_its_client_only_while_it_is_away(cell):
     """A harmless quota puts both into one search, where the client still never leaves a lost worker."""
     objects = app("gate", kind="StatefulSet"), webhook("gate", **ONLY_WEB), quota({"pods": 99})

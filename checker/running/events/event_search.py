@@ -20,7 +20,7 @@ from clusterproof.checker.results.result import CheckResult, Exploration, Proper
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.events.cells import Owners, owners_in, with_cells, workloads_behind
+from clusterproof.checker.running.events.cells import Owners, owners_in, repeats, with_cells, workloads_behind
 from clusterproof.checker.running.events.guarantees import with_allowance
 from clusterproof.checker.running.events.impossible import limits_of_event
 from clusterproof.checker.running.events.plan import EventPlan, Promise, WorkloadGroup
@@ -291,8 +291,8 @@ def _with_other_size(search: EventSearch, record: Simplification, found: EventRe
     """A proof at another size answers its record, unless it has needed a limit that the smallest may do without."""
     if _is_proved(found) and found.lifted >= search.group.promises.get(search.question, Promise()).answered:
         return attrs.evolve(search, unanswered=tuple(each for each in search.unanswered if each is not record))
-    size, known = SEARCHED_SIZES[record.cover], {one.key for one in search.refuted}
-    refuted = (one for one in found.result.properties if one.verdict is Verdict.REFUTED and one.key not in known)
+    size = SEARCHED_SIZES[record.cover]
+    refuted = (e for e in found.result.properties if e.verdict is Verdict.REFUTED and not repeats(e, search.refuted))
     real = (one for one in refuted if is_real(search.plan, size, has_event=all(each.events for each in one.traces)))
     return attrs.evolve(search, refuted=(*search.refuted, *real))
 
