@@ -46,9 +46,8 @@ def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Di
             yield about_pod(c, p, codes.DEPENDENCY_CYCLE, f"{waits}, and {_IN_ORDER}", advice(*fixes))
         elif _is_rolling_out(c, p):
             happened = f"{waits}, and the rollout goes on only when more pods are ready"
-            yield about_pod(
-                c, p, codes.DEPENDENCY_CYCLE, happened, advice(release_lock_first(target) if target else None)
-            )
+            fix = release_lock_first(target) if target else None
+            yield about_pod(c, p, codes.DEPENDENCY_CYCLE, happened, advice(fix))
         reported.add(pod.owner)
 
 
@@ -70,9 +69,8 @@ def pods_without_dependencies(
                 reported.add((c.pods[p].owner, need))
                 cycle, fixes = _cycle(c, p, need, targets)
                 happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}{cycle}"
-                yield about_pod(
-                    c, p, _code(c, p, need, is_cycle=bool(cycle)), happened, advice(*fixes) or _change(need)
-                )
+                code = _code(c, p, need, is_cycle=bool(cycle))
+                yield about_pod(c, p, code, happened, advice(*fixes) or _change(need))
 
 
 def _code(c: Cluster, p: PodId, need: Need, *, is_cycle: bool) -> str | None:
