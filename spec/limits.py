@@ -49,14 +49,14 @@ class LimitKind(Enum):
     SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved on {detail}. Write your number with --workers N"
     LARGEST_SIZE = (
         Effect.IS_NAMED,
-        "{about} fails at maxReplicas, with {detail}. --set autoscaled=max shows why",
+        "{about} fails at its autoscaler's maximum, with {detail}. --set autoscaled=max shows why",
     )
     NOT_PLAYED_BACK = Effect.IS_NAMED, "{about} is not checked {detail}"
     LIMITED_NEED = Effect.IS_NAMED, "{about} needs {detail}, which is itself not proved without a limit"
     HELD_DRAIN = (
         Effect.IS_NAMED,
         (
-            "{about} may come back only when the drain has ended, which the budget of {detail} may prevent until then. "
+            "{about} may come back only when the drain has ended, and {detail} may hold the drain until then. "
             "--set dependencies=on searches them together"
         ),
     )

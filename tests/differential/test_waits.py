@@ -12,11 +12,14 @@ from support.kubernetes.builder import (
     as_text,
     autoscaler,
     budget,
+    env,
     init,
+    ports,
     probe,
     quota,
     requests,
     said,
+    scaled_object,
     thing,
     webhook,
     with_metadata,
@@ -43,6 +46,15 @@ DENY = thing(
         "ingress": [{"from": [{"namespaceSelector": {"matchLabels": {"team": "shop"}}}]}],
     },
 )
+BY_KUBELET = {"readinessProbe": {"tcpSocket": {"host": "db", "port": 80}}}
+NAMED_PORT = ports(81, name="sql") | probe("readiness", "true")
+HEADLESS = {"clusterIP": "None", "ports": [{"port": 80, "targetPort": "sql"}]}
+
+
+def keda(**spec):
+    """Return KEDA's scaler for the database."""
+    return scaled_object(scaleTargetRef={"name": "db"}, maxReplicaCount=1, **spec)
+
 
 INPUTS = {
     "start": ("upgrade", [app("db"), app(pod=WAITS)], PLAIN, PLAIN),
@@ -79,6 +91,22 @@ INPUTS = {
     "wrong port": ("rollout", [app("db"), app(pod=init("until nc -z db 81; do sleep 1; done"))], BUT, PLAIN),
     "one pod": ("rollout", [app("db", kind="StatefulSet"), app(pod=init("nc -z db-7.db 80"))], BUT, PLAIN),
     "a policy may block it": ("rollout", [app("db"), app(pod=WAITS), DENY], BUT, PLAIN),
+    "the kubelet asks": ("rollout", [app("db"), app("web", BY_KUBELET)], BUT, PLAIN),
+    "no DNS": ("rollout", [app("db"), app(pod=WAITS | {"dnsPolicy": "Default"})], BUT, PLAIN),
+    "UDP": ("rollout", [app("db", service={"ports": [{"port": 80, "protocol": "UDP"}]}), app(pod=WAITS)], BUT, PLAIN),
+    "headless": ("rollout", [app("db", NAMED_PORT, service=HEADLESS), app(pod=WAITS)], BUT, PLAIN),
+    "headless, mended": ("rollout", [app("db", NAMED_PORT, service=HEADLESS), app(pod=init("nc db 81"))], PLAIN, PLAIN),
+    "default port": ("rollout", [app("db"), app(pod=init("pg_isready -h db"))], BUT, PLAIN),
+    "port in a variable": ("rollout", [app("db"), app(pod=init("pg_isready -h db", **env(PGPORT="80")))], PLAIN, PLAIN),
+    "unknown port": ("rollout", [app("db"), app(pod=init("nc -z db $PORT"))], BUT, PLAIN),
+    "scaled to zero": ("rollout", [app("db"), app(pod=WAITS), keda(minReplicaCount=0)], BUT, PLAIN),
+    "never at zero": ("rollout", [app("db"), app(pod=WAITS), keda(minReplicaCount=1)], PLAIN, PLAIN),
+    "answers, but stuck": (
+        "worker-lost",
+        [app("db", replicas=2, pod=apart("db") | STUCK), app(pod=WAITS)],
+        BUT,
+        REFUTED,
+    ),
     "limited server": ("rollout", [app("db", pod={"schedulerName": "other"}), app(pod=WAITS)], BUT, BUT),
     "one group": ("rollout", [app("db"), app(pod=WAITS), quota({"pods": 9})], BUT, PLAIN),
     "circle": ("rollout", [app("db", pod=init("nc -z web 80")), app(pod=WAITS)], BUT, BUT),
@@ -152,6 +180,44 @@ def test_a_held_drain_is_real(cells, name):
     found = cells(event, objects, "--set=dependencies=on", "--seed=1", "--database=none", command="explore")
 
     assert found["web"] == REFUTED
+
+
+@pytest.mark.parametrize("name", ["wrong port", "one pod", "scaled to zero"])
+def test_a_joined_search_lifts_no_limit_that_it_cannot_see(cells, name):
+    """Its model has the wait, but takes it for one that ends when the Service answers."""
+    event, objects, *_ = INPUTS[name]
+
+    assert cells(event, objects, "--set=dependencies=on")["web"] == BUT
+
+
+def test_a_database_behind_a_broken_webhook_gives_no_guarantee(cells):
+    """A rollout of the client spares the database, but that was never admitted."""
+    hook = webhook("gate", objectSelector={"matchLabels": {"app": "db"}})
+    others = [app("db"), app(pod=WAITS), hook]
+
+    assert cells("rollout", [*others, app("gate", service={"ports": [{"port": 1}]})], "--workload=web") == {"web": BUT}
+    assert cells("rollout", [*others, app("gate")], "--workload=web") == {"web": PLAIN}
+
+
+def test_a_database_without_a_question_keeps_its_guessed_wait(cells):
+    """It has no rollout, and so no cell of its own that could name the limit."""
+    database = app("db", ASKS, kind="StatefulSet", updateStrategy={"type": "OnDelete"})
+
+    assert cells("rollout", [database, app(pod=WAITS)]) == {"web": BUT}
+
+
+@pytest.mark.parametrize("flaw", [{"pod": init("nc -z db 81")}, {"pod": init("nc -z gate 80")}], ids=["wait", "guess"])
+def test_a_limit_reaches_those_that_need_its_workload_in_one_group(cells, flaw):
+    """A quota joins the webhook and its client, so no guarantee stands between them."""
+    others = [
+        workload(),
+        webhook("gate", objectSelector={"matchLabels": {"app": "web"}}),
+        quota({"pods": 9}),
+        app("db"),
+    ]
+
+    assert cells("container-crash", [*others, app("gate", **flaw)])["web"] == BUT
+    assert cells("container-crash", [*others, app("gate")])["web"] == PLAIN
 
 
 def test_waiting_is_passed_along_a_chain(cells):

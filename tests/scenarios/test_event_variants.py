@@ -89,11 +89,11 @@ def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):
 
     shown, output = run("check --event rollout", *objects)
     assert shown == "PROVED"
-    assert "searched with 1 pod, the fewest that its autoscaler keeps; simulated with 3" in output
+    assert "searched with 1 pod, the fewest that its autoscaler runs; simulated with 3" in output
 
     shown, output = run("check --event rollout --workers 3", *objects)
     assert shown == "PROVED, but"
-    assert "fails at maxReplicas" in output
+    assert "fails at its autoscaler's maximum" in output
 
 
 @pytest.mark.parametrize("largest", [100, 1000])

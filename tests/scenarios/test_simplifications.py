@@ -52,8 +52,21 @@ TWO_DISKS = {"volumes": [{"name": each, "persistentVolumeClaim": {"claimName": e
 LEASES = [{"apiGroups": ["coordination.k8s.io"], "apiVersions": ["*"], "operations": ["*"], "resources": ["leases"]}]
 SLICES = [{"apiGroups": ["discovery.k8s.io"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}]
 OTHER_KIND = [{"apiGroups": ["example.com"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}]
+NEVER_DOWN = {"scaleDown": {"selectPolicy": "Disabled"}}
+OF_DB = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "db"}
 ONLY_WEB = {"objectSelector": {"matchLabels": {"app": "web"}}}
 NOT_KUBELETS = {"matchConditions": [{"name": "people", "expression": "true"}]}
+
+
+def in_other(manifest):
+    """Return an object in another namespace."""
+    return with_metadata(manifest, namespace="other")
+
+
+def policy(ingress):
+    """Return a NetworkPolicy with these rules for the pods of the webhook."""
+    spec = {"podSelector": {"matchLabels": {"app": "gate"}}, "policyTypes": ["Ingress"], "ingress": ingress}
+    return thing("NetworkPolicy", "gate", "networking.k8s.io/v1", spec=spec)
 
 
 def storage(size: str):
@@ -78,6 +91,24 @@ PAIRS = {
         [workload(replicas=2), budget(minAvailable=1)],
         (scaled_object(maxReplicaCount=3), REFUTED),
         scaled_object(minReplicaCount=2, maxReplicaCount=3),
+    ),
+    "KEDA never scales down": (
+        "upgrade",
+        [workload(replicas=2), budget(minAvailable=1)],
+        (scaled_object(maxReplicaCount=2), REFUTED),
+        scaled_object(maxReplicaCount=2, advanced={"horizontalPodAutoscalerConfig": {"behavior": NEVER_DOWN}}),
+    ),
+    "KEDA is paused at zero": (
+        "upgrade",
+        [workload(), budget(minAvailable=1)],
+        (with_metadata(scaled_object(), annotations={"autoscaling.keda.sh/paused-replicas": "1"}), REFUTED),
+        with_metadata(scaled_object(), annotations={"autoscaling.keda.sh/paused-replicas": "0"}),
+    ),
+    "nodes that another maximum needs": (
+        "container-crash --workload web",
+        [workload(kind="DaemonSet"), quota({"pods": 3}), in_other(workload("db", CPU, pod=apart("db")))],
+        (in_other(autoscaler(1, 4, scaleTargetRef=OF_DB)), BUT),
+        in_other(autoscaler(1, 1, scaleTargetRef=OF_DB)),
     ),
     "two autoscalers": (
         "upgrade",
@@ -126,6 +157,14 @@ PAIRS = {
     ),
     "Leases": ("upgrade", [app()], (webhook(rules=LEASES), BUT), webhook(rules=LEASES, failurePolicy="Ignore")),
     "EndpointSlices": ("upgrade", [app()], (webhook(rules=SLICES), BUT), webhook(rules=OTHER_KIND)),
+    "tokens": ("upgrade", [app()], (webhook(resources="serviceaccounts/token"), BUT), webhook(resources="secrets")),
+    "a webhook at zero": (
+        "rollout",
+        [workload(), gate()],
+        (scaled_object(scaleTargetRef={"name": "gate"}, maxReplicaCount=1), BUT),
+        scaled_object(scaleTargetRef={"name": "gate"}, maxReplicaCount=1, minReplicaCount=1),
+    ),
+    "a policy around a webhook": ("rollout", [workload(), gate()], (policy([]), BUT), policy([{}])),
     "a missing Service": ("rollout", [app()], (webhook("typo"), BUT), webhook("typo", rules=OTHER_KIND)),
     "a probe of its own Service": (
         "rollout",
@@ -144,6 +183,12 @@ PAIRS = {
         [workload("cache", kind="DaemonSet")],
         (workload(pod=BESIDE_CACHE | STUCK), REFUTED),
         workload(pod=BESIDE_CACHE),
+    ),
+    "a StatefulSet with another pod lends no excuse": (
+        "worker-lost --stop-at-first",
+        [workload("cache", kind="StatefulSet", replicas=2, pod=apart("cache"))],
+        (workload(pod=BESIDE_CACHE | STUCK), REFUTED),
+        workload(),
     ),
     "one region": (
         "rollout",

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers, scalers
+from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers, scaled_objects, scalers
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, RECOVERY, Request
 from clusterproof.groups import grouped
@@ -21,6 +21,8 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 
 BY_DEMAND = "by-demand"
 """The value of the setting with which the autoscalers stay in the model."""
+_PAUSED = "autoscaling.keda.sh/paused"
+_BEHAVIOR = "spec.advanced.horizontalPodAutoscalerConfig.behavior"
 
 
 class Sizes(NamedTuple):
@@ -72,12 +74,23 @@ def _of_ambiguous_autoscalers(manifests: api.Manifests, replicas: Mapping[str, i
 
 
 def _of_scaled_objects(manifests: api.Manifests, replicas: Mapping[str, int]) -> Iterator[tuple[str, Sizes]]:
-    """KEDA also scales from and to zero. No event strikes zero pods, so the smallest size is one."""
-    for name, scaler in scalers(manifests).items():
-        if scaler.kind == "ScaledObject" and name in replicas and scaler.max_replicas:
-            least = max(scaler.min_replicas, 1)
-            most = max(scaler.max_replicas, least)
-            yield name, Sizes(least, min(max(replicas[name], least), most), most)
+    """KEDA also scales from and to zero. No event strikes zero pods, so the smallest size is one unless it stays there.
+
+    Source: https://keda.sh/docs/latest/concepts/scaling-deployments/
+    """
+    objects = scaled_objects(manifests)
+    for name, scaler in scalers(manifests).items() if objects else ():
+        if name not in objects or name not in replicas:
+            continue
+        least = max(scaler.min_replicas, 1) if scaler.max_replicas else 0
+        most = max(scaler.max_replicas, least)
+        written = min(max(replicas[name], least), most)
+        is_paused = objects[name].metadata.annotations.get(_PAUSED, "").lower() == "true"
+        if is_paused or objects[name].value(f"{_BEHAVIOR}.scaleDown.selectPolicy") == "Disabled":
+            least = written
+        if is_paused or objects[name].value(f"{_BEHAVIOR}.scaleUp.selectPolicy") == "Disabled":
+            most = written
+        yield name, Sizes(least, written, most)
 
 
 def at_fixed_size(manifests: api.Manifests, size: str, release: Release) -> api.Manifests:

@@ -5,8 +5,6 @@ One simulated run on those nodes is enough unless they give the group further pl
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from clusterproof.checker.inputs.clusters.assumed_labels import pod_counts, topology_keys_of
 from clusterproof.checker.inputs.clusters.assumed_storage import has_zonal_volume
 from clusterproof.checker.inputs.clusters.inputs import Inputs
@@ -17,18 +15,22 @@ from clusterproof.models.kubernetes.setup.workloads import workloads_of
 
 def notices_nodes(group: Inputs, whole: api.Topology) -> bool:
     """Whether the whole cluster has more of something that a group can tell apart. group: on its own nodes."""
-    keys = _noticed_keys(group.applied[0], whole)
-    return any(_domains(whole, key) > _domains(group.topology, key) for key in keys)
+    return any(_domains(whole, key) > _domains(group.topology, key) for key in noticed_keys(group, whole))
 
 
-def _noticed_keys(manifests: api.Manifests, whole: api.Topology) -> Iterator[str]:
-    """A further worker only adds a place, so rules on host names do not count. But it adds a pod to a DaemonSet."""
+def noticed_keys(group: Inputs, whole: api.Topology) -> set[str]:
+    """The labels of nodes whose number of values matters to a group.
+
+    A further worker only adds a place, so rules on host names do not count. But it adds a pod to a DaemonSet.
+    """
+    manifests = group.applied[0]
+    keys = {key for spec, _ in pod_counts(manifests) for key in topology_keys_of(spec)} - {HOSTNAME}
     limited = {each.metadata.namespace for each in manifests.resource_quotas}
     if any(each.metadata.namespace in limited for each in manifests.daemon_sets):
-        yield HOSTNAME
-    yield from (key for spec, _ in pod_counts(manifests) for key in topology_keys_of(spec) if key != HOSTNAME)
+        keys.add(HOSTNAME)
     if any(has_zonal_volume(each, manifests, whole) for each in workloads_of(manifests)):
-        yield ZONE
+        keys.add(ZONE)
+    return keys
 
 
 def _domains(topology: api.Topology, key: str) -> int:

@@ -128,8 +128,11 @@ class WholeCluster:
 
     def _around(self, request: Request) -> Inputs:
         """All objects as they are written, on nodes that also suffice for the size of a group."""
-        largest = {name: each.max for name, each in self.sizes.items() if name in request.group}
-        replicas = largest if fixed_size(request) == "max" else {}
+        return self.at_largest_size(request.group if fixed_size(request) == "max" else (), request)
+
+    def at_largest_size(self, workloads: Collection[str], request: Request) -> Inputs:
+        """All objects with some workloads at their largest size, on the nodes that they need. Raises UsageError."""
+        replicas = {name: each.max for name, each in self.sizes.items() if name in workloads}
         if not replicas and request.settings.get(SPARE_WORKERS) == self.request.settings.get(SPARE_WORKERS):
             return self.inputs
         key = *replicas, request.settings.get(SPARE_WORKERS)

@@ -55,8 +55,8 @@ def _guard(whole: WholeCluster, need: OneWayNeed, server: WorkloadGroup, client:
 
 
 def rows_of(need: OneWayNeed, client: WorkloadGroup) -> tuple[str, ...]:
-    """The workloads that miss it. A pod that a webhook refuses is also missed by those that must run beside it."""
-    return (need.workload,) if isinstance(need, Wait) else client.workloads
+    """The workloads that may miss it, themselves or through others."""
+    return tuple(client.needing([need.workload])) if isinstance(need, Wait) else client.workloads
 
 
 def _guards_behind(objects: Objects, direct: Mapping[Objects, Sequence[Guard]]) -> Iterator[Guard]:
@@ -85,7 +85,8 @@ def _with_blockers(
             modelled[guard.need] = modelled.get(guard.need, frozenset()).union(client.with_modelled_guards)
         else:
             serving = listed(sorted(serving_workloads(group.constants, guard.need)))
-            others.setdefault(guard.need, Limit(LimitKind.HELD_DRAIN, serving, listed(client.workloads)))
+            holding = [f"PodDisruptionBudget/{each}" for each in client.constants.budgets] or client.workloads
+            others.setdefault(guard.need, Limit(LimitKind.HELD_DRAIN, serving, listed(holding)))
     guards = tuple(attrs.evolve(each, holds_drains=each.server.objects in blockers) for each in group.guards)
     return attrs.evolve(group, guards=guards, drain_blockers=modelled, unmodelled_blockers=others)
 

@@ -20,7 +20,7 @@ from clusterproof.checker.running.events.plan import EventPlan, Guard, Promise, 
 from clusterproof.checker.running.events.planning import joined_group, with_its_guards
 from clusterproof.checker.running.events.playback import Playback
 from clusterproof.checker.running.events.questions import CRASH, DRAIN, LOSS, OUTAGE, REBOOT, ROLLOUT, Question
-from clusterproof.checker.running.events.simplifications import SEARCHED_SIZES, Cover, Simplification
+from clusterproof.checker.running.events.simplifications import SEARCHED_SIZES, Simplification
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes import one_way_needs
@@ -124,12 +124,17 @@ class Guards:
         return not cordoned.answers_in_the_end
 
     def _outages_of(
-        self, client: WorkloadGroup, question: Question, waiting: tuple[Objects, ...], *, only_waits: bool = False
+        self, client: WorkloadGroup, question: Question, waiting: tuple[Objects, ...], *, is_spared: bool = False
     ) -> dict[Guard, _Outage]:
-        """waiting: the objects of the groups whose proofs would rest on this one."""
+        """waiting: the objects of the groups whose proofs would rest on this one.
+
+        is_spared: whether the client answers throughout, so that it closes no cycle with the webhooks of those groups.
+        """
         own = (each for each in client.guards if each.client == client.objects)
         found = {}
-        for guard in (each for each in own if isinstance(each.need, Wait) or not only_waits):
+        for guard in own:
+            if is_spared and not isinstance(guard.need, Wait) and guard.server.objects in waiting:
+                continue
             server = _with_guards(guard.server, client.guards)
             # Only a group that the server needs in turn can close a cycle, so the others are left out of the key.
             behind = {server.objects, *(each.server.objects for each in server.guards)}
@@ -157,12 +162,14 @@ class Guards:
         has_waits = any(isinstance(each.need, Wait) and each.client == server.objects for each in server.guards)
         if not at_rest.answers_in_the_end or (is_cycle and has_waits):
             return _Outage()
-        waits = self._outages_of(server, question, waiting, only_waits=True)
+        own = {} if is_cycle else self._outages_of(server, question, waiting, is_spared=True)
+        waits = {each: outage for each, outage in own.items() if isinstance(each.need, Wait)}
         if _spares(question, guard, at_rest) and _stays_ready(waits) and not _must_join(waits):
-            # Under an outage, a limit of the server may say that it exits.
-            asked = question if question.start == OUTAGE and stops_running_pods(need) else None
-            prove = partial(self.guarantees.of, server, need, asked, is_optional=not guard.is_modelled)
-            return _Outage(_Away.NEVER, is_plain=self._is_plain(server, question, prove, waits))
+            # The client of a wait is plain only if its server also recovers. A rollout strikes the client alone.
+            asked = question if isinstance(need, Wait) and question.start != ROLLOUT else None
+            own_delays = _delays([*own.values()]) if asked else Delay.NONE
+            prove = partial(self.guarantees.of, server, need, asked, own_delays, is_optional=not guard.is_modelled)
+            return _Outage(_Away.NEVER, is_plain=self._is_plain(server, question, prove, own))
         delays = one_way_needs.delays_by(need, client.constants, is_drain=question.start == DRAIN)
         # Running pods must stay ready without the control plane, and the end of a run does not show that.
         if is_cycle or delays is None or (question.start == OUTAGE and stops_running_pods(need)):
@@ -204,7 +211,7 @@ class Guards:
 
         def is_answered(record: Simplification) -> bool:
             if record.cover not in SEARCHED_SIZES:
-                return record.cover is Cover.GUARANTEE  # by `own`
+                return False
             other = prove(size=SEARCHED_SIZES[record.cover], is_optional=True)
             return other.answers_in_the_end and (other.outlasts_any_worker or not proof.outlasts_any_worker)
 

@@ -10,9 +10,11 @@ from clusterproof.checker.inputs.clusters.autoscaled import at_fixed_size
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
+from clusterproof.checker.inputs.clusters.noticed_nodes import noticed_keys, notices_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import OWN_NODES, SPARE_WORKERS, Request
 from clusterproof.checker.running.events.plan import WorkloadGroup
 from clusterproof.checker.running.events.questions import (
@@ -44,15 +46,17 @@ UNFINISHED = "because that simulation did not finish"
 
 def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
     """The records of a group, but for its guards. request: the ordinary request for all its questions."""
-    for limit in group.inputs.invented:
-        if limit.about in group.workloads:
-            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=(limit.about,))
+    in_the_model = (*group.workloads, *sorted(group.judged_elsewhere))
+    for limit in (*group.inputs.invented, *whole.facts.unsure_waits):
+        if limit.about in in_the_model:
+            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([limit.about])))
     yield from _other_sizes(whole, request, group)
     yield from _other_nodes(whole, request, group)
+    yield from _nodes_under_load(whole, group)
     yield from _spare_workers(whole, request, group)
     if asks_for_convergence(request):
         guesses = whole.facts.guessed_waits
-        yield from (each for name in group.workloads if name in guesses for each in _guess(guesses[name], group))
+        yield from (each for name in in_the_model if name in guesses for each in _guess(guesses[name], group))
 
 
 def unplayed(cover: Cover, rows: Sequence[str], detail: str) -> Simplification:
@@ -138,6 +142,20 @@ def _other_nodes(whole: WholeCluster, request: Request, group: WorkloadGroup) ->
         yield attrs.evolve(unplayed(Cover.WRITTEN_RUN, group.workloads, detail), omitted=tuple(labels))
 
 
+def _nodes_under_load(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simplification]:
+    """Assumed nodes grow with the largest size of a workload, but only in the runs of its own group."""
+    others = [name for name in whole.sizes if name not in group.sizes and name not in group.workloads]
+    if not others or whole.has_given_nodes(whole.request) or not noticed_keys(group.inputs, whole.inputs.topology):
+        return
+    try:
+        is_noticed = notices_nodes(group.inputs, whole.at_largest_size(others, whole.request).topology)
+    except UsageError:  # there would be more nodes than the model allows
+        is_noticed = True
+    if is_noticed:
+        detail = "on the nodes that other workloads need at their largest size. Write your number with --workers N"
+        yield unplayed(Cover.NOTHING, group.workloads, detail)
+
+
 def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
     """The search has a spare worker in each zone and pool."""
     workers = len(workers_of(group.inputs.topology.nodes))
@@ -162,16 +180,15 @@ def _topology_with(whole: WholeCluster, request: Request, off: str) -> api.Topol
 def _guess(guess: GuessedWait, group: WorkloadGroup) -> Iterator[Simplification]:
     """The search lacks a circular wait that the manifests only suggest."""
     name = full_name(guess.workload)
-    if starts := tuple(each.start for each in group.questions if _may_stop_all(each, guess)):
-        limit = Limit(LimitKind.GUESSED_WAIT, name, _advice(guess))
-        yield Simplification(cover=Cover.RUN_WITH_GUESS, limit=limit, rows=(name,), starts=starts, omitted=(guess,))
+    # If a pod itself calls its Service, not even the first deployment may end, so that concerns every question.
+    starts = () if guess.call else tuple(each.start for each in group.questions if _may_stop_all(each, guess))
+    if starts or guess.call:
+        limit, rows = Limit(LimitKind.GUESSED_WAIT, name, _advice(guess)), tuple(group.needing([name]))
+        yield Simplification(cover=Cover.RUN_WITH_GUESS, limit=limit, rows=rows, starts=starts, omitted=(guess,))
 
 
 def _may_stop_all(question: Question, guess: GuessedWait) -> bool:
-    """If a pod itself calls its Service, not even the first deployment may end."""
     event = CHECKED_EVENTS[question.event]
-    if guess.call:
-        return True
     if replicas_of(guess.workload) == 1:
         return event.kind is not Kind.CONTROL_PLANE
     return event.takes_a_worker or event.is_for_cycles

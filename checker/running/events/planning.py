@@ -48,6 +48,7 @@ from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
 from clusterproof.models.kubernetes.setup.initial.groups import Group
+from clusterproof.properties.excuses import needed_workloads
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed, listed
@@ -229,6 +230,7 @@ def _group(
         inputs=inputs,
         scope=scope,
         constants=constants,
+        needed=needed_workloads(constants) if len(workloads) > 1 else {},
         exceeds_the_model=exceeds,
     )
     is_smallest, names_recovery = (

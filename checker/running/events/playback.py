@@ -65,7 +65,7 @@ class Playback:
     def assumed(self) -> Iterator[str]:
         """The sizes at which each autoscaled workload was tried."""
         for name, sizes in self.group.sizes.items() if self.group.has_smallest_size else ():
-            line = f"{name}: searched with {counted(sizes.min, 'pod')}, the fewest that its autoscaler keeps"
+            line = f"{name}: searched with {counted(sizes.min, 'pod')}, the fewest that its autoscaler runs"
             runs = ((size, self._runs[cover]) for cover, size in SIMULATED_SIZES.items() if cover in self._runs)
             simulated = {getattr(sizes, size) for size, run in runs if run.is_deployed and not run.unfinished}
             if others := sorted(simulated - {sizes.min}):
@@ -142,8 +142,10 @@ class Playback:
             objects = tuple(sorted({*objects, service_name(guess.service)}))
         applied = tuple(with_needs(each, {name: (guess.need,)}) for each in inputs.applied)
         plan = self.plan.altered({}, attrs.evolve(inputs, applied=applied))
-        run = played(plan, attrs.evolve(self.group, objects=objects, questions=_RESTARTS), self.may_go_on)
-        return all(map(run.has_finished, _RESTARTS)) and not any(name in each.workloads for each in run.failures)
+        run = played(
+            plan, attrs.evolve(self.group, objects=objects, workloads=(name,), questions=_RESTARTS), self.may_go_on
+        )
+        return all(map(run.has_finished, _RESTARTS)) and not run.failures
 
 
 def is_real(plan: EventPlan, size: str, *, has_event: bool) -> bool:

@@ -6,7 +6,12 @@ which pods answer. Anything else that a webhook with failurePolicy Fail may see 
 
 from collections.abc import Iterator, Sequence
 
+from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import policy_against_webhook
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import merged_manifests
 from clusterproof.checker.inputs.clusters.facts.record import Fact, FactKind
+from clusterproof.checker.inputs.clusters.facts.scalers import scaled_to_zero
+from clusterproof.checker.inputs.clusters.selecting import selected
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -23,14 +28,20 @@ from clusterproof.models.kubernetes.decisions.webhooks import (
     writes_of,
 )
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
-from clusterproof.models.kubernetes.setup.constants.admission import can_refuse, service_of
+from clusterproof.models.kubernetes.setup.constants.admission import service_of
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
-from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
-from clusterproof.models.kubernetes.state.names import ServiceId
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 from clusterproof.wording import listed
 
 MAX_RESOURCES = 3
 _OF_NODES = (*NODES, AdmissionRequest(operation="UPDATE", group="", resource="nodes/status"))
+_TOKEN = AdmissionRequest(operation="CREATE", group="", resource="serviceaccounts/token")
+"""A kubelet asks for one before it starts a pod."""
+_OF_DISKS = (
+    *writes_of("storage.k8s.io", "volumeattachments"),
+    *writes_of("storage.k8s.io", "volumeattachments/status"),
+    AdmissionRequest(operation="DELETE", group="storage.k8s.io", resource="volumeattachments"),
+)
 _OF_SERVICES = writes_of("discovery.k8s.io", "endpointslices")
 _OF_DEPLOYMENTS = (*writes_of("apps", "replicasets"), *writes_of("apps", "replicasets/status"))
 _OF_SETS = writes_of("apps", "controllerrevisions")
@@ -42,27 +53,36 @@ def dropped_webhooks(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
     configurations = [each for manifests in applied for each in manifests.webhook_configurations]
     if not configurations:
         return
-    services = {ServiceId(name_of(each)): each for manifests in applied for each in manifests.services}
-    sent = [*_requests(applied)]
+    everything, sent = merged_manifests(applied), [*_requests(applied)]
     for configuration in configurations:
         for webhook in (each for each in configuration.webhooks if each.failure_policy == "Fail"):
-            asked = REQUESTS.values() if can_refuse(webhook, services) else ()
-            seen = (e.request for e in sent if e.request not in asked and may_call_hook(webhook, e) is not False)
-            if resources := dict.fromkeys(each.resource for each in seen):
-                assumed = f"admit all writes of {listed(resources, MAX_RESOURCES)}, {_why(webhook, services)}"
+            seen = [each.request for each in sent if may_call_hook(webhook, each) is not False]
+            why = _why_not_followed(webhook, everything) if seen else None
+            asked = () if why else REQUESTS.values()
+            if resources := dict.fromkeys(each.resource for each in seen if each not in asked):
+                why = why or "even while its pods are away"
+                assumed = f"admit all writes of {listed(resources, MAX_RESOURCES)}, {why}"
                 about = Ref.to(configuration)
                 yield Fact(FactKind.DROPPED_WEBHOOK, about, assumed, configuration.source, is_cluster_wide=True)
                 break
 
 
-def _why(webhook: Webhook, services: dict[ServiceId, api.Service]) -> str:
-    if webhook.service is None:
-        return "although the server behind its URL may be away"
-    if service_of(webhook) not in services:
+def _why_not_followed(webhook: Webhook, manifests: api.Manifests) -> str | None:
+    """Why the model cannot tell whether a webhook is called and answers; None if it can."""
+    service = {name_of(each): each for each in manifests.services}.get(service_of(webhook))
+    if webhook.service is None or (service is not None and not service.selector):
+        return "although its server is outside the manifests, and may be away"
+    if service is None:
         return f"although no manifest has its Service {service_of(webhook)}"
     if webhook.conditional:
         return "even while its pods are away, because its matchConditions are not evaluated"
-    return "even while its pods are away"
+    if (idle := scaled_to_zero(manifests)) and any(
+        full_name(each) in idle for each in selected(service, WorkloadIndex(workloads_of(manifests)))
+    ):
+        return "although KEDA may scale its pods to zero"
+    if policy := policy_against_webhook(manifests, service, webhook.port):
+        return f"although {Ref.to(policy)} may keep the API server from its pods"
+    return None
 
 
 def _requests(applied: Sequence[api.Manifests]) -> Iterator[Attributes]:
@@ -74,6 +94,9 @@ def _requests(applied: Sequence[api.Manifests]) -> Iterator[Attributes]:
     for manifests in applied:
         for origin in pod_origins(manifests):
             yield from inside(origin.owner.namespace, (CREATE, DELETE), origin.template.labels)
+            yield from inside(origin.owner.namespace, [_TOKEN], {})
+            if origin.template.spec.claims or any(each.volume_claim_templates for each in manifests.stateful_sets):
+                yield from (Attributes(each, "", None, {}) for each in _OF_DISKS)
     for namespace, requests in VITAL:
         yield from inside(namespace, requests, {})
     yield from (Attributes(each, "", None, {}) for each in _OF_NODES)

@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
 from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import with_defaults
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
@@ -56,29 +57,45 @@ def scalers(manifests: api.Manifests) -> dict[str, Scaler]:
         shrinks = id(each) not in idle and (each.behavior is None or each.behavior.down.select_policy != "Disabled")
         target = f"{each.target_kind}/{qualified(each.metadata.namespace, each.target_name)}"
         found[target] = attrs.evolve(_scaler_of(each), max_replicas=each.max_replicas if shrinks else each.min_replicas)
-    for written in manifests.written:
-        name = written.value("spec.scaleTargetRef.name")
-        if written.kind == "ScaledObject" and isinstance(name, str):
-            least, most = written.value("spec.minReplicaCount"), written.value("spec.maxReplicaCount")
-            paused = written.metadata.annotations.get(_PAUSED_AT, "")
-            if is_number(paused):
-                least = most = int(paused)
-            kind = written.value("spec.scaleTargetRef.kind") or "Deployment"
-            found[f"{kind}/{qualified(written.metadata.namespace, name)}"] = Scaler(
-                api_version=written.api_version,
-                kind=written.kind,
-                name=written.metadata.name,
-                field="minReplicaCount",
-                min_replicas=least if isinstance(least, int) else 0,
-                max_replicas=most if isinstance(most, int) else MAX_PODS,
-                may_grow=most not in (0, 1) and not paused,
-            )
+    found |= {name: _scaler_of_keda(each) for name, each in scaled_objects(manifests).items()}
     sizes = {f"{kind}/{qualified(space, name)}": size for (kind, space, name), size in manifests.status.sizes.items()}
     return {
         name: attrs.evolve(each, size=sizes.get(name, 0), reset_to=written_replicas.get(name))
         for name, each in found.items()
         if name.partition("/")[0] not in _NOT_SCALABLE
     }
+
+
+def scaled_objects(manifests: api.Manifests) -> dict[str, WrittenObject]:
+    """The ScaledObjects of KEDA, by the full name of their workload."""
+    found = {}
+    for each in manifests.written:
+        if each.kind == "ScaledObject" and isinstance(name := each.value("spec.scaleTargetRef.name"), str):
+            kind = each.value("spec.scaleTargetRef.kind") or "Deployment"
+            found[f"{kind}/{qualified(each.metadata.namespace, name)}"] = each
+    return found
+
+
+def scaled_to_zero(manifests: api.Manifests) -> set[str]:
+    """The workloads that KEDA may leave without any pod."""
+    objects = scaled_objects(manifests).items()
+    return {name for name, e in objects if not _scaler_of_keda(e).min_replicas or e.value("spec.idleReplicaCount") == 0}
+
+
+def _scaler_of_keda(written: WrittenObject) -> Scaler:
+    least, most = written.value("spec.minReplicaCount"), written.value("spec.maxReplicaCount")
+    paused = written.metadata.annotations.get(_PAUSED_AT, "")
+    if is_number(paused):
+        least = most = int(paused)
+    return Scaler(
+        api_version=written.api_version,
+        kind=written.kind,
+        name=written.metadata.name,
+        field="minReplicaCount",
+        min_replicas=least if isinstance(least, int) else 0,
+        max_replicas=most if isinstance(most, int) else MAX_PODS,
+        may_grow=most not in (0, 1) and not paused,
+    )
 
 
 def with_minimum_of_keda(manifests: api.Manifests, group: Collection[str] = ()) -> api.Manifests:

@@ -88,6 +88,20 @@ def blocks_in(manifests: api.Manifests, backends: Sequence[Backend], needs: Sequ
     return found
 
 
+def may_be_blocked(manifests: api.Manifests, need: Dependency, ports: Iterable[int | None]) -> bool:
+    """Whether a policy may keep a workload from any of these ports of a Service, or from DNS. None: all its ports."""
+    policies = [*network_policies(manifests.written)]
+    network = _Network(manifests, policies) if policies else None
+    return network is not None and any(True for port in ports for _ in network.to_needed(need, port))
+
+
+def policy_against_webhook(manifests: api.Manifests, service: api.Service, port: int) -> NetworkPolicy | None:
+    """The policy that admits no caller from outside the cluster, such as the API server, to a port of a Service."""
+    policies = [*network_policies(manifests.written)]
+    blocks = _Network(manifests, policies).from_outside(service, port) if policies else ()
+    return next((each.policy for each in blocks if each.doubt is Doubt.NONE), None)
+
+
 def is_of_plugin(written: WrittenObject) -> bool:
     """Whether an object is a policy that is not read, such as a CiliumNetworkPolicy or an AdminNetworkPolicy."""
     return written.kind.endswith("NetworkPolicy") and written.key[:2] != NETWORK_POLICY
@@ -117,11 +131,15 @@ class _Network:
             wanted = ports.get((backend.source, service.metadata.name), {None})
             yield from self._to_service(Ref(ADDRESS, backend.address), clients, service, wanted)
 
-    def to_needed(self, need: Dependency) -> Iterator[Block]:
-        """The blocks between a workload and a Service that it needs, including the lookup of its name."""
+    def from_outside(self, service: api.Service, port: int) -> Iterator[Block]:
+        """The blocks between an address outside the cluster and a port of a Service."""
+        return self._to_service(Ref.named(API_SERVER), [End(is_outside=True)], service, {port})
+
+    def to_needed(self, need: Dependency, port: int | None = None) -> Iterator[Block]:
+        """The blocks between a workload and a port of a Service, or all of them, and the lookup of its name."""
         workload, written = self._workloads[need.workload], self._written[need.workload]
         client, ends = Ref.to(workload), self._ends(workload)
-        found = [*self._to_service(client, ends, self._services[need.service], {None})]
+        found = [*self._to_service(client, ends, self._services[need.service], {port})]
         if uses_cluster_dns(written):
             has_address = "_SERVICE_HOST" in str(written.value("spec"))  # the kubelet sets these to IP addresses
             found += (evolve(each, doubt=Doubt.GUESS) if has_address else each for each in self._to_dns(client, ends))

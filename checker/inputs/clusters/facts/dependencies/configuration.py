@@ -38,6 +38,8 @@ class Setting:
     source: Source
     store: _Store | None = None
     """The ConfigMap or Secret that it comes from, if the container takes all of its keys."""
+    is_of_kubelet: bool = False
+    """Whether it is a probe that the kubelet sends itself."""
 
 
 @frozen(kw_only=True)
@@ -93,7 +95,8 @@ class Configurations:
             if command:
                 probes.append(setting(name, command, name))
             elif host is not None:
-                probes.append(Setting(name=name, text=f"curl //{_text(host)}", source=_source_of(workload, path, host)))
+                place = _source_of(workload, path, host)
+                probes.append(Setting(name=name, text=f"curl //{_text(host)}", source=place, is_of_kubelet=True))
         is_init = path[-1] == "initContainers" and _text(container, "restartPolicy") != "Always"
         words = {key: found for key in ("command", "args") if (found := _items(container, key))}
         evidence = f"init container {_text(container, 'name')}" if is_init else " or ".join(words)

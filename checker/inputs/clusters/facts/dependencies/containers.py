@@ -51,9 +51,10 @@ def _command_dependencies(
     workload: str, configuration: Configuration, hosts: Hosts, namespace: str
 ) -> Iterator[Dependency]:
     """The Services that the probes and the command of a container connect to."""
+    variables = {each.name: each.text for each in configuration.variables}
 
     def calls(command: Setting, purpose: Purpose, origin: Origin) -> Iterator[Dependency]:
-        for call in hosts.called(command.text, namespace):
+        for call in hosts.called(command.text, namespace, variables):
             yield Dependency(
                 workload=workload,
                 service=service_name(call.service),
@@ -62,8 +63,7 @@ def _command_dependencies(
                 is_certain=call.is_certain,
                 evidence=command.name,
                 source=command.source,
-                is_exact=call.is_exact,
-                is_lookup=call.is_lookup,
+                destinations=(evolve(call.destination, is_of_kubelet=command.is_of_kubelet),),
             )
 
     for probe in configuration.probes:

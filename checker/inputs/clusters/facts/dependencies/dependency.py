@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from enum import Enum
 
+from clusterproof.checker.inputs.clusters.facts.dependencies.destinations import Destination
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import Source
@@ -55,10 +56,8 @@ class Dependency:
     source: Source
     container: str = ""
     """The init container that needs the Service."""
-    is_exact: bool = True
-    """Whether the workload has what it needs whenever the Service answers: see `Call`."""
-    is_lookup: bool = False
-    """Whether it only asks DNS for the addresses of the pods."""
+    destinations: tuple[Destination, ...] = ()
+    """What each call asks of the Service; empty for a declaration."""
 
     @property
     def why(self) -> str:

@@ -6,9 +6,14 @@ Source of the names: https://kubernetes.io/docs/concepts/services-networking/dns
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
+from types import MappingProxyType
 
-from clusterproof.checker.inputs.clusters.facts.dependencies.called_ports import reaches_a_port
+from clusterproof.checker.inputs.clusters.facts.dependencies.destinations import (
+    Destination,
+    destination_of,
+    names_a_pod,
+)
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 
@@ -30,6 +35,7 @@ _NOT_NEEDED = re.compile(
 """The names of settings that allow a caller, or that say where telemetry goes: requests work without these."""
 _COMMENT = re.compile(r"^[ \t]*(?:#|//|;).*", re.MULTILINE)
 _CONTEXT = 80
+_NO_VARIABLES: Mapping[str, str] = MappingProxyType({})
 
 _CLIENTS = re.compile(
     r"nc|ncat|netcat|telnet|curl|wget|grpcurl|grpc.health.probe|pg_isready|psql|mysql(?:admin)?|mariadb(?:-admin)?"
@@ -69,10 +75,7 @@ class Call:
     service: api.Service
     is_certain: bool
     """Whether a known client program connects, and the script does not ignore its failure."""
-    is_exact: bool = True
-    """Whether it succeeds whenever the Service answers: it names no single pod, and no port that the Service lacks."""
-    is_lookup: bool = False
-    """Whether it only asks DNS."""
+    destination: Destination = Destination()
 
 
 class Hosts:
@@ -114,8 +117,8 @@ class Hosts:
             if is_host and not _NOT_NEEDED.search(before.rpartition(" -")[2]):
                 yield service
 
-    def called(self, script: str, namespace: str) -> Iterator[Call]:
-        """The Services that a script connects to, or at least names as hosts."""
+    def called(self, script: str, namespace: str, variables: Mapping[str, str] = _NO_VARIABLES) -> Iterator[Call]:
+        """The Services that a script connects to, or at least names as hosts. variables: its environment."""
         script = _COMMENT.sub("", _OWN_NAMESPACE.sub(namespace, script)).replace("\\\n", " ")
         script = _FILE_CONTENT.sub("$FILE", script)
         statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
@@ -127,9 +130,11 @@ class Hosts:
             for command in _SEPARATOR.split(statement):
                 words = (word.strip("\"'(") for word in command.split())
                 program = next((word for word in words if not _BEFORE_PROGRAM.fullmatch(word)), "").rpartition("/")[2]
-                yield from self._called(program, command, namespace, is_certain=is_certain)
+                yield from self._called(program, command, namespace, variables, is_certain=is_certain)
 
-    def _called(self, program: str, command: str, namespace: str, *, is_certain: bool) -> Iterator[Call]:
+    def _called(
+        self, program: str, command: str, namespace: str, variables: Mapping[str, str], *, is_certain: bool
+    ) -> Iterator[Call]:
         if program == "kubectl" and _KUBECTL_REQUEST.search(command) and not _KUBECTL_ELSEWHERE.search(command):
             yield Call(_API_SERVICE, is_certain=is_certain)
         is_lookup = _LOOKUPS.fullmatch(program)
@@ -148,13 +153,11 @@ class Hosts:
                 words.append((match, service))
         takes_a_word = not re.search(r"sql|pg_|maria|-cli|mongo", program)  # for these a bare word is a database
         for match, service in hosts or (words if takes_a_word else ()):
-            names_a_pod = match[0].partition(".")[0] != service.metadata.name
-            yield Call(
-                service,
-                is_certain=is_certain and (not is_lookup or service.cluster_ip == "None"),
-                is_exact=not names_a_pod and (bool(is_lookup) or reaches_a_port(program, match, service)),
-                is_lookup=bool(is_lookup),
-            )
+            if is_lookup:
+                lookup = Destination(is_lookup=True, names_a_pod=names_a_pod(match[0], service.metadata.name))
+                yield Call(service, is_certain and service.cluster_ip == "None", lookup)
+            else:
+                yield Call(service, is_certain, destination_of(program, match, service.metadata.name, variables))
 
     def _matches(self, text: str, namespace: str) -> Iterator[tuple[re.Match[str], api.Service]]:
         for match in _NAME.finditer(text):

@@ -77,7 +77,7 @@ def waits_for_own_services(manifests: api.Manifests, dependencies: Dependencies)
     services = {service_name(each): each for each in manifests.services}
     for call in (each for each in dependencies.own_calls if each.workload in workloads and each.service in services):
         service = services[call.service]
-        finds_its_address = call.is_lookup and service.publish_not_ready_addresses
+        finds_its_address = all(each.is_lookup for each in call.destinations) and service.publish_not_ready_addresses
         if not (finds_its_address or finds_unready_peers(call, manifests, dependencies)):
             yield GuessedWait(workload=workloads[call.workload], service=service, call=call)
 

@@ -1,0 +1,68 @@
+"""Finds where exactly a command connects to, beyond the name of the Service."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+
+from clusterproof.data_classes import frozen
+
+_AFTER_HOST = re.compile(r"""["']?(?::|/|\s+)["']?(?:(\d{1,5})(?![\w.])|\$)""")
+"""Matches `db:5432`, `nc db 5432` and `/dev/tcp/db/5432`, and a variable in the place of the number."""
+_OPTION = re.compile(r"""(?<!\S)(?:-[pP]|--port)[ =]?["']?(?:(\d{1,5})(?![\w.])|\$)""")
+_DEFAULTS = {
+    r"pg_isready|psql": ("5432", "PGPORT"),
+    r"mysql.*|mariadb.*": ("3306", "MYSQL_TCP_PORT"),
+    r"(?:redis|valkey)-cli": ("6379", ""),
+    r"mongo(?:sh)?": ("27017", ""),
+    r"cqlsh": ("9042", "CQLSH_PORT"),
+    r"sqlcmd": ("1433", ""),
+    r"curl|wget": ("80", ""),
+}
+"""The port that each client takes if it gets none, and the variable that overrides this."""
+
+
+@frozen(kw_only=True)
+class Destination:
+    """What a call asks of a Service."""
+
+    port: int | None = None
+    """None if it names none, or one that is not known."""
+    has_unknown_port: bool = False
+    """Whether the port is in a variable whose value the manifests do not have."""
+    is_lookup: bool = False
+    """Whether it only asks DNS for the addresses."""
+    names_a_pod: bool = False
+    is_of_kubelet: bool = False
+    """Whether the kubelet connects, which does not use the DNS of the cluster."""
+
+
+def destination_of(program: str, host: re.Match[str], service: str, variables: Mapping[str, str]) -> Destination:
+    """Where a client connects to. host: the name of the Service in its command. variables: those of its container."""
+    port = _written_port(program, host, variables)
+    is_number = port is not None and port.isascii() and port.isdecimal() and len(port) <= 5
+    return Destination(
+        port=int(port) if port and is_number else None,
+        has_unknown_port=port is not None and not is_number,
+        names_a_pod=names_a_pod(host[0], service),
+    )
+
+
+def names_a_pod(host: str, service: str) -> bool:
+    """Whether a host name such as db-0.db has more than the name of its Service at its beginning."""
+    return host.partition(".")[0] != service
+
+
+def _written_port(program: str, host: re.Match[str], variables: Mapping[str, str]) -> str | None:
+    """The text of the port; empty for a variable that is not known, and None if nothing says it."""
+    command, before = host.string, host.string[: host.start()]
+    is_url = before.endswith("://")
+    after = _AFTER_HOST.match(command, host.end())
+    if after and (not is_url or after[0].startswith(":")):
+        return after[1] or ""
+    if is_url:
+        return {"http": "80", "https": "443"}.get(re.split(r"\W", before.removesuffix("://"))[-1])
+    if option := _OPTION.search(command):
+        return option[1] or ""
+    defaults = (each for name, each in _DEFAULTS.items() if re.fullmatch(name, program))
+    return next((variables.get(variable, port) for port, variable in defaults), None)
