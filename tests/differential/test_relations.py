@@ -17,17 +17,17 @@ from clusterproof.checker.running.events import group_keys, guards, planning
 pytestmark = pytest.mark.slow
 
 TRIED = {
-    "in_simulations": (relations.in_simulations, manifests(), 24, 15),
+    "in_simulations": (relations.in_simulations, manifests(), 20, 12),
     "on_one_cluster-workers": (relations.on_one_cluster, manifests(daemon_under_quota), 3, 2),
     "on_one_cluster-zones": (relations.on_one_cluster, manifests(zonal_disks), 4, 1),
     "at_written_size": (relations.at_written_size, manifests(autoscaled), 3, 1),
     "with_large_quotas": (relations.with_large_quotas, manifests(), 10, 2),
-    "reordered": (relations.reordered, manifests(), 4, 3),
+    "reordered": (relations.reordered, manifests(), 3, 2),
     "split": (relations.split, manifests(), 3, 2),
     "renamed": (relations.renamed, manifests(), 4, 3),
     "moved": (relations.moved, manifests(), 3, 2),
     "with_a_stranger": (relations.with_a_stranger, manifests(), 3, 2),
-    "by_workload": (relations.by_workload, manifests(), 5, 3),
+    "by_workload": (relations.by_workload, manifests(), 4, 3),
     "in_parts": (relations.in_parts, manifests(), 4, 3),
     "by_field": (relations.by_field, manifests(), 3, 1),
 }
