@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
+from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import needs_of_webhooks
 from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
 from clusterproof.checker.inputs.clusters.selecting import services_by_workload
 from clusterproof.checker.mistakes.notes import Note
@@ -23,13 +24,16 @@ class Describer:
     """Describes the notes on some manifests."""
 
     manifests: Manifests
+    earlier: Manifests | None = None
+    """The version before a change, which alone shows who has needed a removed object."""
 
     def mistake(self, rule: Rule[Any], note: Note, consequence: Consequence) -> Mistake:
-        """The mistake for a note of a rule."""
+        """The mistake for a note of a rule. A known mistake must not hide another port of the same route."""
+        port = [f"port {note.data['port']}"] if "port" in note.data else []
         return Mistake(
             code=rule.name,
             consequence=consequence,
-            objects=tuple(map(str, note.objects)),
+            objects=(*map(str, note.objects), *port),
             workloads=tuple(dict.fromkeys(self._workloads(note))),
             title=rule.title,
             text=filled(rule.says, [note]),
@@ -63,10 +67,16 @@ class Describer:
     @cached_property
     def _users(self) -> dict[Ref, list[str]]:
         """The workloads behind each Service, and those that need each other object."""
-        pairs = [(Ref.to(each), name) for name, own in services_by_workload(self.manifests).items() for each in own]
-        for user, _, spec in pods_in(self.manifests):
-            pairs += ((ref, str(user)) for ref in named_by(spec, user.namespace))
-        return grouped(pairs)
+        versions = filter(None, (self.manifests, self.earlier))
+        return grouped(dict.fromkeys(pair for each in versions for pair in _users_in(each)).keys())
+
+
+def _users_in(manifests: Manifests) -> Iterator[tuple[Ref, str]]:
+    for name, services in services_by_workload(manifests).items():
+        yield from ((Ref.to(each), name) for each in services)
+    yield from ((Ref.named(each.service), each.workload) for each in needs_of_webhooks(manifests))
+    for user, _, spec in pods_in(manifests):
+        yield from ((ref, str(user)) for ref in named_by(spec, user.namespace))
 
 
 def in_order(mistakes: Sequence[Mistake]) -> tuple[Mistake, ...]:

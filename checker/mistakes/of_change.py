@@ -21,7 +21,7 @@ def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: 
     """The mistakes of a change, and those of its new version that they do not explain."""
     lost = [each for each in lost_names(change, request, lost_by_deployers(change)) if each.is_certain]
     facts = ManifestFacts(manifests=change.after, coverage=Unread(), change=change, lost=lost)
-    describer, found = Describer(change.after), list[Mistake]()
+    describer, found = Describer(change.after, change.before), list[Mistake]()
     for note in refused_update.notes(facts):  # it is a question if the refusal depends on the tool that applies it
         consequence = Consequence.FAILS if note.severity is Severity.ERROR else Consequence.WARNS
         found.append(describer.mistake(refused_update, note, consequence))
@@ -34,13 +34,16 @@ def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: 
 
 
 def _is_needed(name: LostName) -> bool:
-    """Whether pods or requests certainly fail without it. A program may ignore a setting that names a host."""
-    return name.purpose is not None or name.case in ("route", "new", "webhook")
+    """Whether pods or requests certainly fail without it.
+
+    A program may ignore a setting that names a host, and the Service of a new route may belong to another release.
+    """
+    return name.purpose is not None or name.case in ("route", "webhook")
 
 
 def _is_explained(mistake: Mistake, explained: set[tuple[str, str]]) -> bool:
     """Whether a mistake is about a missing object, of which a lost name says more."""
     if mistake.code not in (missing_object.name, missing_backend.name):
         return False
-    user, missing = mistake.objects
+    user, missing, *_ = mistake.objects
     return (user, Ref.named(missing).name) in explained

@@ -70,6 +70,8 @@ def _dead_routes(note: Note, manifests: Manifests) -> Iterator[Route]:
         service = services.get(Ref("Service", route.service, route.namespace))
         if (Ref.to(route.by), route.service) != (note.objects[0], note.objects[1].name) or service is None:
             continue
+        if route.port != note.data["port"]:
+            continue
         accepted = {None, *(name for each in service.ports for name in (each.port, each.name))}
         if route.by.kind == "Ingress":
             accepted.update(each.target_port for each in service.ports)

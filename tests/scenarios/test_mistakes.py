@@ -9,7 +9,18 @@ from typing import Any, NamedTuple
 from xml.etree import ElementTree as ET
 
 import pytest
-from support.kubernetes.builder import Object, as_text, job, said, service, thing, with_metadata, workload
+from support.kubernetes.builder import (
+    Object,
+    as_text,
+    ingress,
+    job,
+    said,
+    service,
+    thing,
+    webhook,
+    with_metadata,
+    workload,
+)
 
 from clusterproof import Bounds
 from clusterproof.checker.cli import main
@@ -206,6 +217,32 @@ def test_a_removed_object_fails_while_pods_need_it(run: Any) -> None:
 
     assert (removed.code, removed.mistakes) == (1, ["fails lost-name"])
     assert run([workload(pod={"serviceAccountName": "default"})], old=[WITH_ACCOUNT, ACCOUNT]).code == 0
+
+
+def test_a_workload_gets_the_mistakes_of_its_removed_services(run: Any) -> None:
+    """Only the old version shows whose Service or webhook that was."""
+    hook = webhook("cart", objectSelector={"matchLabels": {"app": "web"}})
+
+    for staying, removed in (([WEB, ingress()], service()), ([WEB, CART, hook], service("cart"))):
+        assert run(staying, "--workload=web", old=[*staying, removed]).mistakes == ["fails lost-name"]
+
+
+def test_a_known_dead_port_hides_no_other(run: Any) -> None:
+    """Both belong to one route and one Service."""
+
+    def routes(*ports: int) -> list[Object]:
+        backends = ({"service": {"name": "web", "port": {"number": each}}} for each in ports)
+        paths = [{"path": f"/{n}", "pathType": "Prefix", "backend": each} for n, each in enumerate(backends)]
+        return [WEB, service(), ingress(rules=[{"http": {"paths": paths}}])]
+
+    assert [run(routes(81, port), old=routes(81, 80)).code for port in (82, 80)] == [1, 0]
+
+
+def test_a_new_route_may_lead_to_another_release(run: Any) -> None:
+    """So its missing Service only warns."""
+    found = run([WEB, service(), ingress("api")], old=[WEB, service()])
+
+    assert (found.code, found.mistakes) == (0, ["warns lost-name"])
 
 
 def test_a_namespace_that_is_spelt_out_deletes_nothing(run: Any) -> None:

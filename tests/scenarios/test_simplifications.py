@@ -172,6 +172,18 @@ PAIRS = {
         (app("web", probe("readiness", "curl", "http://web")), BUT),
         app("web", probe("readiness", "curl", "http://web"), service={"publishNotReadyAddresses": True}),
     ),
+    "a probe of a wrong port of its own Service": (
+        "rollout",
+        [],
+        (app("web", probe("readiness", "curl", "http://web:81"), service={"publishNotReadyAddresses": True}), BUT),
+        app("web", probe("readiness", "curl", "http://web:80"), service={"publishNotReadyAddresses": True}),
+    ),
+    "beside a workload at zero": (
+        "container-crash",
+        [workload("cache"), workload(pod=BESIDE_CACHE)],
+        (scaled_object(scaleTargetRef={"name": "cache"}, maxReplicaCount=1), BUT),
+        scaled_object(scaleTargetRef={"name": "cache"}, maxReplicaCount=1, minReplicaCount=1),
+    ),
     "a wait for its own Service": (
         "rollout",
         [],

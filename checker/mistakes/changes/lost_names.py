@@ -10,7 +10,7 @@ import attrs
 from clusterproof.checker.inputs.clusters.facts.dependencies.configuration import Configurations
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Origin, Purpose
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
-from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
+from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, needed_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.simplifying import keys_in
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.changes.comparison import Change, Path, with_objects
@@ -112,7 +112,7 @@ class _Names:
             if user not in self.change.new.objects or (user.kind == "Job" and not self._runs_again(user)):
                 continue
             start = partial(LostName, user, source=source, purpose=Purpose.START)
-            for ref in named_by(spec, user.namespace):
+            for ref in needed_by(spec, self.change.new.objects[user].written):
                 yield from self._if_gone(start(ref, "start"))
             for each in spec.required_keys:
                 ref = Ref(each.kind, each.name, user.namespace)
@@ -175,7 +175,7 @@ class _Names:
         """A webhook that may be ignored refuses nothing."""
         for configuration in self.change.new.manifests.webhook_configurations:
             for hook in configuration.webhooks:
-                if hook.service and hook.failure_policy == "Fail":
+                if hook.service and hook.rules and hook.failure_policy == "Fail":
                     ref = Ref("Service", hook.service[1], hook.service[0])
                     yield from self._if_gone(LostName(Ref.to(configuration), ref, "webhook", configuration.source))
 

@@ -23,7 +23,8 @@ def notes_of_remarks(facts: ManifestFacts, flaw: Flaw, origin: Basis = Basis.REA
         if each.flaw is flaw:
             kind, namespace, name = each.about
             about = Ref(kind, name, namespace or "default"), Ref(PART, each.part)
-            yield Note(objects=about, source=each.source, data={"text": each.text}, origin=origin)
+            data = {"text": each.text} if each.port is None else {"text": each.text, "port": each.port}
+            yield Note(objects=about, source=each.source, data=data, origin=origin)
 
 
 @mistake(

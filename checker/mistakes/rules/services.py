@@ -20,6 +20,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, matches_labels, selects_a_leader
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -60,6 +61,7 @@ def wrong_selectors(manifests: api.Manifests) -> Iterator[tuple[api.Service, Wor
 
 _OF_CONTROLLERS = (*REVISION_LABELS.values(), "job-name", "batch.kubernetes.io/job-name")
 """The labels that controllers add to their pods."""
+_SERVICE_NAME = "kubernetes.io/service-name"
 _SELECTS = "It selects {wanted}, but the pods of {1:kind} have {labels}"
 
 
@@ -84,9 +86,11 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
         if workload := meant.get(ref):
             labels = template_of(workload).labels
             wrong = [key for key in selector if labels.get(key) != selector[key]]
+            may_be_added = labels.keys().isdisjoint(wrong) and _may_change_new_pods(manifests)
+            is_open = facts.absence is Basis.ASSUMED or may_be_added or _may_label_pods(manifests, workload)
             yield note(
                 Ref.to(workload),
-                case="open" if facts.absence is Basis.ASSUMED or _may_label_pods(manifests, workload) else "",
+                case="open" if is_open else "",
                 wanted=tuple(f"{key}={selector[key]}" for key in wrong),
                 labels=tuple(f"{key}={labels[key]}" if key in labels else f"no label {key}" for key in wrong),
             )
@@ -97,9 +101,11 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
 def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:
     """The Services that select none of the pods in their namespace, not even those of a Job.
 
-    Those that select a label which pods get only when they run are left out.
+    Those that select a label which pods get only when they run are left out, and those with written endpoints.
     """
-    idle = set(services_without_workload(manifests))
+    slices = (each.metadata for each in manifests.written if each.kind == "EndpointSlice")
+    served = {str(Ref("Service", each.labels.get(_SERVICE_NAME, ""), each.namespace)) for each in slices}
+    idle = set(services_without_workload(manifests)) - served
     labels = grouped((each.owner.namespace, each.template.labels) for each in pod_origins(manifests))
     for service in (each for each in manifests.services if service_name(each) in idle):
         selector, near = service.selector or {}, labels.get(service.metadata.namespace, [])
@@ -152,7 +158,7 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
         if len(dead) < len(service.ports):  # charts leave a port for metrics when its exporter is switched off
             case, dead = "some", [each for each in dead if not is_side_port(each)]
         else:
-            is_open = facts.absence is Basis.ASSUMED or any(map(is_side_port, dead))
+            is_open = facts.absence is Basis.ASSUMED or all(map(is_side_port, dead))
             case = "open" if is_open or any(_may_get_sidecar(manifests, each) for each in behind) else ""
         if dead:
             yield note_on(
@@ -177,8 +183,21 @@ def _may_get_sidecar(manifests: api.Manifests, workload: Workload) -> bool:
     around = (each.metadata for each in manifests.namespaces if each.metadata.name == namespace)
     keys = [*template.labels, *template.annotations]
     keys += (key for each in around for key in (*each.labels, *each.annotations))
-    hooks = (each.value("webhooks") for each in manifests.written if each.kind == "MutatingWebhookConfiguration")
-    return any("inject" in key or "sidecar" in key for key in keys) or any("'pods'" in repr(each) for each in hooks)
+    return any("inject" in key or "sidecar" in key for key in keys) or _may_change_new_pods(manifests)
+
+
+def _may_change_new_pods(manifests: api.Manifests) -> bool:
+    """Whether the manifests have a mutating webhook or policy for pods, or a rule of Kyverno or Gatekeeper for that."""
+    return any(map(_is_mutation, manifests.written))
+
+
+def _is_mutation(written: WrittenObject) -> bool:
+    group = written.key[0]
+    if written.kind.startswith("Mutating"):
+        return "'pods'" in repr([written.value("webhooks"), written.value("spec.matchConstraints")])
+    if group == "kyverno.io":
+        return "'mutate'" in repr(written.value("spec.rules"))
+    return group == "mutations.gatekeeper.sh"
 
 
 def _place(manifests: api.Manifests, service: api.Service, path: str) -> api.Source:

@@ -10,6 +10,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import at_fixed_size
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
+from clusterproof.checker.inputs.clusters.facts.scalers import scaled_to_zero
 from clusterproof.checker.inputs.clusters.noticed_nodes import noticed_keys, notices_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
@@ -51,6 +52,7 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
         if limit.about in in_the_model:
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([limit.about])))
     yield from _other_sizes(whole, request, group)
+    yield from _needed_at_zero(group)
     yield from _other_nodes(whole, request, group)
     yield from _nodes_under_load(whole, group)
     yield from _spare_workers(whole, request, group)
@@ -99,6 +101,15 @@ def _at_size(
     if starts and search and _placement_matters(whole, request, group):
         record = unplayed(search, group.workloads, f"with {pods} in every placement. {advice}")
         yield attrs.evolve(record, starts=starts)
+
+
+def _needed_at_zero(group: WorkloadGroup) -> Iterator[Simplification]:
+    """The search has a pod of a workload that KEDA may leave without any, and others may have to run beside it."""
+    needed = {name for own in group.needed.values() for name in own}
+    for name in sorted(needed & scaled_to_zero(group.inputs.applied[0])) if needed else ():
+        for row in (each for each in group.needing([name]) if each != name):
+            limit = Limit(LimitKind.UNMODELLED_PROGRAM, row, f"find a pod of {name}, although KEDA may remove them all")
+            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=(row,))
 
 
 def _placement_matters(whole: WholeCluster, request: Request, group: WorkloadGroup) -> bool:

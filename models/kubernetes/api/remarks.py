@@ -29,6 +29,8 @@ class Remark:
     part: str
     """The path of the field, or the Service that a route leads to."""
     source: Source
+    port: int | str | None = None
+    """For MISSING_PORT, the one that the route names."""
     text: str
     about: tuple[str, str, str] = ("", "", "")
     """The kind, namespace and name of the object."""

@@ -37,6 +37,8 @@ def one_line(text: str) -> str:
 
 
 def quoted(value: object, limit: int = 60) -> str:
-    """A value for an error message, shortened if it is long."""
+    """A value for an error message, shortened if it is long. A setting or an address may have a password."""
     text = str(value)
+    if "=" in text or "@" in text:
+        return "the value"
     return f'"{text}"' if len(text) <= limit else f'"{text[:limit]}..."'

@@ -106,7 +106,7 @@ def missing_backends(written: Sequence[WrittenObject], services: Sequence[Servic
         ):
             has = ", ".join(str(each.port) for each in service.ports)
             text = f"{sends} port {route.port} of Service/{route.service}, which has only {has}."
-            yield remark(flaw=Flaw.MISSING_PORT, text=text)
+            yield remark(flaw=Flaw.MISSING_PORT, port=route.port, text=text)
 
 
 def _ingress_routes(ingress: WrittenObject) -> Iterator[Route]:

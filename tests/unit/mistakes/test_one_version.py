@@ -36,6 +36,19 @@ DENY = thing("NetworkPolicy", "deny", "networking.k8s.io/v1", spec={"podSelector
 ALLOW = thing("NetworkPolicy", "allow", "networking.k8s.io/v1", spec={"podSelector": {}, "ingress": [{}]})
 NEEDS_SECRET = workload("web", {"envFrom": [{"secretRef": {"name": "shop-login"}}]}, labels={"release": "shop"})
 SECRET = thing("Secret", "shop-login")
+SLICE = with_metadata(
+    thing("EndpointSlice", "own", "discovery.k8s.io/v1"), labels={"kubernetes.io/service-name": "web"}
+)
+MUTATION = thing(
+    "ClusterPolicy", "labels", "kyverno.io/v1", spec={"rules": [{"name": "tier", "mutate": {"foreach": [1]}}]}
+)
+
+
+def with_secret(*, mounted: bool) -> Object:
+    """Return a workload with a volume for a Secret of its release."""
+    mounts = {"volumeMounts": [{"name": "login", "mountPath": "/login"}]} if mounted else {}
+    volumes = [{"name": "login", "secret": {"secretName": "shop-login"}}]
+    return workload("web", mounts, labels={"release": "shop"}, pod={"volumes": volumes})
 
 
 def named(*targets: str, **spec: object) -> Object:
@@ -81,6 +94,18 @@ PAIRS: dict[str, tuple[str, Objects, Objects]] = {
         [WEB, service("front", {"app": "wbe"})],
         [WEB, service("front", {"app": "web"})],
     ),
+    "all ports, one for metrics": (
+        "fails never-answers",
+        [WEB, named("htpp", "metrics")],
+        [WEB, named("http", "metrics")],
+    ),
+    "written endpoints": ("fails wrong-selector", [WEB, TYPO], [WEB, TYPO, SLICE]),
+    "a label that a policy may add": (
+        "warns wrong-selector",
+        [WEB, service(selector={"tier": "front"}), MUTATION],
+        [WEB, service(), MUTATION],
+    ),
+    "a volume that is mounted": ("limits missing-object", [with_secret(mounted=True)], [with_secret(mounted=False)]),
     "one of two ports": ("warns never-answers", [WEB, named("http", "grpc")], [WEB, named("http", "metrics")]),
     "a route to no Service": ("warns missing-backend", [WEB, ingress()], [WEB, service(), ingress()]),
     "a version in a selector": (

@@ -7,7 +7,7 @@ release is probably meant to be part of it, unless something there may create it
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from clusterproof.checker.inputs.clusters.facts.named_objects import named_by, pods_in
+from clusterproof.checker.inputs.clusters.facts.named_objects import needed_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.permissions import pods_may_create
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -44,7 +44,7 @@ def missing_objects(applied: Sequence[Manifests]) -> Iterator[MissingObject]:
                 continue
             own = {**written.metadata.labels, **labels[user]}
             releases = tuple(f"{own[key]}-" for key in _RELEASE_LABELS if own.get(key))
-            for ref in named_by(spec, user.namespace):
+            for ref in needed_by(spec, written):
                 if ref in supply.written or ref.kind.endswith("Class"):
                     continue
                 namespace = supply.shared_namespace(written, ref)

@@ -3,8 +3,10 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, PodSpec, Source
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of, workloads_of
 
@@ -27,3 +29,22 @@ def named_by(spec: PodSpec, namespace: str) -> list[Ref]:
     found += [(kind, name) for kind, _, name in (each.partition("/") for each in spec.required_objects)]
     named = (each for each in dict.fromkeys(found) if each not in MADE_IN_EACH_NAMESPACE)
     return [Ref(kind, name, "default" if kind.endswith("Class") else namespace) for kind, name in named]
+
+
+def needed_by(spec: PodSpec, owner: WrittenObject) -> list[Ref]:
+    """The same without the ConfigMaps and Secrets of volumes that no container mounts, which the kubelet skips.
+
+    Source: pkg/kubelet/volumemanager/populator/desired_state_of_world_populator.go (processPodVolumes)
+    """
+    paths = "spec.jobTemplate.spec.template.spec", "spec.template.spec", "spec"
+    written = next(filter(None, map(owner.value, paths)), None)
+    containers = [each for key in ("initContainers", "containers") for each in items_of(at(written, key))]
+    mounts = {at(mount, "name") for each in containers for mount in items_of(at(each, "volumeMounts"))}
+    volumes = grouped((at(each, "name") in mounts, each) for each in items_of(at(written, "volumes")))
+    variables = [(at(each, "env"), at(each, "envFrom")) for each in containers]
+    unused, used = repr(volumes.get(False)), repr([volumes.get(True), variables])
+
+    def is_skipped(ref: Ref) -> bool:
+        return ref.kind in ("ConfigMap", "Secret") and repr(ref.name) in unused and repr(ref.name) not in used
+
+    return [each for each in named_by(spec, owner.metadata.namespace) if not is_skipped(each)]

@@ -78,7 +78,9 @@ def waits_for_own_services(manifests: api.Manifests, dependencies: Dependencies)
     for call in (each for each in dependencies.own_calls if each.workload in workloads and each.service in services):
         service = services[call.service]
         finds_its_address = all(each.is_lookup for each in call.destinations) and service.publish_not_ready_addresses
-        if not (finds_its_address or finds_unready_peers(call, manifests, dependencies)):
+        ports = {None, *(each.port for each in service.ports)}
+        has_port = service.cluster_ip == "None" or all(each.port in ports for each in call.destinations)
+        if not (finds_its_address or (has_port and finds_unready_peers(call, manifests, dependencies))):
             yield GuessedWait(workload=workloads[call.workload], service=service, call=call)
 
 
