@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
 from clusterproof.wording import listed
 
 Objects = tuple[str, ...]
+"""The objects of a group, which identify it."""
 
 
 def with_guards(

@@ -7,7 +7,7 @@ searched together with a need that the model follows, and keeps a limit for any 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from enum import IntEnum
+from enum import Enum, auto
 from functools import partial, reduce
 from operator import or_
 
@@ -15,7 +15,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.running.events.guarantees import Guarantee, Guarantees
-from clusterproof.checker.running.events.guarded_groups import rows_of
+from clusterproof.checker.running.events.guarded_groups import Objects, rows_of
 from clusterproof.checker.running.events.plan import EventPlan, Guard, Promise, WorkloadGroup
 from clusterproof.checker.running.events.planning import joined_group, with_its_guards
 from clusterproof.checker.running.events.playback import Playback
@@ -28,16 +28,14 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.one_way_needs import Delay, OneWayNeed, Wait, stops_running_pods
 from clusterproof.properties.excuses import excuses
 
-Objects = tuple[str, ...]
 
-
-class _Away(IntEnum):
+class _Away(Enum):
     """For how long the clients of a need may miss it."""
 
-    NEVER = 0
-    FOR_A_WHILE = 1
-    WITH_THE_LOST_WORKER = 2
-    UNKNOWN = 3
+    NEVER = auto()
+    FOR_A_WHILE = auto()
+    WITH_THE_LOST_WORKER = auto()
+    UNKNOWN = auto()
 
 
 @frozen
