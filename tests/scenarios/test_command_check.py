@@ -52,7 +52,7 @@ def test_the_report_says_what_was_checked(capsys: pytest.CaptureFixture[str]) ->
         "assumed       - the scheduler may choose any node",
         "next          clusterproof check --fault stop-control-plane=0 --fault crash-node=1",
         "clusterproof story",
-        "exit code 0: everything that was checked is PROVED\n",
+        "exit code 0: everything that was checked is PROVED (in the built-in example hello-server;",
     ):
         assert expected in text
 

@@ -253,7 +253,7 @@ def _value(title: str, request: Request, key: str, kind: type | None) -> object:
     if kind is None:
         return text
     wanted = "a whole number" if kind is int else "a number"
-    raise UsageError.at(request.place_of_setting(key), f"{title} takes {wanted} here, not a string")
+    raise UsageError.at(request.place_of_setting(key), f"{title} takes {wanted} here")
 
 
 def _budgets(system: System[Any], request: Request) -> dict[Action[Any], Any]:

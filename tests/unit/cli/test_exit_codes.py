@@ -61,7 +61,7 @@ Command = Callable[..., Any]
         (["check", "philosophers", "--set", "n"], "--set n: write KEY=VALUE, for example --set timing=untimed"),
         (
             ["check", "philosophers", "--set", "n=many"],
-            "--set n=many: philosophers takes a whole number here, not a string",
+            "--set n=many: philosophers takes a whole number here",
         ),
         (
             ["check", "--set", "timing=slow"],
