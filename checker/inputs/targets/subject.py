@@ -29,6 +29,7 @@ from clusterproof.system import Bounds, System
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.clusters.inputs import Inputs
     from clusterproof.checker.results.result import CheckResult
+    from clusterproof.checker.results.room import RoomSummary
     from clusterproof.models.kubernetes.api import Topology
 
 KUBERNETES = "clusterproof.models.kubernetes."
@@ -48,6 +49,8 @@ class Subject:
     """The rows that describe it, as (heading, text)."""
     scope: str = ""
     """The facts in one line."""
+    room: RoomSummary | None = None
+    """What a check of events has counted on described nodes; None if the nodes are assumed."""
     named: tuple[str, ...] = ()
     """The properties that the user named."""
     omits_recovery: bool = False

@@ -36,6 +36,15 @@ class PortMapping:
 
 
 @frozen(kw_only=True)
+class OtherPod:
+    """A pod that takes room on a node, but is not in the model."""
+
+    workload: str
+    """The full name of its workload, or its own."""
+    requests: Mapping[str, int]
+
+
+@frozen(kw_only=True)
 class NodeSpec:
     """A machine of the cluster."""
 
@@ -50,6 +59,8 @@ class NodeSpec:
     """Whether it is cordoned from the beginning."""
     usable_memory: int | None = field(default=None, repr=False)
     """The allocatable memory without what pods outside the manifests use; None if there are no such pods."""
+    other_pods: tuple[OtherPod, ...] = field(default=(), repr=False, eq=False)
+    """The pods whose requests have been taken from `allocatable`. Only reports read them."""
 
     @property
     def memory_for_pods(self) -> int | None:
