@@ -105,6 +105,7 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         startup_seconds=startup_seconds(request.settings.get("startup", DEFAULT), request.place_of_setting("startup")),
         traffic=traffic_of(request, inputs.applied, default_on=needs_delays),
         fewer_placements=request.release >= Release.V0_5,
+        compares_whole_names=request.release >= Release.V0_6,
         as_in_first_release=request.release is Release.V0_1,
         reductions=request.reductions,
         **allowed,

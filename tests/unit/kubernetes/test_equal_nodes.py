@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE_TAINT
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.initial import equal_nodes as equal_nodes_module
-from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_nodes
+from clusterproof.models.kubernetes.setup.initial.equal_nodes import equal_nodes, is_named
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import SchedulerChoice
@@ -33,6 +33,24 @@ from clusterproof.properties.catalogue import CATALOGUE
 from clusterproof.properties.nodes import no_double_binding
 
 SELECTS = "nodeSelector: {kubernetes.io/hostname: w2}"
+MOUNTS = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"
+CLAIM = """
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {accessModes: [ReadWriteOnce], storageClassName: "", resources: {requests: {storage: 1Gi}}}
+"""
+LOCAL_VOLUME = """
+apiVersion: v1
+kind: PersistentVolume
+metadata: {name: disk-of-w2}
+spec:
+  accessModes: [ReadWriteOnce]
+  capacity: {storage: 1Gi}
+  local: {path: /mnt}
+  nodeAffinity:
+    required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [w2]}]}]}
+"""
 
 
 def workers(number: int, *, labels: dict[str, dict[str, str]] | None = None, mapped: str = "") -> Topology:
@@ -52,9 +70,10 @@ def hosts(*hostnames: str) -> Topology:
     return workers(len(hostnames), labels=labels)
 
 
-def alike(topology: Topology, *documents: str, **actions: Any) -> list[tuple[NodeId, ...]]:
+def alike(topology: Topology, *documents: str, whole_names: bool = True, **actions: Any) -> list[tuple[NodeId, ...]]:
     """Return the classes of equal workers in a cluster with these manifests."""
-    return equal_nodes(build_scope([manifests(*documents)], topology, UserActions(**actions)))
+    scope = build_scope([manifests(*documents)], topology, UserActions(**actions))
+    return equal_nodes(attrs.evolve(scope, compares_whole_names=whole_names))
 
 
 def placements(
@@ -84,6 +103,8 @@ def placements(
         (hosts("h1", "h2", "h3"), (pod(spec=SELECTS.replace("w2", "h2")),), {}, [("w1", "w3")]),
         (hosts("h1", "h1", "h3", "h4"), (pod(),), {}, [("w1", "w2"), ("w3", "w4")]),
         (hosts("7", "8"), (pod(),), {}, []),
+        (workers(3), (pod(),), {"targets": {"kill_process": ("kubelet on w1",)}}, [("w2", "w3")]),
+        (workers(3), (pod(), LOCAL_VOLUME, CLAIM, pod(MOUNTS, name="db")), {}, [("w1", "w3")]),
     ],
     ids=[
         "all",
@@ -98,6 +119,8 @@ def placements(
         "a hostname that is not the name",
         "one hostname twice",
         "numbers for Gt",
+        "a process",
+        "a local volume",
     ],
 )
 def test_who_is_alike(
@@ -105,6 +128,20 @@ def test_who_is_alike(
 ) -> None:
     """Workers are equal if they differ only by name, and no manifest mentions their names."""
     assert alike(topology, *documents, **actions) == names
+
+
+def test_a_name_inside_another_names_no_worker() -> None:
+    """Only the rules of earlier releases, whose traces count placements, set such a worker apart."""
+    assert alike(workers(3), pod(name="redis-w1")) == [("w1", "w2", "w3")]
+    assert alike(workers(3), pod(name="redis-w1"), whole_names=False) == [("w2", "w3")]
+    assert alike(hosts("h1", "h10", "h3"), pod(spec=SELECTS.replace("w2", "h10"))) == [("w1", "w3")]
+
+
+@pytest.mark.parametrize("name", ["ip-10-0-0-1.ec2.internal", "Rack_A", "a b", "a'b", "a\\b", "a\nb", "zürich", ""])
+def test_a_name_with_any_characters_is_found(name: str) -> None:
+    """A name is found in the `repr` of what has it, also where that escapes some of its characters."""
+    assert is_named(name, repr({"values": (name,)}))
+    assert is_named(name, repr(f'"kubelet" on {name}'))
 
 
 @pytest.mark.parametrize(("number", "pods"), [(4, 1), (4, 2), (4, 3), (5, 2)])
