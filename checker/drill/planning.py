@@ -11,7 +11,7 @@ from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
 from clusterproof.checker.drill.plan.present import present_of
 from clusterproof.checker.drill.plan.real_workloads import container_uses
-from clusterproof.checker.drill.plan.running_pods import with_injections, with_stand_ins
+from clusterproof.checker.drill.plan.running_pods import with_fixed_outsiders, with_injections, with_stand_ins
 from clusterproof.checker.drill.rules import certificates
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.run import DrillPlan
@@ -186,6 +186,7 @@ def drilled_inputs(request: Request, *, may_be_empty: bool = False) -> Inputs:
     if not (modelled(inputs.applied[0]) or inputs.applied[0].omitted or may_be_empty):
         raise nothing_to_check(complete, inputs)
     first, *later = map(as_drilled, inputs.applied)
+    first = with_fixed_outsiders(first)
     if request.drill is not None and request.drill.healthy:
         idle = {name: size for name, size in first.status.sizes.items() if not size}
         first = attrs.evolve(first, status=attrs.evolve(first.status, sizes=idle))

@@ -18,7 +18,7 @@ from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, ExistingPod, PodStatus
+from clusterproof.models.kubernetes.api.status import NOT_READY, PRESSURE_TAINTS, ClusterStatus, ExistingPod, PodStatus
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -32,14 +32,6 @@ from clusterproof.models.kubernetes.setup.workloads import (
     with_pod_spec,
 )
 from clusterproof.models.kubernetes.state.names import NodeId
-
-TAINTS = {
-    "MemoryPressure": "node.kubernetes.io/memory-pressure",
-    "DiskPressure": "node.kubernetes.io/disk-pressure",
-    "PIDPressure": "node.kubernetes.io/pid-pressure",
-    "NetworkUnavailable": "node.kubernetes.io/network-unavailable",
-}
-"""The taint of each condition. Source: pkg/controller/nodelifecycle (nodeConditionToTaintKeyStatusMap)"""
 
 
 def present_of(
@@ -174,7 +166,9 @@ def _capacity_of(pods: Iterable[PodStatus], min_priority: int) -> Counter[str]:
 def condition_taints(status: ClusterStatus, node: str) -> list[api.Taint]:
     """The taints that a node has for its conditions."""
     problems = status.nodes[node].problems if node in status.nodes else {}
-    return [api.Taint(key=key, effect="NoSchedule") for condition, key in TAINTS.items() if condition in problems]
+    return [
+        api.Taint(key=key, effect="NoSchedule") for condition, key in PRESSURE_TAINTS.items() if condition in problems
+    ]
 
 
 def _may_run_out(present: Present, workloads: Iterable[Workload], nodes: Sequence[api.NodeSpec]) -> bool:

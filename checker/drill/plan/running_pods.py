@@ -56,6 +56,22 @@ def with_injections(manifests: api.Manifests) -> api.Manifests:
     return with_each_workload(manifests, changed) if pods else manifests
 
 
+def with_fixed_outsiders(manifests: api.Manifests) -> api.Manifests:
+    """Leave only the room that they take of the pods in the namespaces that `--live` has not read.
+
+    A drill never moves them: their workloads, Jobs and budgets are unknown, and so are most of their labels.
+    """
+    status, pods = manifests.status, list[PodStatus]()
+    if not (status.inventory.is_recorded and status.inventory.has_listed("Pod")):
+        return manifests
+    for pod in status.pods:
+        if status.inventory.is_complete("Pod", pod.namespace):
+            pods.append(pod)
+        elif pod.node:
+            pods.append(attrs.evolve(pod, workload=("Pod", pod.namespace, pod.name), controller=None, labels={}))
+    return attrs.evolve(manifests, status=attrs.evolve(status, pods=tuple(pods)))
+
+
 def with_stand_ins(manifests: api.Manifests, namespace: str) -> api.Manifests:
     """Add a workload for each owner of pods that is not among the manifests. namespace: empty for all."""
     status, listed = manifests.status, pods_by_workload([*workloads_of(manifests)], manifests)

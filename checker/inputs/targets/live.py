@@ -131,12 +131,13 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> str:
         kubectl = attrs.evolve(kubectl, scope=())
         found[deployments] = listed(deployments)
     with ThreadPoolExecutor(PARALLEL_CALLS) as threads:
-        extras = threads.map(_if_possible, _extras(kubectl, versions, namespace))
+        extras = threads.map(_if_possible, _extras(kubectl, versions))
+        outside = threads.submit(_pods_outside, kubectl, namespace)
         found |= zip(kinds, threads.map(listed, kinds), strict=True)
     missing = [kind for kind, items in found.items() if items is None]
     _refuse_without_workloads([kind for kind in missing if kind not in errors], namespace)
     items, owners = written_objects([item for kind in found if kind != _NODES for item in found[kind] or ()])
-    items += (item for each in extras for item in each)
+    items += (item for each in (*extras, outside.result() or ()) for item in each)
     if is_confined:
         namespace = next((each for item in items if (each := item["metadata"].get("namespace"))), "of your context")
     listing = Listing(
@@ -145,6 +146,7 @@ def read_cluster(name: str, namespace: str, *, with_nodes: bool) -> str:
         failed=sorted(each.name for each in missing if each.is_built_in),
         gaps=[Gap(kind=each.name, makes_pods=each.makes_pods, error=errors.get(each, "")) for each in missing],
         is_confined=is_confined,
+        has_pods_outside=outside.result() is not None,
         unknown_owners=[*map("/".join, owners)],
         context=kubectl.context,
         time=int(time.time()),
@@ -190,14 +192,11 @@ def _kinds(versions: Mapping[str, str], *, with_nodes: bool) -> Iterator[_Kind]:
             yield _Kind(kind, resource, makes_pods=kind in with_pods, is_built_in=False)
 
 
-def _extras(kubectl: Kubectl, groups: Collection[str], namespace: str) -> Iterator[Callable[[], list[Object]]]:
-    """The calls for what makes a drill more exact: certificates, Leases, memory use, and pods of other namespaces."""
+def _extras(kubectl: Kubectl, groups: Collection[str]) -> Iterator[Callable[[], list[Object]]]:
+    """The calls for what makes a drill more exact: certificates, Leases and memory use."""
     from clusterproof.models.kubernetes.manifests import live_objects
 
     everywhere = attrs.evolve(kubectl, scope=("-A",))
-
-    def other_pods() -> list[Object]:
-        return everywhere.objects("pods", partial(live_objects.pod_outside, namespace))
 
     def metrics() -> list[Object]:
         read = partial(Kubectl.objects, resource="pods.metrics.k8s.io", reduced=lambda each: each)
@@ -216,12 +215,22 @@ def _extras(kubectl: Kubectl, groups: Collection[str], namespace: str) -> Iterat
     for group in (each for each in PLUGIN_POLICIES if each in groups):
         for kind in PLUGIN_POLICIES[group]:
             yield partial(kubectl.objects, f"{kind}.{group}", live_objects.name_only)
-    if namespace:
-        yield other_pods
     if "metrics.k8s.io" in groups:
         yield metrics
     if "cert-manager.io" in groups:
         yield partial(kubectl.objects, "certificates.cert-manager.io", live_objects.dates_of_certificate)
+
+
+def _pods_outside(kubectl: Kubectl, namespace: str) -> list[Object] | None:
+    """The pods of all other namespaces; None without a namespace, or if they cannot be listed."""
+    from clusterproof.models.kubernetes.manifests.live_objects import pods_outside, room_of_pod
+
+    if not namespace:
+        return None
+    try:
+        return [*pods_outside(namespace, attrs.evolve(kubectl, scope=("-A",)).objects("pods", room_of_pod))]
+    except (ForbiddenError, UsageError):
+        return None
 
 
 def _if_possible(call: Callable[[], list[Object]]) -> list[Object]:

@@ -23,6 +23,8 @@ class Inventory:
     """The kinds that `--live` could not list."""
     is_recorded: bool = False
     """Whether `--live` says what it has listed. Otherwise that follows from the kinds that occur."""
+    lacks_pods: bool = False
+    """Whether `--live` has not listed the pods of all namespaces with their owners, so the free room is unknown."""
     context: str = ""
     """The `--context` that was given to `--live`."""
     namespace: str = ""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from attrs import Factory, field
+from attrs import Factory, evolve, field
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.admission import Webhook
@@ -12,7 +12,7 @@ from clusterproof.models.kubernetes.api.inventory import Inventory
 from clusterproof.models.kubernetes.api.jobs import PodFailurePolicyRule
 from clusterproof.models.kubernetes.api.metadata import Labels, Source
 from clusterproof.models.kubernetes.api.pods import ContainerPort, PodSpec
-from clusterproof.models.kubernetes.api.scheduling import Toleration
+from clusterproof.models.kubernetes.api.scheduling import Taint, Toleration
 
 Identity = tuple[str, str, str]
 """Kind, namespace and name."""
@@ -145,12 +145,24 @@ class NodeStatus:
 
     problems: Mapping[str, int | None]
     """NotReady and the pressures that hold, such as DiskPressure, each with the time when it began."""
+    taints: tuple[Taint, ...] = ()
+    """The NoSchedule taints of an unhealthy node: those that it has, and those that its conditions will give it."""
     version: str = ""
     """That of its kubelet."""
     source: Source
 
 
 NOT_READY = "NotReady"
+PRESSURE_TAINTS = {
+    "MemoryPressure": "node.kubernetes.io/memory-pressure",
+    "DiskPressure": "node.kubernetes.io/disk-pressure",
+    "PIDPressure": "node.kubernetes.io/pid-pressure",
+    "NetworkUnavailable": "node.kubernetes.io/network-unavailable",
+}
+"""The taint of each condition. Source: pkg/controller/nodelifecycle (nodeConditionToTaintKeyStatusMap)"""
+READY_TAINTS = {"False": "node.kubernetes.io/not-ready", "Unknown": "node.kubernetes.io/unreachable"}
+"""The taint for each status of the condition Ready, from the same source."""
+HEALTH_TAINTS = (*READY_TAINTS.values(), *PRESSURE_TAINTS.values())
 
 
 @frozen(kw_only=True)
@@ -221,3 +233,10 @@ class ClusterStatus:
     """The latest time in the status of any object. The dump was taken then, or later."""
     damaged: tuple[tuple[Source, str, str], ...] = ()
     """The place, the field and the mistake of each part of a status that could not be read."""
+
+    def without_pods_of(self, other: ClusterStatus) -> ClusterStatus:
+        """This status without the pods that another one shows. That may be newer, and show their replacements."""
+        names = {(each.namespace, each.name) for each in other.pods}
+        workloads = {each.workload for each in other.pods}
+        pods = (e for e in self.pods if (e.namespace, e.name) not in names and e.workload not in workloads)
+        return evolve(self, pods=tuple(pods))

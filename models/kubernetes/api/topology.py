@@ -87,4 +87,4 @@ class Topology:
     not_modelled: tuple[str, ...] = ()
     """The fields of the cluster's own configuration that the model ignores, as in `Manifests`."""
     status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)
-    """The conditions of the nodes, if they come from a cluster."""
+    """The conditions of the nodes if they come from a cluster, and the pods that only the file of `--nodes` shows."""

@@ -59,6 +59,8 @@ class Listing:
     gaps: Sequence[Gap]
     is_confined: bool
     """Whether the user has asked for all namespaces, and may read only one."""
+    has_pods_outside: bool
+    """Whether the pods outside the namespace were listed, too. Earlier dumps lack their owners and the Pending ones."""
     unknown_owners: Sequence[str]
     """The custom owners of pods that were not listed, as KIND/NAME."""
     context: str
@@ -94,6 +96,11 @@ class Listing:
         yield from (f"{gap.kind} is left out: {gap.error}" for gap in self.gaps if gap.error)
 
     @property
+    def has_all_pods(self) -> bool:
+        """Whether the pods of all namespaces were listed."""
+        return "Pod" in self.listed and (self.has_pods_outside or not self.namespace)
+
+    @property
     def _confinement(self) -> str:
         return f"you may not list all namespaces, so only the namespace {self.namespace} was read"
 
@@ -115,6 +122,7 @@ def read_listing(record: Resource) -> Listing:
         # The first dumps did not say why a kind is missing.
         gaps=[*map(_gap, record.items("spec", "gaps"))] or [Gap(kind=each) for each in texts("failed")],
         is_confined=record.value("spec", "is_confined") is True,
+        has_pods_outside=record.value("spec", "has_pods_outside") is True,
         unknown_owners=texts("unknown_owners"),
         context=record.text("spec", "context"),
         time=time if type(time) is int and time > 0 else None,
@@ -151,6 +159,7 @@ def read_inventory(resources: Mapping[ObjectKey, Resource], listings: Sequence[L
         complete=frozenset(complete),
         failed=frozenset(kind for each in listings for kind in each.failed),
         is_recorded=is_recorded,
+        lacks_pods=bool(listings) and not any(each.has_all_pods for each in listings),
         context=only.context if only else "",
         namespace=only.namespace if only and not only.is_confined else "",
         time=only.time if only else None,

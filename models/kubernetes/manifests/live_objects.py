@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
 from clusterproof.models.kubernetes.api.operators import OTHERS_WITH_PODS
+from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.decisions.admission.object_gates import MOUNTABLE_SECRETS
 from clusterproof.models.kubernetes.manifests.admission_policies import BINDINGS, POLICIES, POLICY_PARTS
@@ -84,19 +85,53 @@ def reduced(item: Object) -> Object | None:
 
 def _status_of_pod(pod: Object) -> Object:
     """A pod with only the fields that say where it is, what it requests and how it is doing."""
-    kept = _status_only(pod, {"metadata": _POD_METADATA, **POD_PARTS})
+    kept = _status_only_pod(pod, {"metadata": _POD_METADATA, **POD_PARTS})
     kept.setdefault("spec", {})["restartPolicy"] = pod.get("spec", {}).get("restartPolicy", "Always")
+    return kept
+
+
+def _status_only_pod(pod: Object, parts: Mapping[str, Parts]) -> Object:
+    kept = _status_only(pod, parts)
     if MIRROR in pod["metadata"].get("annotations", {}):
         kept["metadata"]["annotations"][MIRROR] = ""
     return kept
 
 
-def pod_outside(namespace: str, pod: Object) -> Object | None:
-    """What a pod of another namespace takes from its node; None for a pod of this namespace, or one without a node."""
-    if pod["metadata"].get("namespace") == namespace or not pod.get("spec", {}).get("nodeName"):
+def room_of_pod(pod: Object) -> Object | None:
+    """What a pod takes from a node or waits for, and what replaces it; None if it has ended without a node."""
+    if not pod.get("spec", {}).get("nodeName") and pod.get("status", {}).get("phase") in ("Succeeded", "Failed"):
         return None
-    metadata: Parts = dict.fromkeys(("deletionTimestamp", "name", "namespace"), True)
-    return _status_only(pod, {"metadata": metadata, "spec": POD_PARTS["spec"], "status": {"phase": True}})
+    metadata: Parts = dict.fromkeys(("deletionTimestamp", "labels", "name", "namespace"), True)
+    kept = _status_only_pod(pod, {"metadata": metadata, "spec": POD_PARTS["spec"], "status": {"phase": True}})
+    if controllers := [each for each in pod["metadata"].get("ownerReferences", ()) if each.get("controller")]:
+        kept["metadata"]["ownerReferences"] = _only(controllers, dict.fromkeys(("controller", "kind", "name"), True))
+    return kept
+
+
+def pods_outside(namespace: str, pods: Sequence[Object]) -> Iterator[Object]:
+    """Those of all pods that are in other namespaces, with only the labels that decide where some pod may go.
+
+    The rule of one pod may select the labels of another, so the rules of all pods count.
+    """
+    keys = {key for pod in pods for key in _selected_keys(pod.get("spec"))} | {REVISION_LABELS["Deployment"]}
+    for pod in pods:
+        metadata = pod["metadata"]
+        if metadata.get("namespace") != namespace:
+            labels = {key: value for key, value in metadata.get("labels", {}).items() if key in keys}
+            yield pod | {"metadata": metadata | {"labels": labels}}
+
+
+def _selected_keys(part: Any) -> Iterator[str]:
+    """The keys of the pod labels that the rules of affinity and spread in a part of a spec name."""
+    if isinstance(part, list):
+        for each in part:
+            yield from _selected_keys(each)
+    elif isinstance(part, dict) and isinstance(selector := part.get("labelSelector"), dict):
+        yield from selector.get("matchLabels", ())
+        yield from (each["key"] for each in selector.get("matchExpressions", ()))
+        yield from (*part.get("matchLabelKeys", ()), *part.get("mismatchLabelKeys", ()))
+    elif isinstance(part, dict):
+        yield from _selected_keys([*part.values()])
 
 
 def memory_of_pod(metrics: Object) -> Object:

@@ -10,9 +10,11 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
+from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version, nearest_version
 from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
+from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
@@ -27,40 +29,31 @@ from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE, DEF
 
 CLUSTER_NAME = "cluster"
 CONTROL_PLANE_LABELS = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
-TRANSIENT_TAINTS = (
-    "node.kubernetes.io/disk-pressure",
-    "node.kubernetes.io/memory-pressure",
-    "node.kubernetes.io/network-unavailable",
-    "node.kubernetes.io/not-ready",
-    "node.kubernetes.io/pid-pressure",
-    "node.kubernetes.io/unreachable",
-    "node.kubernetes.io/unschedulable",
-)
-"""The taints that controllers set and remove. A check ignores them, and a drill reads the conditions instead.
-
-Source: https://kubernetes.io/docs/reference/labels-annotations-taints/
-"""
 
 
-def load_nodes(path: str | Path, version: str = "", *, is_exact: bool = True) -> Topology:
+def load_nodes(path: str | Path, version: str = "", *, is_exact: bool = True, with_pods: bool = True) -> Topology:
     """The cluster with the nodes in a file. Raises ManifestError, like `load_manifests`.
 
     version: the Kubernetes version; empty for that of the newest kubelet.
     is_exact: whether to refuse a version that is not modelled, instead of taking the nearest one.
+    with_pods: whether the status gets the pods in the file.
     """
-    return read_nodes(read_text(Path(path)), str(path), version, is_exact=is_exact)
+    return read_nodes(read_text(Path(path)), str(path), version, is_exact=is_exact, with_pods=with_pods)
 
 
-def read_nodes(text: str, file: str, version: str = "", *, is_exact: bool = True) -> Topology:
+def read_nodes(text: str, file: str, version: str = "", *, is_exact: bool = True, with_pods: bool = True) -> Topology:
     """The cluster with the nodes in a text, which may be a dump with other objects; file: its name in errors."""
     found = [Resource(node, file) for document in parse_manifests(text, file) for node in flatten(document, file)]
     if not found:
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
-    return topology_of([each for each in found if each.kind == "Node"] or found, version, is_exact=is_exact)
+    pods = [each for each in found if with_pods and each.kind == "Pod"]
+    return topology_of([each for each in found if each.kind == "Node"] or found, version, pods, is_exact=is_exact)
 
 
-def topology_of(found: Sequence[ParsedDocument], version: str = "", *, is_exact: bool = True) -> Topology:
-    """The cluster with some Nodes. Raises ManifestError."""
+def topology_of(
+    found: Sequence[ParsedDocument], version: str = "", pods: Sequence[ParsedDocument] = (), *, is_exact: bool = True
+) -> Topology:
+    """The cluster with some Nodes, and with the status of some pods. Raises ManifestError."""
     if len(found) > MAX_LISTED_NODES:
         message = f"lists {len(found)} nodes, and at most {MAX_LISTED_NODES} are read; keep some of each kind"
         raise ManifestError(found[MAX_LISTED_NODES].file, found[MAX_LISTED_NODES].node.line, "document", message)
@@ -72,6 +65,7 @@ def topology_of(found: Sequence[ParsedDocument], version: str = "", *, is_exact:
         nodes.append(_read_node(top))
         versions.append(version or _read_version(top, is_exact=is_exact))
         notes.extend(document.notes())
+    for each in (*found, *pods):
         status.add(each.node, each.file)
     return Topology(
         name=CLUSTER_NAME,
@@ -104,6 +98,7 @@ def _read_node(top: Fields) -> NodeSpec:
 
 
 def _read_taints(spec: Fields) -> tuple[Taint, ...]:
+    """The taints that no controller sets and removes. `NodeStatus.taints` and the cordon stand for the others."""
     taints = []
     for fields in spec.items("taints"):
         taint = Taint(
@@ -111,10 +106,10 @@ def _read_taints(spec: Fields) -> tuple[Taint, ...]:
             value=fields.text("value", ""),
             effect=fields.choice("effect", ("NoSchedule", "PreferNoSchedule", "NoExecute"), "NoSchedule"),
         )
-        if taint.key not in TRANSIENT_TAINTS:
+        if taint.key in HEALTH_TAINTS:
+            fields.note("key", f"{taint.key} is ignored only by checks without events, which assume healthy nodes")
+        elif taint.key != UNSCHEDULABLE_TAINT.key:
             taints.append(taint)
-        elif taint.key != "node.kubernetes.io/unschedulable":
-            fields.note("key", f"{taint.key} is ignored, because every node is assumed to be healthy")
     return tuple(dict.fromkeys(taints))
 
 

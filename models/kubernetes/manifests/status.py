@@ -9,10 +9,13 @@ from math import inf
 from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.api import PodSpec, Source
+from clusterproof.models.kubernetes.api import PodSpec, Source, Taint
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.api.status import (
+    HEALTH_TAINTS,
     NOT_READY,
+    PRESSURE_TAINTS,
+    READY_TAINTS,
     BudgetStatus,
     Certificate,
     ClusterStatus,
@@ -37,11 +40,10 @@ from clusterproof.models.kubernetes.manifests.scheduling import read_tolerations
 from clusterproof.models.kubernetes.manifests.status_fields import StatusFields
 from clusterproof.models.kubernetes.manifests.stored import is_stored
 
-PRESSURES = ("MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable")
-WITHOUT_STATUS = ("Secret", "PodMetrics", "CSINode", "Lease", "RuntimeClass", "VolumeAttachment", *POLICIES, *BINDINGS)
-"""The kinds that are read although nothing shows that they come from a cluster."""
 TIMELESS = ("Node", "Secret", "CSINode", "RuntimeClass", *POLICIES, *BINDINGS)
 """The kinds that are read even from a repository, which keeps them for what they contain."""
+WITHOUT_STATUS = (*TIMELESS, "PodMetrics", "Lease", "VolumeAttachment")
+"""The kinds that are read although nothing shows that they come from a cluster."""
 
 
 @define(slots=False)
@@ -201,11 +203,17 @@ class StatusReader:
 
     def _node(self, top: Fields, identity: Identity) -> None:
         conditions = self.fields.conditions(top.fields_or_empty("status"))
-        problems = {name: each.since for name, each in conditions.items() if name in PRESSURES and each.holds}
+        problems = {name: each.since for name, each in conditions.items() if name in PRESSURE_TAINTS and each.holds}
+        keys = {PRESSURE_TAINTS[name] for name in problems}
         if (ready := conditions.get("Ready")) is not None and not ready.holds:
             problems = {NOT_READY: ready.since}
+            keys.add(READY_TAINTS[ready.status])
+        # A NoExecute taint counts too, because the controller sets both effects.
+        written = top.fields_or_empty("spec").items("taints")
+        keys.update(each.text("key", "") for each in written if each.text("effect", "") != "PreferNoSchedule")
+        taints = tuple(Taint(key=key, effect="NoSchedule") for key in HEALTH_TAINTS if key in keys)
         version = text_at(top.node, "status", "nodeInfo", "kubeletVersion") or ""
-        self.nodes[identity[2]] = NodeStatus(problems=problems, version=version, source=top.source)
+        self.nodes[identity[2]] = NodeStatus(problems=problems, taints=taints, version=version, source=top.source)
 
     def _csi_node(self, top: Fields, identity: Identity) -> None:
         for driver in top.fields_or_empty("spec").items("drivers"):

@@ -23,11 +23,15 @@ UNSET = "0001-01-01T00:00:00Z"
 class Condition:
     """An item of status.conditions."""
 
-    holds: bool
-    """False also if its status is Unknown."""
+    status: str
     reason: str
     message: str
     since: int | None
+
+    @property
+    def holds(self) -> bool:
+        """Whether its status is True, and neither False nor Unknown."""
+        return self.status == "True"
 
 
 def parse_time(text: str) -> int:
@@ -89,7 +93,7 @@ class StatusFields:
     def _condition(self, fields: Fields) -> tuple[str, Condition]:
         self.time(fields, "lastHeartbeatTime")
         return fields.text("type", ""), Condition(
-            holds=fields.choice("status", ("True", "False", "Unknown"), "Unknown") == "True",
+            status=fields.choice("status", ("True", "False", "Unknown"), "Unknown"),
             reason=fields.text("reason", ""),
             message=fields.text("message", ""),
             since=self.time(fields, "lastTransitionTime"),

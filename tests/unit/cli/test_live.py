@@ -20,11 +20,13 @@ from support.kubernetes.builder import (
     with_metadata,
     workload,
 )
-from support.kubernetes.dumps import tls
+from support.kubernetes.dumps import changed, node, pod, tls
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.inputs.clusters.inputs import read_files
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import CERTIFICATES, read_cluster
+from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.manifests.live_objects import reduced
 
 SCRIPT = """\
@@ -33,6 +35,8 @@ printf '%s\\n' "$*" >> calls
 case "$*" in
   *"context broken"*budgets*) echo "Unable to connect to the server: EOF" >&2; exit 1 ;;
   *"context guest"*statefulsets*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
+  *"context guest"*"pods -A"*) echo "Error from server (Forbidden)" >&2; exit 1 ;;
+  *"get pods -A"*) cat pods ;;
   *"get deployments"*) cat deployments ;;
   *"context strange"*) echo "Please log in" ;;
   *"get nodes"*) echo '{"items": [{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "n1"},
@@ -49,6 +53,7 @@ def kubectl(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Put the replacement first on the PATH."""
     (here / "kubectl").write_text(SCRIPT)
     (here / "deployments").write_text("{}")
+    (here / "pods").write_text("{}")
     secret = tls("web", "example.com", 0)[1]
     (here / "secrets").write_text(f"shop web {secret['data']['tls.crt']}")
     (here / "kubectl").chmod(0o755)
@@ -116,6 +121,75 @@ def test_a_saved_dump_answers_as_the_cluster_does(command, here: Path, options: 
         return ran.code, data.get("drain"), data.get("coverage"), data.get("incomplete")
 
     assert answer("--live", options, "--save-dump=dump.json") == answer("-f=dump.json")
+
+
+def run_elsewhere(here: Path, *pods: dict) -> list[dict]:
+    """Put pods into another namespace, and return them."""
+    items = [changed(each, uid=each["metadata"]["name"], namespace="other") for each in pods]
+    (here / "pods").write_text(json.dumps({"items": items}))
+    return items
+
+
+def test_pods_of_other_namespaces_keep_what_moves_them(here: Path) -> None:
+    """They keep their workload and the labels that some rule selects, and nothing is reported as missing."""
+    term = {"topologyKey": "zone", "labelSelector": {"matchExpressions": [{"key": "tier", "operator": "Exists"}]}}
+    affinity = {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}
+    run_elsewhere(
+        here,
+        changed(pod("api-a", "n1"), "spec", affinity=affinity),
+        changed(pod("db-0", "", owner="StatefulSet"), labels={"tier": "data", "customer": "hunter2"}),
+        changed(pod("etcd-n1", "n1", owner="Node"), annotations={"kubernetes.io/config.mirror": "hunter2"}),
+        changed(pod("old-a", ""), "status", phase="Failed"),
+    )
+
+    dump = read_cluster("--live", "default", with_nodes=True)
+
+    found = read(dump)
+    assert [(each.workload, each.node, each.labels, each.is_mirror) for each in found.status.pods] == [
+        (("Deployment", "other", "api"), "n1", {"pod-template-hash": "r1"}, False),
+        (("StatefulSet", "other", "db"), "", {"tier": "data"}, False),
+        (("Node", "other", "etcd"), "n1", {}, True),
+    ]
+    assert (found.omitted, found.warnings, "hunter2" in dump) == ((), (), False)
+
+
+@pytest.mark.parametrize(
+    ("context", "namespace", "lacks_pods"),
+    [("test", "", False), ("test", "shop", False), ("guest", "", True), ("guest", "shop", True)],
+)
+def test_a_dump_knows_whether_it_lacks_pods(context: str, namespace: str, lacks_pods: bool) -> None:
+    """An earlier release kept no owners in other namespaces, so its dump of one namespace always does."""
+    dump = read_cluster(f"--live --context {context}", namespace, with_nodes=False)
+    earlier = dump.replace('"has_pods_outside": true, ', "")
+
+    assert read(dump).status.inventory.lacks_pods == lacks_pods
+    assert read(earlier).status.inventory.lacks_pods == (lacks_pods or bool(namespace))
+
+
+def test_no_pod_is_both_live_and_in_the_file_of_nodes(here: Path) -> None:
+    """The file may be older, so it loses all pods of the workloads that the cluster shows."""
+    pods = run_elsewhere(here, pod("api-a", "n1"), pod("api-b", "n1"), pod("db-a", "n1"))
+    run_elsewhere(here, pod("api-a", "n1"), pod("api-c", "n1"))
+    texts = {"--live": read_cluster("--live", "default", with_nodes=False), "nodes": as_text(node("n1"), *pods)}
+
+    inputs = read_files(Request(manifests=("--live",), nodes="nodes", texts=texts), with_operators=False)
+
+    assert [each.name for each in inputs.topology.status.pods] == ["db-a"]
+
+
+@pytest.mark.slow
+def test_a_drain_leaves_pods_of_other_namespaces_alone(command, here: Path) -> None:
+    """Their owners change nothing, and neither does a Pending one."""
+    deploy(here, workload(replicas=2))
+
+    def answer(*pods: dict) -> dict:
+        run_elsewhere(here, *pods)
+        return json.loads(command("drill", "--live", "-n=default", "--drain=n1", "--cores=1", "--json=-").out)["drain"]
+
+    owned = answer(pod("api-a", "n1"), pod("api-b", ""))
+
+    assert [each["name"] for each in owned["pods"]] == ["api-a"]
+    assert owned == answer(changed(pod("api-a", "n1"), ownerReferences=[]))
 
 
 def test_a_dump_knows_the_dates_of_certificates() -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from support.kubernetes import builder
+from support.kubernetes import builder, dumps
 
 from clusterproof.models.kubernetes.api import Taint
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -58,6 +58,38 @@ def test_taints_stay_and_conditions_pass():
     assert [each.unschedulable for each in found.nodes] == [True, False]
     (note,) = found.not_modelled
     assert "node.kubernetes.io/not-ready" in note
+
+
+@pytest.mark.parametrize(
+    ("conditions", "taints", "expected"),
+    [
+        ({}, {}, []),
+        ({}, {"disk-pressure": "NoSchedule", "unschedulable": "NoSchedule"}, ["disk-pressure"]),
+        ({}, {"unreachable": "NoExecute", "pid-pressure": "PreferNoSchedule"}, ["unreachable"]),
+        ({"Ready": "Unknown"}, {"unreachable": "NoSchedule"}, ["unreachable"]),
+        ({"Ready": "False", "MemoryPressure": "True", "DiskPressure": "False"}, {}, ["not-ready", "memory-pressure"]),
+    ],
+)
+def test_an_unhealthy_node_has_taints_in_its_status(conditions: dict, taints: dict, expected: list[str]):
+    """A taint is enough without its condition, and a condition without its taint."""
+    written = [{"key": f"node.kubernetes.io/{key}", "effect": effect} for key, effect in taints.items()]
+    item = {"kind": "Node", "metadata": {"name": "a"}, "spec": {"taints": written}}
+    if conditions:
+        item["status"] = {"conditions": [dumps.condition(*each) for each in conditions.items()]}
+
+    found = read(item).status.nodes["a"].taints
+
+    assert found == tuple(Taint(key=f"node.kubernetes.io/{key}", effect="NoSchedule") for key in expected)
+
+
+def test_the_pods_of_a_dump_are_in_the_status():
+    """Its other objects are skipped."""
+    found = read(*dumps.workload("web"), dumps.pod("web-a", "a", cpu="1"), dumps.pod("web-b", ""), node("a"))
+
+    assert [(each.workload[2], each.node, each.requests.get("cpu", 0)) for each in found.status.pods] == [
+        ("web", "a", 1000),
+        ("web", "", 0),
+    ]
 
 
 def test_the_newest_kubelet_says_the_version():
