@@ -13,7 +13,7 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from support.harness.effort import scaled
-from support.kubernetes.builder import apart, as_text, budget, claim, mounts, thing, webhook, workload
+from support.kubernetes.builder import apart, as_text, budget, claim, mounts, node, thing, webhook, workload
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.pytest_plugin import check_files
@@ -28,6 +28,7 @@ pytest_plugins = ["pytester"]
 EXPLORE = "explore --seed 1 --database none --examples 2 --bound seconds=600"
 STAYS = {"tolerations": [{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}]}
 PINNED = {"nodeSelector": {"kubernetes.io/hostname": "worker-1"}}
+GPU = "nvidia.com/gpu"
 QUOTA = thing("ResourceQuota", "team", "v1", spec={"hard": {"pods": "50"}})
 BROKEN = {"upgrade": "drain-is-not-blocked", "worker-lost": "replicas-converge"}
 CELLS = [*product(("Deployment/a", "Deployment/b"), BROKEN)]
@@ -236,6 +237,27 @@ def test_only_a_volume_that_is_tied_to_a_node_lets_pods_wait(run, mode, word):
         ("PROVED", False),
         ("PROVED", word != "PROVED"),
     ]
+
+
+@pytest.mark.parametrize(
+    ("other", "pod", "word"),
+    [
+        ({"memory": "8Gi", GPU: 2}, {}, "PROVED"),
+        ({"memory": "1Gi", GPU: 2}, {}, "REFUTED"),
+        ({"memory": "8Gi", GPU: 1}, {}, "REFUTED"),
+        ({"memory": "8Gi", GPU: 0}, {}, "may wait"),
+        ({"memory": "8Gi"}, {}, "may wait"),
+        ({"memory": "1Gi", GPU: 2}, PINNED, "may wait"),
+    ],
+    ids=["large enough", "too little memory", "too few devices", "zero devices", "no devices", "a selector"],
+)
+def test_a_node_that_is_only_too_small_lets_no_pod_wait(run, other, pod, word):
+    """A selector or a request for a device ties a pod to a kind of node. Its size does not."""
+    sizes = {"worker-1": {"memory": "8Gi", GPU: 2}, "worker-2": other}
+    Path("nodes.yaml").write_text(as_text(*(node(name, size={"cpu": 4, **size}) for name, size in sizes.items())))
+    web = workload("web", {"resources": {"limits": {"memory": "4Gi", GPU: 2}}}, pod=pod)
+
+    assert [*run("check --event worker-lost --nodes nodes.yaml", web)["shown"].values()] == [word]
 
 
 def test_a_likely_leader_limits_only_its_own_cell(run):
