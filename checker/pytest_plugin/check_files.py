@@ -22,15 +22,20 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.pytest_plugin.folders import out_folder
 from clusterproof.checker.pytest_plugin.items import FileItem, gap_items
 from clusterproof.checker.render.escape import file_stem, printable
+from clusterproof.checker.render.fixes import fix_rows
+from clusterproof.checker.render.phrases import title
+from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.cell_answers import Answered
 from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
 from clusterproof.checker.reports.expected import ExpectedFindings, accepted_of
+from clusterproof.checker.reports.findings import COLUMN, Finding, findings
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import command_of, from_here
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.mistake import Consequence
@@ -52,6 +57,7 @@ from clusterproof.checker.testing.failures import (
     warn_without_recovery,
 )
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.wording import with_object
 
 
 class CheckFile(pytest.File):
@@ -157,6 +163,11 @@ class CheckFile(pytest.File):
         """The answers that the command line judges, too."""
         return ExpectedFindings(accepted=self.accepted, earlier={}).judge(self.result, self.subject).answered
 
+    @cached_property
+    def findings(self) -> Sequence[Finding]:
+        """The findings that fail tests."""
+        return findings(one for answer, one in self.answered if answer.state == "finding")
+
     def warn_once(self) -> None:
         """Issue the warnings of the result, unless another test has."""
         if not self._has_warned:
@@ -229,7 +240,16 @@ class PropertyItem(FileItem):
         return f"{one}\n  check   {self._command()}"
 
     def _story(self, trace: Trace) -> str:
-        return trace_text(trace, "", WIDTH) + saved_text(trace, self.parent.evidence, has_commands=True)
+        saved = saved_text(trace, self.parent.evidence, has_commands=True)
+        if trace.shortage is None:
+            return trace_text(trace, "", WIDTH) + saved
+        # Each cell is a test, but only one of those that a shortage strikes tells its steps.
+        finding = next(each for each in self.parent.findings if any(own is trace for own in each.traces))
+        if finding.traces[0] is trace:
+            return trace_text(trace, "", WIDTH) + saved
+        first = with_object(finding.traces[0].property_name, finding.traces[0].object_name)
+        rows = [("room", [f"the same shortage as for {first}", *shortage_lines(trace.shortage)]), *fix_rows([trace])]
+        return "\n".join([title(trace), *Terminal(WIDTH).rows(rows, COLUMN), saved])
 
     def _command(self) -> str:
         """The command that checks this property again."""

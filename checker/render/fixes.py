@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
+from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import listed
 
 FIX, TRIED, UNTRIED, NO_FIX = "fix", "tried", "untried", "no fix"
@@ -32,7 +33,8 @@ def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
 def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     """What a trial has shown about a property of some objects, in one line. It may still fail for others."""
     whose = f" for {listed(dict.fromkeys(objects), MAX_NAMES)}" if objects else ""
-    these = "with the changed manifests"
+    adds_nodes = any(fix.nodes for each in trial.changes for fix in SuggestedChange.of(each).fixes)
+    these = f"with the changed {'cluster' if adds_nodes else 'manifests'}"
     names = listed(trial.properties, MAX_NAMES)
     reason = f": {trial.reason}" if trial.reason else ""
     broken = "something else" if property_name in trial.properties else names

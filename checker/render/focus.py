@@ -20,6 +20,8 @@ def is_event(step: TraceStep) -> bool:
 def initial_in_focus(trace: Trace) -> tuple[str, ...]:
     """The lines of the initial state that name an object of the property; all lines if none does."""
     names = {*trace.focus, *(each.removeprefix("Pod/") for each in trace.focus)}
+    if trace.shortage:  # the claim has read all pods that take room
+        names = {each.workload for each in trace.shortage.waiting}
     own = tuple(line for line in trace.initial if not names.isdisjoint(line.replace(",", " ").split()))
     return own or trace.initial
 

@@ -24,6 +24,7 @@ from clusterproof.checker.atomic_files import write_result
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError, read_unicode
 from clusterproof.checker.render.outages.reading import outage_from_json
 from clusterproof.checker.render.phrases import title
+from clusterproof.checker.render.shortages.reading import shortage_from_json
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.trace import (
     Change,
@@ -103,6 +104,7 @@ def from_json(data: Any) -> Trace:
         why=_why_from_json(why) if why else None,
         outage=outage_from_json(meta.inner("outage")) if "outage" in meta else None,
         dead_end=outage_from_json(meta.inner("dead_end")) if "dead_end" in meta else None,
+        shortage=shortage_from_json(meta.inner("shortage")) if "shortage" in meta else None,
         fields=tuple(_field_from_json(item, len(states)) for item in meta.inners("fields")) if "fields" in meta else (),
         messages=tuple(_message_from_json(item, len(states)) for item in listed),
         run=meta.mapping("run"),
@@ -207,6 +209,7 @@ def _meta_to_json(trace: Trace) -> dict[str, Any]:
         "run": dict(trace.run),
         **({"outage": _plain(trace.outage)} if trace.outage else {}),
         **({"dead_end": _plain(trace.dead_end)} if trace.dead_end else {}),
+        **({"shortage": _plain(trace.shortage)} if trace.shortage else {}),
         **({"fields": _plain(trace.fields)} if trace.fields else {}),
         **({"false_in": list(trace.false_in)} if trace.false_in else {}),
         **({"focus": list(trace.focus)} if trace.focus else {}),

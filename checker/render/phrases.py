@@ -7,6 +7,7 @@ from collections.abc import Mapping
 
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
+from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Change, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.data_classes import frozen
@@ -153,15 +154,17 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     else:
         happened = [*map(printable, why.happened)] or (_false_since(trace) if says else [])
         parts = [("expected", says), ("happened", [*happened, *details])]
+        parts += [("room", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []
         parts += ((heading, [*map(printable, lines)]) for heading, lines in fix_rows([trace] if with_fixes else []))
     return [(heading, lines) for heading, lines in parts if lines]
 
 
-def code_rows(trace: Trace) -> list[tuple[str, list[str]]]:
+def code_rows(*traces: Trace) -> list[tuple[str, list[str]]]:
     """The row with the codes of the causes; none if no cause is known."""
-    if set(trace.codes) <= {UNKNOWN_CAUSE}:
+    codes = [*dict.fromkeys(code for each in traces for code in each.codes)]
+    if set(codes) <= {UNKNOWN_CAUSE}:
         return []
-    return [("code", [printable(f"{', '.join(trace.codes)} (see clusterproof check --explain {trace.codes[0]})")])]
+    return [("code", [printable(f"{', '.join(codes)} (see clusterproof check --explain {codes[0]})")])]
 
 
 def _false_since(trace: Trace) -> list[str]:

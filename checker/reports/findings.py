@@ -14,7 +14,9 @@ from clusterproof.checker.render.phrases import change_cells, claim_of, code_row
 from clusterproof.checker.render.text import Printed, execution_lines
 from clusterproof.checker.reports.change_diffs import diff_lines, with_diffs
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.results.cell import WORKER_LOST
 from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
@@ -44,6 +46,7 @@ class Finding:
     """One way to break a property: the text of the claim, and a trace for each object."""
 
     property_name: str
+    """A shortage may break several properties, which are then listed."""
     says: str
     objects: tuple[str, ...]
     traces: tuple[Trace, ...]
@@ -90,7 +93,7 @@ class Finding:
         """The rows `expected`, `happened` and `code`."""
         for heading, lines in reasons(self.traces[0], brief=True, with_fixes=False):
             yield from terminal.rows([(heading, limited(lines, MAX_REASONS, MORE_LINES))], COLUMN)
-        yield from terminal.rows(code_rows(self.traces[0]), COLUMN)
+        yield from terminal.rows(code_rows(*self.traces), COLUMN)
 
     def fix_lines(self, terminal: Terminal, applied: Sequence[Manifests]) -> Iterator[str]:
         """The fixes with their diffs, and what became of them."""
@@ -137,24 +140,42 @@ def _objects_of(found: Iterable[tuple[str, Trace | None]]) -> tuple[str, ...]:
 
 
 def findings(properties: Iterable[PropertyResult]) -> list[Finding]:
-    """The refuted claims, grouped by property and claim: first those that need the fewest faults."""
-    groups: dict[tuple[str, str, object], list[tuple[str, Trace | None]]] = {}
-    for one in properties:
-        if one.verdict is Verdict.REFUTED:
-            for trace in one.traces or (None,):
-                says = claim_of(trace) if trace else one.reason or one.doc
-                cause = trace and (trace.codes, _cause(trace))
-                groups.setdefault((one.name, says, cause), []).append((one.object_name, trace))
-    merged = [
-        Finding(
-            property_name=name,
-            says=says,
-            objects=_objects_of(found),
-            traces=tuple(trace for _, trace in found if trace is not None),
-        )
-        for (name, says, _), found in groups.items()
-    ]
-    return sorted(merged, key=_order)
+    """The refuted claims, grouped by property and claim, or by their shortage: first those with the fewest faults."""
+    groups: dict[object, list[tuple[PropertyResult, Trace | None]]] = {}
+    refuted = [(one, trace) for one in properties if one.verdict is Verdict.REFUTED for trace in one.traces or (None,)]
+    always_short = {_pool(each.shortage) for _, each in refuted if each and each.shortage and not _events(each)}
+    for one, trace in refuted:
+        key: object = one.name, _claim(one, trace), trace and (trace.codes, _cause(trace))
+        if trace and trace.shortage:  # an event only adds to a shortage that exists without it
+            pool = _pool(trace.shortage)
+            key = pool if pool in always_short else (pool, _events(trace))
+        groups.setdefault(key, []).append((one, trace))
+    return sorted(map(_finding_of, groups.values()), key=_order)
+
+
+def _claim(one: PropertyResult, trace: Trace | None) -> str:
+    return claim_of(trace) if trace else one.reason or one.doc
+
+
+def _finding_of(found: Sequence[tuple[PropertyResult, Trace | None]]) -> Finding:
+    """A shortage is shown by a trace without an event, or else by that in which the most pods wait."""
+    traces = [trace for _, trace in found if trace is not None]
+    traces.sort(key=lambda each: (bool(_events(each)), -len(each.shortage.waiting)) if each.shortage else (False, 0))
+    return Finding(
+        property_name=", ".join(dict.fromkeys(one.name for one, _ in found)),
+        says=_claim(found[0][0], next(iter(traces), None)),
+        objects=_objects_of((one.object_name, trace) for one, trace in found),
+        traces=tuple(traces),
+    )
+
+
+def _pool(shortage: Shortage) -> tuple[tuple[str, ...], bool]:
+    """What tells the shortages after one event apart: their nodes, and whether further nodes would help."""
+    return shortage.pool_nodes, bool(shortage.like)
+
+
+def _events(trace: Trace) -> frozenset[str]:
+    return frozenset(trace.events or (step.action for step in trace.steps if is_event(step)))
 
 
 def _cause(trace: Trace) -> object:
@@ -166,12 +187,16 @@ def _cause(trace: Trace) -> object:
     return None
 
 
-def _order(finding: Finding) -> tuple[int, bool, int, bool]:
-    """First comes what never recovers in a cluster, then few causes, then the outages of a search by events."""
+def _order(finding: Finding) -> tuple[bool, int, bool, int, bool]:
+    """First comes the shortage with which the report begins, and then what else never recovers in a cluster.
+
+    Then come few causes, and then the outages of a search by events.
+    """
+    is_announced = any(each.shortage and _events(each) <= {WORKER_LOST} for each in finding.traces[:1])
     is_endless = any(each.focus and (each.stutters or each.loop_from is not None) for each in finding.traces[:1])
     causes = min((len(each.events) or each.faults for each in finding.traces), default=0)
     is_no_outage = any(each.events and not each.outage for each in finding.traces)
-    return finding.outnumbered_pods, not is_endless, causes, is_no_outage
+    return not is_announced, finding.outnumbered_pods, not is_endless, causes, is_no_outage
 
 
 def finding_sections(

@@ -25,6 +25,7 @@ from clusterproof.checker.reports.first_screen import extent, properties
 from clusterproof.checker.reports.proof_basis import audit_lines, rests_on, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.report_files import Report
+from clusterproof.checker.reports.room_answer import CanLose, room_answer
 from clusterproof.checker.reports.trace_story import trace_story
 from clusterproof.checker.reports.version import day_of_report, installed_version
 from clusterproof.checker.reports.words import in_files
@@ -90,10 +91,14 @@ def check_document(outcome: ReportData) -> Document:
     has_table = outcome.has_table
     by_answers = has_table or any(each.fails for each in outcome.judgement.mistakes)
     worst = combined(outcome.judgement.verdicts) if by_answers else outcome.result.verdict
+    headline, subtitle = _headline_of_cells(outcome) if by_answers else _headline(outcome), ""
+    if (answer := room_answer(outcome)) and answer.can_lose is not CanLose.NOT_ASKED:
+        headline, subtitle = answer.sentence, answer.counted
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",
         command=outcome.command_line(),
-        headline=_headline_of_cells(outcome) if by_answers else _headline(outcome),
+        headline=headline,
+        subtitle=subtitle,
         grade="waiting" if worst is None else _GRADES[worst],
         table=_event_table(outcome, of_cells, stories) if has_table else _table(outcome.result, stories),
         heading="What can go wrong",
@@ -204,7 +209,7 @@ def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> C
     facts: Facts = (("Expected", (finding.says,)),)
     code: list[Snippet] = []
     if finding.traces:
-        rows = [*reasons(finding.traces[0], brief=True, with_fixes=False), *code_rows(finding.traces[0])]
+        rows = [*reasons(finding.traces[0], brief=True, with_fixes=False), *code_rows(*finding.traces)]
         for heading, changes in fix_rows(finding.traces):
             shown = [with_diffs(change, subject.applied) for change in changes]
             rows.append((heading, [text for text, _ in shown]))

@@ -46,6 +46,8 @@ class ReportData:
     statistics: bool = False
     strict: bool = False
     """Whether warnings change the exit code."""
+    selects_rows: bool = False
+    """Whether `--workload` has left out some rows of the table."""
     errors: Sequence[Omission] = ()
     """What could not be read, and fails the run."""
 

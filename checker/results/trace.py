@@ -11,6 +11,7 @@ from attrs import Factory, field
 import clusterproof
 from clusterproof.checker.results.displayed import Displayed
 from clusterproof.checker.results.outage import Outage
+from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trial import Trial
 from clusterproof.data_classes import frozen
 from clusterproof.paths import relative_path
@@ -184,6 +185,8 @@ class Trace(Displayed):
     """The few steps that matter, if the trace shows an outage of a cluster."""
     dead_end: Outage | None = None
     """The same for a cluster that stops or loops while the claim is false."""
+    shortage: Shortage | None = None
+    """The nodes and their pods at the end, if the claim is false because pods find no room."""
     focus: tuple[str, ...] = ()
     """In a cluster, the objects that the false claim is about."""
     messages: tuple[Message, ...] = ()

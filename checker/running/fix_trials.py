@@ -137,6 +137,7 @@ class Trials:
         preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, now)
         with deferred_interrupts() as preparation.interrupted:
             changed = subject.prepare_changed(changes, preparation)
+        changed = _within_first_cells(changed, self.first, changes)
         check = attrs.evolve(self.check, stop_at_first=False, verify=0, checkpoints=None, audit=False)
         changed = attrs.evolve(with_time_left(changed, bounds, preparation), max_seconds=subject.max_seconds)
         result = check_subject(changed, self.progress, check)[0]
@@ -147,6 +148,16 @@ class Trials:
             return result
         left = bounds.seconds and max(bounds.seconds - (work_clock.now() - now), 0.0)
         return with_audit(result, changed.system, attrs.evolve(bounds, seconds=left))
+
+
+def _within_first_cells(changed: Subject, first: CheckResult, changes: Sequence[SuggestedChange]) -> Subject:
+    """New nodes change every group. What the first check has not asked may be broken without them, too."""
+    from clusterproof.checker.running.events.selection import with_only_cells  # these load the model
+    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes
+
+    if first.cells and added_nodes(changes):
+        return with_only_cells(changed, {each.key for each in first.cells})
+    return changed
 
 
 def trial_of(
@@ -196,7 +207,7 @@ def _judged(
     """The effect of some changes on the wanted properties and on the others, and the counterexamples against them."""
     before, after = _by_key(first), _by_key(result)
     own = [one for key, one in after.items() if key in wanted]
-    held = [one for key, one in after.items() if key not in before or before[key].verdict in _FINE]
+    held = [one for key, one in after.items() if _has_held(key, before, wanted)]
     still, harmed = ([one for one in found if one.verdict is Verdict.REFUTED] for found in (own, held))
     left = [trace for one in (*harmed, *still) for trace in one.traces]
     if harmed or still:
@@ -218,6 +229,15 @@ def _judged(
         )
     names = tuple(dict.fromkeys(one.name for one in named))
     return Trial(effect=effect, changes=tuple(changes), properties=names, reason=reason), left
+
+
+def _has_held(key: PropertyKey, before: Mapping[PropertyKey, PropertyResult], wanted: set[PropertyKey]) -> bool:
+    """Whether a property was unbroken, apart from the finding. For a new node, that goes by the other nodes."""
+    name, about = key
+    if key in before:
+        return before[key].verdict in _FINE
+    of_nodes = (one for one in before.values() if one.name == name and one.object_name.startswith("Node/"))
+    return not about.startswith("Node/") or all(e.verdict is not Verdict.REFUTED or e.key in wanted for e in of_nodes)
 
 
 def _by_key(result: CheckResult) -> Mapping[PropertyKey, PropertyResult]:

@@ -75,6 +75,7 @@ FIELDS[Trace] = {
     "focus": texts,
     "outage": st.none(),  # test_outage_pictures.py reads one back
     "dead_end": st.none(),
+    "shortage": st.none(),  # test_shortage_pictures.py reads one back
     "fields": st.just(()),  # test_step_pictures.py reads some back
     "false_in": st.sampled_from([(), (0,)]),
     "events": texts,

@@ -66,7 +66,7 @@ def _draw_trace(path: Path, consent: Consent, directory: Path) -> None:
     """Draw the picture of a trace and, unless pods explain it, the states around it."""
     trace = read_trace(path)
     _report(write_picture(trace, directory, path.stem))
-    if trace.outage or trace.dead_end:
+    if trace.outage or trace.dead_end or trace.shortage:
         return
     try:
         done = execute_again(trace, path, consent)

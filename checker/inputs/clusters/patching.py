@@ -13,14 +13,23 @@ from clusterproof.checker.inputs.clusters.parameters import hiding_parameter, wi
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes, with_more_nodes
 from clusterproof.suggested_changes import SuggestedChange
 
 
 def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[SuggestedChange]) -> Inputs:
-    """Patch the documents and read them again. An object that is applied twice is patched in its later version.
+    """Add the nodes, patch the documents and read them again.
 
+    An object that is applied twice is patched in its later version.
     Raises ManifestError if Kubernetes would refuse the result, and UsageError if a setting would hide a change.
     """
+    for more in added_nodes(changes):
+        if all(each.name != more.like for each in inputs.topology.nodes):
+            raise UsageError(f"{more.like} is only assumed; describe your nodes with --nodes FILE")
+        inputs = attrs.evolve(inputs, topology=with_more_nodes(inputs.topology, more))
+    changes = [each for each in changes if not added_nodes([each])]
+    if not changes:
+        return inputs
     custom = ROLLOUTS if any(map(rollouts_in, inputs.applied)) else {}
     versions = [Documents.all_of(each, inputs.operator_kinds, custom) for each in inputs.applied]
     written = [{Ref.to(each): each for each in manifests.written} for manifests in inputs.applied]
@@ -39,6 +48,11 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
 
 
 def patched_objects(changes: Sequence[SuggestedChange]) -> set[str]:
-    """The full names of the objects that some changes are about, and of those that they patch or add."""
+    """The full names of the objects that some changes are about, and of those that they patch or add.
+
+    New nodes go by the name of the one that they copy. No group lists it, so they count as a change to all groups.
+    """
     keys = (key_of(patch) for change in changes for fix in change.fixes for patch in fix.documents)
-    return {*(each.object_name for each in changes), *(str(Ref(kind, name, space)) for *_, kind, space, name in keys)}
+    patched = {str(Ref(kind, name, space)) for *_, kind, space, name in keys}
+    nodes = {f"Node/{each.like}" for each in added_nodes(changes)}
+    return {each.object_name for each in changes if each.object_name} | patched | nodes

@@ -113,6 +113,8 @@ class Document:
     """The command that the user typed."""
     headline: str
     """The answer in a sentence."""
+    subtitle: str = ""
+    """What that answer is about, if it needs saying."""
     grade: Grade
     table: Table
     heading: str = ""

@@ -94,7 +94,7 @@ function missingParts([first, ...rest]) {
 
 document.body.append(
   element("header", { class: `top ${data.grade}` },
-    element("h1", null, data.headline), missingParts(data.missing), element("p", { class: "command" }, element("code", null, data.command), " ", element("small", null, data.made)),
+    element("h1", null, data.headline), data.subtitle ? element("p", null, data.subtitle) : null, missingParts(data.missing), element("p", { class: "command" }, element("code", null, data.command), " ", element("small", null, data.made)),
     map && element("nav", null, data.cards.length ? element("a", { href: "#changes" }, `${data.heading} (${data.cards.length})`) : null, element("a", { href: "#answers" }, "All answers"))),
   element("main", null,
     map ? map.view : answerTable(data.table),

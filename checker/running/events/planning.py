@@ -268,6 +268,8 @@ def _changed_subject(
         added = {each.event: None for group in touched for each in group.questions if each.is_added}
         request = attrs.evolve(request, events=(*request.events, *added))
     subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))
+    if patched.topology != inputs.topology:
+        return subject
     if not changed <= subject.plan.whole.names:  # such as a claim or a webhook, which no group lists
         known, keys = {*map(GroupKeys(plan).of, plan.groups)}, GroupKeys(subject.plan)
         touched += [each for each in subject.plan.groups if keys.of(each) not in known] or subject.plan.groups

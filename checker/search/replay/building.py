@@ -14,6 +14,7 @@ from attrs import field
 
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.results.outage import Outage
+from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Change, FieldHistory, Starved, Trace, TraceStep, Why, Witness, place_of
 from clusterproof.checker.search.replay.deadlocks import waiting_processes
 from clusterproof.checker.search.replay.differences import Differences, objects_present, state_values
@@ -137,6 +138,7 @@ class _TraceBuilder:
             why=why,
             outage=self._outage(),
             dead_end=self._dead_end(why.says, false),
+            shortage=self._shortage(why),
             focus=self._focus(),
             run={
                 "system": compiled.system.name,
@@ -169,6 +171,13 @@ class _TraceBuilder:
         from clusterproof.checker.search.outages.dead_ends import dead_end_in  # noqa: PLC0415  (loads the model)
 
         return dead_end_in(self.compiled, self.found, says, false)
+
+    def _shortage(self, why: Why) -> Shortage | None:
+        if not why.codes:  # only a cluster has codes
+            return None
+        from clusterproof.checker.search.outages.shortages import shortage_in  # noqa: PLC0415  (loads the model)
+
+        return shortage_in(self.compiled, self.found, why.codes)
 
     def _outage(self) -> Outage | None:
         prop = self.found.instance.prop

@@ -17,8 +17,19 @@ ROLLOUT_VERSION = "argoproj.io/v1alpha1"
 
 
 @frozen(kw_only=True)
+class MoreNodes:
+    """Nodes to add to a cluster."""
+
+    like: str
+    """The node that they are copies of."""
+    pool: str = ""
+    """The name of its pool, if it has one."""
+    number: int = 1
+
+
+@frozen(kw_only=True)
 class Fix:
-    """One fix for one workload."""
+    """One fix for one workload, or for the nodes."""
 
     patches: tuple[Yaml, ...] = ()
     """A patch for each existing object."""
@@ -26,6 +37,8 @@ class Fix:
     """The new objects."""
     unwritable: tuple[Yaml, ...] = ()
     """The patches that kustomize cannot apply, so that the user has to make the fix by hand."""
+    nodes: MoreNodes | None = None
+    """The new nodes, in a fix that has no patches."""
     shown: Yaml
     """The part of the patches that a report shows. It is the same for similar workloads."""
     what_to_do: str = ""

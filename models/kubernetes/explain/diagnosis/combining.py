@@ -5,16 +5,37 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+import attrs
+
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_nodes, added_nodes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change
 from clusterproof.suggested_changes import SuggestedChange
 
 
-def combined(changes: Sequence[SuggestedChange], further: Iterable[SuggestedChange]) -> list[SuggestedChange]:
+def combined(changes: Sequence[SuggestedChange], further: Sequence[SuggestedChange]) -> list[SuggestedChange]:
     """Some changes with the fixes of further ones, except those that would undo an earlier fix.
 
-    A fix with higher numbers replaces an earlier one, so that three pods take the place of two.
+    Further nodes come alone, because they may make the other fixes needless.
     """
+    patches = [each for each in changes if not added_nodes([each])]
+    if not added_nodes(further):
+        patches = _combined_patches(patches, further)
+    return [*_combined_nodes(changes, further), *patches]
+
+
+def _combined_nodes(changes: Sequence[SuggestedChange], further: Sequence[SuggestedChange]) -> list[SuggestedChange]:
+    """The further counterexamples already have the earlier nodes, and each says how many more it needs at least."""
+    nodes = {each.like: each for each in added_nodes(changes)}
+    for like, needed in grouped((each.like, each) for each in added_nodes(further)).items():
+        earlier = nodes[like].number if like in nodes else 0
+        nodes[like] = attrs.evolve(needed[0], number=earlier + max(each.number for each in needed))
+    return [add_nodes(each, is_counted=True) for each in nodes.values()]
+
+
+def _combined_patches(changes: Sequence[SuggestedChange], further: Iterable[SuggestedChange]) -> list[SuggestedChange]:
+    """A fix with higher numbers replaces an earlier one, so that three pods take the place of two."""
     by_object = {each.object_name: each for each in changes}
     for new in further:
         old = by_object.setdefault(new.object_name, new)

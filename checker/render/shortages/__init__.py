@@ -1,0 +1,1 @@
+"""The words, the picture and the reader for a shortage of room on nodes."""

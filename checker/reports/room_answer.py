@@ -1,0 +1,296 @@
+"""The answer to "can I lose a node?", with which a report about described nodes begins.
+
+It comes from the cells, so that it claims nothing that one of them contradicts. The margin only adds to a yes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from enum import Enum
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.shortages.text import pool_text, resource_name
+from clusterproof.checker.reports.findings import Finding, findings
+from clusterproof.checker.reports.report_data import ReportData
+from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.unread import errors_of
+from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, EventCell
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trial import Effect
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.data_classes import frozen
+from clusterproof.wording import counted, listed, series
+
+ONE_PLACEMENT = "one-placement"
+"""The code of the limit on a proof that holds only from the placement in a dump."""
+AS_PLACED = "while the pods are where the dump shows them"
+MAX_NAMES = 3
+_SIZES = {"min": "their smallest size", "max": "their largest size", "written": "their written size"}
+
+
+class CanLose(Enum):
+    """Whether any one worker may be lost. The values are those of `--json`."""
+
+    YES = "yes"
+    YES_BUT = "yes, but"
+    NO = "no"
+    UNKNOWN = "unknown"
+    NOT_ASKED = "not asked"
+
+
+@frozen
+class RoomAnswer:
+    """The first words of a report."""
+
+    can_lose: CanLose
+    sentence: str
+    counted: str
+    """Which pods were counted, and at which size."""
+
+    def lines(self, terminal: Terminal) -> list[str]:
+        """Both sentences, for a terminal."""
+        return [line for each in (self.sentence, self.counted) for line in terminal.row("", printable(each), 0)]
+
+
+def room_answer(outcome: ReportData) -> RoomAnswer | None:
+    """None without events or described nodes, and for a selection of cells that says nothing about a lost worker."""
+    subject = outcome.subject
+    if subject.inputs is None or not (subject.room or subject.request.nodes or subject.inputs.file_of_nodes):
+        return None
+    cells = [each for each in outcome.result.cells if each.event == WORKER_LOST]
+    searched = [each for each in cells if each.word not in (NOT_ASKED, UNCHANGED)]
+    if not subject.request.events or (not searched and _is_partial(outcome)):
+        return None
+    can_lose, words = _answer(outcome, searched)
+    return RoomAnswer(can_lose, f"{words[0].upper()}{words[1:]}.", _counted(outcome))
+
+
+def _is_partial(outcome: ReportData) -> bool:
+    is_unchanged = any(each.is_unchanged for each in outcome.result.cells if each.event == WORKER_LOST)
+    return outcome.selects_rows or outcome.subject.part is not None or is_unchanged
+
+
+def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, str]:
+    if not cells and not any(each.traces[0].shortage for each in _failures(outcome)):
+        return CanLose.NOT_ASKED, _without_the_question(outcome)
+    if any(each.verdict is Verdict.REFUTED for each in cells) or _failures(outcome):
+        return CanLose.NO, _refusal(outcome, cells)
+    if doubt := _doubt(outcome, cells):
+        return CanLose.UNKNOWN, f"it is not known whether you can lose {_any_worker(outcome)}: {doubt}"
+    waiting = [each.workload for each in cells if each.word == MAY_WAIT]
+    if _workers(outcome) == 1:
+        return CanLose.NO, "you cannot lose your only worker: its pods would wait until it returns"
+    if len(waiting) == len(cells):
+        return CanLose.NO, f"after the loss of a worker, {_names(waiting)} may wait until it returns"
+    return _approval(outcome, cells, waiting)
+
+
+def _workers(outcome: ReportData) -> int:
+    subject = outcome.subject
+    assert subject.inputs is not None
+    return subject.room.workers if subject.room else sum(e.role == "worker" for e in subject.inputs.topology.nodes)
+
+
+def _any_worker(outcome: ReportData) -> str:
+    return "your only worker" if _workers(outcome) == 1 else f"any one of {counted(_workers(outcome), 'worker')}"
+
+
+def _names(workloads: Sequence[str]) -> str:
+    distinct = [*dict.fromkeys(workloads)]
+    return series(distinct) if len(distinct) <= MAX_NAMES else listed(distinct, MAX_NAMES)
+
+
+def _without_the_question(outcome: ReportData) -> str:
+    if any(each.event == WORKER_LOST for each in outcome.result.cells):
+        return "the loss of a worker was not checked, because no workload has to run again"
+    return f"the loss of a worker was not checked; --event {WORKER_LOST} does that"
+
+
+# ---------------------------------------------------------------- no
+
+
+def _is_about_the_loss(trace: Trace) -> bool:
+    """Whether a counterexample refutes a cell of the lost worker. One without a cell may still need only that event."""
+    return any(event == WORKER_LOST for _, event in trace.cells) or set(trace.events) <= {WORKER_LOST}
+
+
+def _failures(outcome: ReportData) -> list[Finding]:
+    """The findings that speak against the loss of a worker, accepted or not."""
+    refuted = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED)
+    own = (attrs.evolve(one, traces=tuple(filter(_is_about_the_loss, one.traces))) for one in refuted)
+    return findings(one for one in own if one.traces)
+
+
+def _refusal(outcome: ReportData, cells: Sequence[EventCell]) -> str:
+    found, request = _failures(outcome), outcome.asked
+    shortages = [each for each in found if each.traces[0].shortage]
+    if shortages:
+        words = _shortage_words(shortages[0])
+        words += f", and there {'are' if len(found) > 2 else 'is'} {_more(len(found) - 1)}" if found[1:] else ""
+    else:
+        refuted = [each for each in cells if each.verdict is Verdict.REFUTED]
+        names = [each.workload for each in refuted] or [name for each in found for name in each.objects]
+        broken = _names([each.property_name for each in found] or [each.property_name for each in refuted])
+        words = f"you cannot count on losing {_any_worker(outcome)}: {broken} is REFUTED"
+        words += f" for {_names(names)}" if names else ""
+    if request.faults or request.actions:
+        words = f"with the faults and actions that you have named, {words}"
+    new = (trace for one in outcome.judgement.unexpected for trace in one.traces)
+    return words if any(map(_is_about_the_loss, new)) or not found else f"{words} (accepted or known)"
+
+
+def _more(number: int) -> str:
+    return "another finding" if number == 1 else f"{number} other findings"
+
+
+def _shortage_words(finding: Finding) -> str:
+    trace = finding.traces[0]
+    shortage = trace.shortage
+    assert shortage is not None
+    pods = counted(len(shortage.waiting), "pod")
+    # From any placement but that of a dump, the run is one of those that the scheduler may choose.
+    is_present = str(trace.run.get("request", {}).get("settings", {}).get("placement", "")).startswith("dump")
+    if not trace.events:
+        lack = f"even before a worker is lost, {pods} {'will' if is_present else 'may'} find no node"
+        return f"{lack}: {_remedy(trace, pool_text(shortage))}"
+    lack = f"{'leaves' if is_present else 'can leave'} {pods} without a node"
+    if shortage.pool and set(shortage.struck) <= set(shortage.pool_nodes):
+        return f"losing a worker of the pool {shortage.pool} {lack}: {_remedy(trace, 'the pool')}"
+    return f"losing a worker {lack}: {_remedy(trace, pool_text(shortage))}"
+
+
+def _remedy(trace: Trace, pool: str) -> str:
+    """The nodes that a shortage needs. Their number is only a lower bound, unless a trial has confirmed it."""
+    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
+
+    shortage, trial = trace.shortage, trace.why.trial if trace.why else None
+    assert shortage is not None
+    if not shortage.like:
+        resources = series(map(resource_name, shortage.resources), "or")
+        return f"no node that {shortage.waiting[0].workload} may use has enough {resources} left"
+    tried = {e.like: e.number for e in added_nodes(trial.changes if trial else ()) if e.like in shortage.pool_nodes}
+    numbers = tried or {shortage.like: shortage.at_least}
+    more = series(f"{'one' if number == 1 else number} more like {like}" for like, number in numbers.items())
+    is_enough = bool(tried) and trial is not None and trial.effect is Effect.PROVED
+    return f"{pool} needs {'' if is_enough else 'at least '}{more}"
+
+
+# ---------------------------------------------------------------- unknown
+
+
+def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
+    """Why cells without a counterexample are no yes; empty if they are."""
+    subject = outcome.subject
+    if errors_of(subject):
+        return "a part of the manifests was NOT READ"
+    if subject.omits_recovery:
+        return f"only {series(subject.named)} was checked, and not whether the pods come back"
+    if open_cells := [each for each in cells if each.verdict is not Verdict.PROVED and not each.found_nothing]:
+        return f"there is no answer for {_names([each.workload for each in open_cells])}"
+    if any(each.found_nothing for each in cells):
+        return "random scenarios have found no failure, which proves nothing"
+    outside = (one for answer, one in outcome.judgement.answered if not answer.after)
+    if names := [one.name for one in outside if one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR)]:
+        return f"there is no answer for {_names(names)}"
+    return ""
+
+
+# ---------------------------------------------------------------- yes
+
+
+def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence[str]) -> tuple[CanLose, str]:
+    subject, is_partial = outcome.subject, _is_partial(outcome)
+    margin = subject.room.margin if subject.room else None
+    limits = {limit.kind.code for each in cells for limit in each.caveats}
+    words = f"you can lose {_any_worker(outcome)}"
+    if is_partial:
+        words = f"for the {counted(len(cells), 'workload')} of this run, {words}"
+    if ONE_PLACEMENT in limits:
+        words += f" {AS_PLACED}"
+    if margin and margin.percent and not is_partial:
+        words += f", even with {margin.percent}% more requests"
+        words += "" if margin.in_every_placement or ONE_PLACEMENT in limits else f" {AS_PLACED}"
+    reservations = [*_reservations(outcome, waiting, has_limits=bool(limits - {ONE_PLACEMENT}))]
+    can_lose = CanLose.YES_BUT if reservations or limits or is_partial else CanLose.YES
+    buts = [*reservations, *_other_failures(outcome)]
+    return can_lose, f"{words}, but {series(buts)}" if buts else words
+
+
+def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bool) -> Iterator[str]:
+    """What the loss of a worker may still cost."""
+    if waiting:
+        yield f"{_names(waiting)} may wait until it returns"
+    if bare := [each.workload for each in outcome.result.cells if each.workload.startswith("Pod/")]:
+        yield f"nothing replaces {_names(bare)}"
+    if has_limits:
+        yield "the proof has the limits below the table"
+    if outcome.subject.omitted:
+        yield "a part of the manifests was skipped"
+
+
+def _other_failures(outcome: ReportData) -> Iterator[str]:
+    """A yes must not look like the answer of a run that fails."""
+    if any(each.fails for each in outcome.judgement.mistakes):
+        yield "the manifests have a MISTAKE"
+    others = [each for each in outcome.answers if each.state == "finding" and each.after]
+    if events := dict.fromkeys(each.after for each in others):
+        yield f"{series(events)} {'is' if len(events) == 1 else 'are'} REFUTED"
+    elif outcome.judgement.unexpected:
+        yield "something else is REFUTED"
+    elif any(each.state == "no answer" for each in outcome.answers):
+        yield "another event has no answer"
+
+
+# ---------------------------------------------------------------- what was counted
+
+
+def _counted(outcome: ReportData) -> str:
+    room = outcome.subject.room
+    if room is None:
+        return "Only the pods of the manifests were counted."
+    own = counted(room.own_pods, "pod")
+    size = f", with autoscaled workloads at {_SIZES.get(room.size, 'any size')}" if room.size else ""
+    if room.other_pods:
+        text = f"This counts the {own} of the checked workloads{size}, and {counted(room.other_pods, 'other pod')}"
+        text += " that the dump shows, which get no verdict." if room.other_pods > 1 else " that the dump shows."
+    elif room.has_placement:
+        text = f"This counts the {own} of the dump's workloads{size}."
+    else:
+        text = f"This counts only the {own} of the manifests{size}; a dump or --live adds the others on your nodes."
+    if room.closed:
+        text += f" {_names(room.closed)} {'takes' if len(room.closed) == 1 else 'take'} no new pods."
+    return text
+
+
+def room_json(outcome: ReportData, answer: RoomAnswer) -> dict[str, Any]:
+    """The answer, the counts and the margin. The counts are null if the check has not counted the room."""
+    room = outcome.subject.room
+    return {
+        "can_lose_a_worker": answer.can_lose.value,
+        "text": f"{answer.sentence} {answer.counted}",
+        "workers": _workers(outcome),
+        "closed": room and [*room.closed],
+        "own_pods": room and room.own_pods,
+        "other_pods": room and room.other_pods,
+        "size": (room and room.size) or None,
+        "has_placement": room and room.has_placement,
+        "margin": attrs.asdict(room.margin) if room and room.margin else None,
+    }
+
+
+def shortages_json(outcome: ReportData) -> list[dict[str, Any]]:
+    """Each shortage once, with what it strikes, and the nodes that a trial has shown to be enough."""
+    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
+
+    found = []
+    for finding in findings(outcome.result.properties):
+        if finding.traces and (shortage := finding.traces[0].shortage):
+            trials = (each.why.trial for each in finding.traces if each.why and each.why.trial)
+            cure = next((each.changes for each in trials if each.effect is Effect.PROVED), ())
+            enough = [{"like": each.like, "number": each.number} for each in added_nodes(cure)]
+            about = {"events": [*finding.traces[0].events], "objects": [*finding.objects]}
+            found.append({**about, **attrs.asdict(shortage), "enough": enough or None})
+    return found

@@ -1,0 +1,58 @@
+"""The fix for a cluster that lacks room: more nodes like one that it has."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable
+from itertools import count
+
+import attrs
+
+from clusterproof.models.kubernetes.api import NodeSpec, Topology
+from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, OtherPod
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, MoreNodes
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import counted
+
+
+def add_nodes(nodes: MoreNodes, *, is_counted: bool = False) -> SuggestedChange:
+    """The advice to add nodes. is_counted: whether it names their number, which only a trial can confirm."""
+    text = f"add {counted(nodes.number, 'node') if is_counted else 'nodes'} like {nodes.like}"
+    text += f" to the pool {nodes.pool}" if nodes.pool else ""
+    return SuggestedChange(text, adds_nodes=True, fixes=(Fix(nodes=nodes, shown={}, what_to_do=text),))
+
+
+def added_nodes(changes: Iterable[str]) -> list[MoreNodes]:
+    """The nodes that some changes add."""
+    return [fix.nodes for each in changes for fix in SuggestedChange.of(each).fixes if fix.nodes]
+
+
+def size_with(node: NodeSpec, pods: Iterable[OtherPod]) -> dict[str, int]:
+    """What a node can allocate, with the room that has been set aside for some of its `other_pods`."""
+    taken = Counter[str]()
+    for pod in pods:
+        taken.update({**pod.requests, "pods": 1})
+    return {resource: amount + taken[resource] for resource, amount in node.allocatable.items()}
+
+
+def copy_of(node: NodeSpec, taken_names: Collection[str]) -> NodeSpec:
+    """A new, healthy node of the same kind. Of the pods outside the model, it has only those of DaemonSets."""
+    name = next(name for number in count(1) if (name := f"new-node-{number}") not in taken_names)
+    daemons = tuple(each for each in node.other_pods if each.workload.startswith("DaemonSet/"))
+    return NodeSpec(
+        name=name,
+        labels={**node.labels, HOSTNAME: name},
+        taints=tuple(each for each in node.taints if each.key not in HEALTH_TAINTS),
+        allocatable=size_with(node, (each for each in node.other_pods if each not in daemons)),
+        other_pods=daemons,
+    )
+
+
+def with_more_nodes(topology: Topology, more: MoreNodes) -> Topology:
+    """The cluster with copies of one of its nodes."""
+    nodes = {each.name: each for each in topology.nodes}
+    for _ in range(more.number):
+        copy = copy_of(nodes[more.like], nodes)
+        nodes[copy.name] = copy
+    return attrs.evolve(topology, nodes=tuple(nodes.values()))

@@ -1,0 +1,120 @@
+"""The first sentence of a report about described nodes claims nothing that a cell contradicts."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import apart, bare_pod, budget, service, workload
+from support.kubernetes.full_nodes import asking, checked, nodes
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import proving
+
+pytestmark = pytest.mark.slow
+
+WEB = asking("web", 1)
+DB = asking("db", "100m", kind="StatefulSet", serviceName="db")
+PAIR = [asking("web"), asking("mail")]
+YES = "You can lose any one of 2 workers"
+UNKNOWN = "It is not known whether you can lose any one of 2 workers: "
+SHORT = "Losing a worker can leave 1 pod without a node: the cluster needs at least one more like node-1"
+NO = "You cannot count on losing any one of 2 workers: "
+
+CASES = {
+    "proved": ([WEB], [], "yes", YES, ""),
+    "shortage": (PAIR, [], "no", f"{SHORT}.", ""),
+    "accepted": (PAIR, ["--accept=unschedulable"], "no", SHORT, "(accepted or known)."),
+    "another cause": ([workload(replicas=2, pod=apart())], [], "no", NO, "Deployment/web"),
+    "one may wait": ([WEB, DB], [], "yes, but", YES, "but StatefulSet/db may wait until it returns."),
+    "all may wait": ([DB], [], "no", "After the loss of a worker, StatefulSet/db may wait until it returns.", ""),
+    "a bare pod": ([WEB, bare_pod("tool")], [], "yes, but", YES, "but nothing replaces Pod/tool."),
+    "a limit": (
+        [asking("web", 1, kind="Rollout") | {"apiVersion": "argoproj.io/v1alpha1"}],
+        [],
+        "yes, but",
+        YES,
+        "limits",
+    ),
+    "a mistake": ([WEB, service(selector={"app": "wbe"})], [], "yes", YES, "but the manifests have a MISTAKE."),
+    "another event": (
+        [WEB, budget(minAvailable=1)],
+        ["--event=worker-lost", "--event=upgrade"],
+        "yes",
+        YES,
+        "but upgrade is REFUTED.",
+    ),
+    "some rows": ([WEB, asking("mail", 0)], ["--workload=web"], "yes, but", "For the ", "any one of 2 workers."),
+    "a part": ([WEB], ["--part=1/2"], "yes, but", "For the 1 workload of this run, you can lose", ""),
+    "undetermined": ([WEB], ["--bound=states=2"], "unknown", UNKNOWN, "no answer for Deployment/web."),
+    "not read": ([WEB, workload("mail", replicas="x")], [], "unknown", UNKNOWN, "NOT READ."),
+    "another property": ([WEB, service()], ["--property=endpoints-eventually-right"], "unknown", UNKNOWN, "come back."),
+    "a refuted property": ([WEB, service()], ["--property=service-available"], "no", NO, "service-available"),
+    "named faults": (PAIR, ["--fault=crash-container=1"], "no", "With the faults and actions that you have named", ""),
+    "not asked": ([WEB], ["--event=container-crash"], "not asked", "The loss of a worker was not checked; ", ""),
+}
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_sentence(name: str) -> None:
+    """The screen and the JSON have the answer that the cells allow."""
+    objects, words, answer, start, further = CASES[name]
+
+    _, screen, data = checked(objects, nodes(2), *words)
+
+    text = data["room"]["text"]
+    assert text.startswith(start)
+    assert further in text
+    assert data["room"]["can_lose_a_worker"] == answer
+    assert screen.startswith(text)
+
+
+def test_it_comes_first_everywhere() -> None:
+    """The full report and the page begin with it, too, and say that only the manifests' pods were counted."""
+    _, screen, _ = checked([WEB], nodes(2), "-v", "--html=out.html")
+
+    assert screen.startswith(YES)
+    assert " only the " in screen.partition("properties")[0].lower()
+    assert f'"headline":"{YES}' in Path("out.html").read_text()
+
+
+def test_a_single_worker() -> None:
+    """No pod has to recover without the only worker, which is no reason to say yes."""
+    code, screen, _ = checked([WEB, workload("agent", kind="DaemonSet")], nodes(1))
+
+    assert code == 0
+    assert screen.startswith("You cannot lose your only worker")
+
+
+def test_a_random_search_says_no_yes() -> None:
+    """`explore` finds a shortage, but proves no room."""
+    assert checked(PAIR, nodes(2), "--examples=2", command="explore").screen.startswith(SHORT)
+    assert checked([WEB], nodes(2), "--examples=2", command="explore").screen.startswith(f"{UNKNOWN}random scenarios")
+
+
+def test_an_interrupted_check_says_no_yes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """After Ctrl-C, the cells that were not searched leave the question open."""
+    simulated = proving._simulated
+
+    def interrupted(*arguments):
+        arguments[-1].append(True)
+        return simulated(*arguments)
+
+    monkeypatch.setattr(proving, "_simulated", interrupted)
+
+    assert checked([WEB], nodes(2)).screen.startswith(UNKNOWN)
+
+
+def test_assumed_nodes_get_no_sentence(capsys: pytest.CaptureFixture[str]) -> None:
+    """Spare nodes of unlimited size say nothing about the user's own."""
+    checked([WEB], nodes(2))
+
+    main(["check", "-f", "app.yaml", "--event=worker-lost", "--cores=1", "--json=out.json"])
+
+    assert capsys.readouterr().out.startswith("PROVED")
+    assert '"room"' not in Path("out.json").read_text()

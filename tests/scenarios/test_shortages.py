@@ -1,0 +1,163 @@
+"""A pool that is too small is one finding, with a picture of its nodes and a tried fix."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import as_text, budget, node, requests, workload
+from support.kubernetes.full_nodes import asking, checked, nodes
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.render.itf import read_trace
+from clusterproof.testing import PropertyFailed, check, system_from
+
+pytestmark = pytest.mark.slow
+
+pytest_plugins = ["pytester"]
+
+TRY = "--try-fixes=on"
+PAIR = [asking("web"), asking("mail")]
+"""Each fills one node."""
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def test_one_finding_with_a_fix_that_works() -> None:
+    """Two workloads share one finding, and the node that its trial adds really mends the cluster."""
+    code, screen, data = checked(PAIR, nodes(2, "main"), TRY, "--html=out.html")
+
+    assert (code, screen.count("REFUTED replicas-converge")) == (1, 1)
+    assert "fix add 1 node like main-1 to the pool main tried with the changed cluster" in screen
+    assert "is PROVED for Deployment/" in screen
+    assert "lower" not in screen
+    assert Path("out.html").read_text().count('"title":"replicas-converge · ') == 1
+    [shortage] = data["shortages"]
+    assert sorted(shortage["objects"]) == ["Deployment/mail", "Deployment/web"]
+    assert (shortage["resources"], shortage["enough"]) == (["cpu"], [{"like": "main-1", "number": 1}])
+    assert [each["codes"] for each in data["findings"]] == [["unschedulable"]] * 2
+    assert checked(PAIR, nodes(3, "main")).exit_code == 0
+
+
+def test_the_number_of_nodes_is_found() -> None:
+    """The pods need one more node to start, and a second one to survive a loss."""
+    pods = [asking("web", replicas=3)]
+
+    _, screen, _ = checked(pods, nodes(2), TRY)
+
+    assert screen.startswith("Even before a worker is lost, 1 pod may find no node: the cluster needs 2 more like")
+    assert [checked(pods, nodes(count)).exit_code for count in (3, 4)] == [1, 0]
+
+
+def test_pools_stay_apart() -> None:
+    """Each pool that is too small has its own finding and its own fix."""
+    pods = [asking("web", replicas=2, pool="main"), asking("train", replicas=2, pool="gpu")]
+
+    _, screen, data = checked(pods, [*nodes(2, "main"), *nodes(2, "gpu")])
+
+    found = {each["pool"]: (each["objects"], each["like"]) for each in data["shortages"]}
+    assert found == {"main": (["Deployment/web"], "main-1"), "gpu": (["Deployment/train"], "gpu-1")}
+    assert "and there is another finding." in screen
+
+
+def test_a_new_node_is_open_and_has_its_daemons() -> None:
+    """The copy of a cordoned node takes pods, but only beside the pod of a DaemonSet."""
+    agent = workload("agent", requests(cpu=1), kind="DaemonSet")
+    workers = [*nodes(1, "a", unschedulable=True), node("a-2", {"pool": "a"}, {"cpu": 2})]
+
+    _, _, data = checked([agent, asking("web", 1, 3)], workers, "--event=container-crash", TRY)
+
+    [shortage] = [each for each in data["shortages"] if "Deployment/web" in each["objects"]]
+    assert [each["closed"] for each in shortage["nodes"]] == ["cordoned", ""]
+    assert (shortage["at_least"], shortage["enough"]) == (2, [{"like": "a-1", "number": 2}])
+
+
+def test_no_node_helps_a_pod_that_is_too_large() -> None:
+    """More nodes of the same size are no advice for a pod that is larger than each."""
+    _, screen, data = checked([asking("web", 3)], nodes(2))
+
+    assert "no node that Deployment/web may use has enough CPU left" in screen
+    assert "lower spec.template.spec.containers[].resources.requests.cpu" in screen
+    assert data["shortages"][0]["like"] == ""
+
+
+def test_devices_and_places_run_out() -> None:
+    """A node without a device has none, and a pod takes one place."""
+    train = workload("train", {"resources": {"limits": {"example.com/gpu": 1}}}, replicas=2)
+    with_gpu = [node(name, size={"example.com/gpu": 1}) for name in ("gpu-1", "gpu-2")]
+    narrow = [node(name, size={"pods": 1}) for name in ("a", "b")]
+
+    [devices] = checked([train], [node("plain"), *with_gpu]).data["shortages"]
+    [places] = checked([workload(replicas=2)], narrow).data["shortages"]
+
+    assert (devices["like"], devices["nodes"][0]["size"]) == ("gpu-1", {"example.com/gpu": 0})
+    assert (places["resources"], places["waiting"][0]["requests"]) == (["pods"], {"pods": 1})
+
+
+@pytest.mark.parametrize(("replicas", "fix"), [(2, "stop the old pod first"), (1, "add 1 node like node-1")])
+def test_a_surge_pod_gets_the_cheaper_fix(replicas: int, fix: str) -> None:
+    """A rollout stops an old pod first, unless that costs an outage."""
+    _, screen, _ = checked([asking("web", replicas=replicas)], nodes(replicas), "--event=rollout", TRY)
+
+    assert fix in screen.partition(" fix ")[2].partition(" tried ")[0]
+    assert "replicas-converge is PROVED for Deployment/web" in screen
+    assert "lower" not in screen
+
+
+def test_a_drain_that_waits_for_room() -> None:
+    """A budget that waits for a pod without room belongs to the shortage."""
+    _, screen, data = checked([asking("web", 1, 4), budget()], nodes(2), "--event=upgrade", TRY)
+
+    assert len(data["shortages"]) == screen.count(" expected ") == 1
+    assert data["shortages"][0]["enough"] == [{"like": "node-1", "number": 1}]
+
+
+def test_another_flaw_is_no_harm_of_the_new_node() -> None:
+    """A workload that the run leaves out, and that fails anyway, does not count against the fix."""
+    stuck = asking("stuck", 0, pool="none")
+
+    _, screen, _ = checked([asking("web", replicas=2), stuck], nodes(2), TRY, "--workload=web")
+
+    assert "replicas-converge is PROVED for Deployment/web" in screen
+
+
+def test_each_workload_is_accepted_by_itself() -> None:
+    """Who accepts the shortage for one workload has not accepted it for the other."""
+    one, both = ["--accept=web:unschedulable"], ["--accept=web:unschedulable", "--accept=mail:unschedulable"]
+
+    assert [checked(PAIR, nodes(2), *words).exit_code for words in (one, both)] == [1, 0]
+
+
+def test_the_trace_keeps_the_shortage() -> None:
+    """`graph` draws the nodes from the file alone, and the lanes of pods from a file of an earlier release."""
+    checked(PAIR, nodes(2), "--out=traces")
+    path = Path("traces/replicas-converge-Deployment-web.json")
+    shortage, data = read_trace(path).shortage, json.loads(path.read_text())
+    del data["#meta"]["shortage"]
+    Path("old.json").write_text(json.dumps(data))
+
+    assert [main(["graph", str(each), "--out=drawn"]) for each in (path, "old.json")] == [0, 0]
+    assert shortage is not None
+    assert [each.closed for each in shortage.nodes if each.name in shortage.struck] == ["lost"]
+    assert Path("drawn", f"{path.stem}.svg").read_text() == path.with_suffix(".svg").read_text()
+    assert "0 of 2 cores free" in path.with_suffix(".svg").read_text()
+    assert "is stuck" in Path("drawn/old.svg").read_text()
+
+
+def test_pytest_tells_the_steps_once(pytester: pytest.Pytester) -> None:
+    """A test and a check file show one trace for a shortage, and name all that it strikes."""
+    Path("app.yaml").write_text(as_text(*PAIR))
+    Path("nodes.yaml").write_text(as_text(*nodes(2)))
+    Path("app.clusterproof.yaml").write_text("manifests: [app.yaml]\nnodes: nodes.yaml\nevents: [worker-lost]\n")
+
+    with pytest.raises(PropertyFailed, match=r"strikes all of Deployment/\w+ and Deployment/\w+") as failure:
+        check(system_from(manifests="app.yaml", nodes="nodes.yaml", events=["worker-lost"]))
+    texts = [each.longreprtext for each in pytester.inline_run().getfailures()]
+
+    assert str(failure.value).count("FAULT crash-node") == 1
+    assert sorted(("FAULT" in each, "the same shortage" in each) for each in texts) == [(False, True), (True, False)]
+    assert all("add nodes like node-1" in each for each in (*texts, str(failure.value)))
