@@ -122,13 +122,13 @@ def at_written_size(check: Checker, drawn: Drawn) -> Broken:
 
 
 def with_large_quotas(check: Checker, drawn: Drawn) -> Broken:
-    """A quota that nothing reaches only joins workloads, so it rescues no refuted cell."""
+    """If the search keeps a quota that nothing reaches, that only joins workloads. So it rescues no refuted cell."""
     refuted = [row for row, word in check.table(drawn).items() if word == "REFUTED"]
     if not refuted:
         return None
     namespaces = {each["metadata"].get("namespace", "default") for each in drawn.objects if each["kind"] in WORKLOADS}
     quotas = (with_metadata(builder.quota({"pods": 999}), name="large", namespace=each) for each in sorted(namespaces))
-    found = check.table(drawn, objects=[*drawn.objects, *quotas])
+    found = check.table(drawn, "--set=unreachable_quotas=on", objects=[*drawn.objects, *quotas])
     decided = [row for row in refuted if found[row] != TOO_LARGE]
     return {row: found[row] for row in decided if found[row] in PASSING} if decided else None
 

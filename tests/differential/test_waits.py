@@ -108,7 +108,7 @@ INPUTS = {
         REFUTED,
     ),
     "limited server": ("rollout", [app("db", pod={"schedulerName": "other"}), app(pod=WAITS)], BUT, BUT),
-    "one group": ("rollout", [app("db"), app(pod=WAITS), quota({"pods": 9})], BUT, PLAIN),
+    "one group": ("rollout", [app("db"), app(pod=WAITS), quota({"pods": 5})], BUT, PLAIN),
     "circle": ("rollout", [app("db", pod=init("nc -z web 80")), app(pod=WAITS)], BUT, BUT),
     "circle through a webhook": ("worker-lost", [app("db"), app(pod=WAITS), GUARD], BUT, BUT),
 }
@@ -212,7 +212,7 @@ def test_a_limit_reaches_those_that_need_its_workload_in_one_group(cells, flaw):
     others = [
         workload(),
         webhook("gate", objectSelector={"matchLabels": {"app": "web"}}),
-        quota({"pods": 9}),
+        quota({"pods": 8}),
         app("db"),
     ]
 

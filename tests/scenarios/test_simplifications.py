@@ -272,7 +272,7 @@ def test_an_accepted_cause_hides_no_other_at_another_size(cell):
 
 def test_a_joined_webhook_excuses_its_client_only_while_it_is_away(cell):
     """A harmless quota puts both into one search, where the client still never leaves a lost worker."""
-    objects = app("gate", kind="StatefulSet"), webhook("gate", **ONLY_WEB), quota({"pods": 99})
+    objects = app("gate", kind="StatefulSet"), webhook("gate", **ONLY_WEB), quota({"pods": 4})
 
     assert cell("worker-lost --stop-at-first", *objects, workload(pod=STUCK))["shown"] == REFUTED
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.drill.plan.real_workloads import pods_by_workload
+from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
 from clusterproof.checker.inputs.clusters.facts.simplifying import keys_in
 from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
 from clusterproof.data_classes import define

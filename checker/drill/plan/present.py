@@ -7,8 +7,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.outcome import DAY
-from clusterproof.checker.drill.plan.real_workloads import Observer, pods_by_workload
+from clusterproof.checker.drill.plan.real_workloads import Observer
 from clusterproof.checker.drill.plan.running_pods import shared
+from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
 from clusterproof.checker.inputs.clusters.selecting import selects

@@ -8,12 +8,12 @@ from collections.abc import Collection, Mapping, Sequence
 from statistics import median_high
 from typing import Literal
 
+from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
 from clusterproof.checker.inputs.clusters.present import RealWorkload
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.pods import MemoryUse
-from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus, Identity, PodStatus
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.decisions.memory import is_killed_at_limit, memory_limit
@@ -22,7 +22,6 @@ from clusterproof.models.kubernetes.setup.workloads import (
     full_name,
     identity_of,
     replicas_of,
-    selector_of,
     template_of,
 )
 
@@ -35,22 +34,6 @@ MAX_STARTUP_SECONDS = 1800
 """A pod that became ready later than this has probably been ready before."""
 OVERDUE_SECONDS = 600
 """A pod that is still there this long after its grace period is not expected to go by itself."""
-
-
-def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, list[PodStatus]]:
-    """The pods of each workload: by their owners or, for those of Argo Rollouts and operators, by their labels."""
-    named = {identity_of(each): full_name(each) for each in workloads}
-    made = {name for name, maker in manifests.made.items() if not maker.is_unknown}
-    by_labels = [each for each in workloads if isinstance(each, api.Rollout) or identity_of(each) in made]
-    found: dict[str, list[PodStatus]] = {}
-    for pod in manifests.status.pods:
-        name = named.get(pod.workload)
-        if name is None and pod.workload[0] != "Job":
-            near = (each for each in by_labels if each.metadata.namespace == pod.namespace)
-            name = next((full_name(each) for each in near if matches(selector_of(each), pod.labels)), None)
-        if name is not None:
-            found.setdefault(name, []).append(pod)
-    return found
 
 
 def container_uses(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, Counter[str]]:

@@ -5,7 +5,7 @@ from typing import Any, TypeVar
 
 import attrs
 
-from clusterproof.checker.drill.plan.real_workloads import pods_by_workload
+from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.operators import Maker
 from clusterproof.models.kubernetes.api.status import Identity, PodStatus

@@ -17,6 +17,7 @@ from clusterproof.checker.inputs.targets.request import (
     RECOVERY,
     SPARE_WORKERS,
     STORAGE_CLASSES,
+    UNREACHABLE_QUOTAS,
     UPGRADES,
     Request,
     is_number,
@@ -57,6 +58,7 @@ SETTINGS = (
     AUTOSCALED,
     SPARE_WORKERS,
     OWN_NODES,
+    UNREACHABLE_QUOTAS,
     *node_pools.SETTINGS,
 )
 SCHEDULERS = ("any-feasible-node", "highest-score")

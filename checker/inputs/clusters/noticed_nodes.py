@@ -25,7 +25,7 @@ def noticed_keys(group: Inputs, whole: api.Topology) -> set[str]:
     """
     manifests = group.applied[0]
     keys = {key for spec, _ in pod_counts(manifests) for key in topology_keys_of(spec)} - {HOSTNAME}
-    limited = {each.metadata.namespace for each in manifests.resource_quotas}
+    limited = {each.metadata.namespace for each in manifests.resource_quotas if each.hard or each.other_resources}
     if any(each.metadata.namespace in limited for each in manifests.daemon_sets):
         keys.add(HOSTNAME)
     if any(has_zonal_volume(each, manifests, whole) for each in workloads_of(manifests)):

@@ -27,6 +27,7 @@ from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
+from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
@@ -61,7 +62,7 @@ class WholeCluster:
     def of(cls, inputs: Inputs, request: Request, preparation: Preparation) -> Self:
         """The cluster of some inputs as they were read. Raises UsageError."""
         request = attrs.evolve(with_manifests(request), nodes=request.nodes or inputs.file_of_nodes)
-        inputs = with_dependencies(inputs, request)
+        inputs = with_dependencies(with_quotas_for_events(inputs, request), request)
         if request.release >= Release.V0_4:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
         if (nodes := len(inputs.topology.nodes)) > MAX_NODES:

@@ -27,6 +27,7 @@ class Release(IntEnum):
     """A group keeps the nodes that it can notice, KEDA sets sizes, and nothing that the input denies is invented.
 
     Events also strike the pods of Argo Rollouts. A node whose name is a part of another name can be equal to others.
+    Quotas count pods at the size that a dump shows.
     """
 
 

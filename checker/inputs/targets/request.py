@@ -44,6 +44,8 @@ AUTOSCALED, SPARE_WORKERS = "autoscaled", "spare_workers"
 """The settings for the size of autoscaled workloads under events, and for the spares of the assumed cluster."""
 OWN_NODES = "own_nodes"
 """The setting that is off if a group runs on the nodes that are assumed for the whole cluster."""
+UNREACHABLE_QUOTAS = "unreachable_quotas"
+"""The setting that is off if the model lacks the ResourceQuotas that no single event can reach."""
 ALL_EVENTS = "all"
 
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.facts.injections import injection_marks, is_mutation
 from clusterproof.checker.inputs.clusters.facts.permissions import account_of, accounts_with, allows, pods_may_create
 from clusterproof.checker.inputs.clusters.facts.ports import is_side_port
 from clusterproof.checker.inputs.clusters.selecting import (
@@ -20,7 +21,6 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS, matches_labels, selects_a_leader
-from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.service_ports import Target, targets
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins
 from clusterproof.models.kubernetes.setup.constants.documents import name_of
@@ -179,25 +179,12 @@ def _dead_ports(service: api.Service, behind: Sequence[Workload]) -> list[api.Se
 
 def _may_get_sidecar(manifests: api.Manifests, workload: Workload) -> bool:
     """Whether a label or an annotation asks for an injection, or a webhook of the manifests may change pods."""
-    template, namespace = template_of(workload), workload.metadata.namespace
-    around = (each.metadata for each in manifests.namespaces if each.metadata.name == namespace)
-    keys = [*template.labels, *template.annotations]
-    keys += (key for each in around for key in (*each.labels, *each.annotations))
-    return any("inject" in key or "sidecar" in key for key in keys) or _may_change_new_pods(manifests)
+    marks = injection_marks(manifests, workload.metadata.namespace, template_of(workload))
+    return bool(marks) or _may_change_new_pods(manifests)
 
 
 def _may_change_new_pods(manifests: api.Manifests) -> bool:
-    """Whether the manifests have a mutating webhook or policy for pods, or a rule of Kyverno or Gatekeeper for that."""
-    return any(map(_is_mutation, manifests.written))
-
-
-def _is_mutation(written: WrittenObject) -> bool:
-    group = written.key[0]
-    if written.kind.startswith("Mutating"):
-        return "'pods'" in repr([written.value("webhooks"), written.value("spec.matchConstraints")])
-    if group == "kyverno.io":
-        return "'mutate'" in repr(written.value("spec.rules"))
-    return group == "mutations.gatekeeper.sh"
+    return any(map(is_mutation, manifests.written))
 
 
 def _place(manifests: api.Manifests, service: api.Service, path: str) -> api.Source:

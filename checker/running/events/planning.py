@@ -15,6 +15,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTI
 from clusterproof.checker.inputs.clusters.facts.dependencies.one_way import without_waits
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
 from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects
+from clusterproof.checker.inputs.clusters.quotas_in_events import request_about_quotas
 from clusterproof.checker.inputs.clusters.subjects import CheckedCluster, chosen_properties, with_together_lines
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets import builtins
@@ -60,13 +61,14 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     if all(means_recovery(each, request) for each in request.properties):
         request = attrs.evolve(request, properties=())
     title, request = named_cluster(request, title)
-    without = with_questions(request, ())
-    inputs = preparation.inputs or read_inputs(builtins.with_manifests(without))
+    inputs = preparation.inputs or read_inputs(builtins.with_manifests(with_questions(request, ())))
     questions = [*questions_of(request, inputs.applied[0])]
     if not questions:
         why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
         raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
-    whole = WholeCluster.of(inputs, without, preparation)
+    is_single = _has_single_events(request) and not (request.own_properties or preparation.own)
+    request = request_about_quotas(request, inputs, has_single_events=is_single)
+    whole = WholeCluster.of(inputs, with_questions(request, ()), preparation)
     # A circular wait joins its workloads only for the events that follow it.
     first, *others = grouped((CHECKED_EVENTS[each.event].is_for_cycles, each) for each in questions).values()
     cluster, groups = _divided(whole, title, request, first)

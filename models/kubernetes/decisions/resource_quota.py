@@ -46,7 +46,8 @@ def pod_compute_usage(spec: PodSpec) -> dict[str, int]:
     usage |= {name: requests.get(name, 0) for name in COMPUTE}
     usage |= {name: amount for name, amount in requests.items() if name.startswith(HUGE_PAGES)}
     usage |= {f"requests.{name}": amount for name, amount in requests.items()}
-    return usage | {f"limits.{name}": limits.get(name, 0) for name in COMPUTE}
+    usage |= {f"limits.{name}": limits.get(name, 0) for name in COMPUTE}
+    return usage | {name: max(amount, usage.get(name, 0)) for name, amount in spec.dumped_usage.items()}
 
 
 def constraints(hard: Iterable[str], spec: PodSpec) -> tuple[str, ...]:

@@ -46,7 +46,7 @@ def keys_at_risk(
     with_claims = {p for p, specs in pods.items() if any(e.claims or _has_ephemeral_claim(e) for e in specs)}
     namespace = quota.metadata.namespace
     for key, allowed in {**quota.hard, **quota.other_resources}.items():
-        if _is_about_claims(key):
+        if is_about_claims(key):
             may_refuse = _used_by_claims(key, namespace, applied, pods) > allowed
         elif key in quota.other_resources:
             may_refuse = _object_count(key, namespace, applied) > allowed
@@ -57,10 +57,10 @@ def keys_at_risk(
         else:
             continue
         if may_refuse:
-            yield key, with_claims if _is_about_claims(key) else set(pods)
+            yield key, with_claims if is_about_claims(key) else set(pods)
 
 
-def _is_about_claims(key: str) -> bool:
+def is_about_claims(key: str) -> bool:
     """Whether a key limits the size or the number of PersistentVolumeClaims."""
     return key.rpartition("/")[2] in (STORAGE, CLAIMS)
 
