@@ -192,7 +192,7 @@ def _order(finding: Finding) -> tuple[bool, int, bool, int, bool]:
 
     Then come few causes, and then the outages of a search by events.
     """
-    is_announced = any(each.shortage and _events(each) <= {WORKER_LOST} for each in finding.traces[:1])
+    is_announced = any(e.shortage and e.shortage.like and _events(e) <= {WORKER_LOST} for e in finding.traces[:1])
     is_endless = any(each.focus and (each.stutters or each.loop_from is not None) for each in finding.traces[:1])
     causes = min((len(each.events) or each.faults for each in finding.traces), default=0)
     is_no_outage = any(each.events and not each.outage for each in finding.traces)

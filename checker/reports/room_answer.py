@@ -128,7 +128,7 @@ def _refusal(outcome: ReportData, cells: Sequence[EventCell]) -> str:
     found, request = _failures(outcome), outcome.asked
     shortages = [each for each in found if each.traces[0].shortage]
     if shortages:
-        words = _shortage_words(shortages[0])
+        words = _shortage_words(max(shortages, key=_needs_nodes))
         words += f", and there {'are' if len(found) > 2 else 'is'} {_more(len(found) - 1)}" if found[1:] else ""
     else:
         refuted = [each for each in cells if each.verdict is Verdict.REFUTED]
@@ -140,6 +140,10 @@ def _refusal(outcome: ReportData, cells: Sequence[EventCell]) -> str:
         words = f"with the faults and actions that you have named, {words}"
     new = (trace for one in outcome.judgement.unexpected for trace in one.traces)
     return words if any(map(_is_about_the_loss, new)) or not found else f"{words} (accepted or known)"
+
+
+def _needs_nodes(finding: Finding) -> bool:
+    return any(each.shortage and each.shortage.like for each in finding.traces)
 
 
 def _more(number: int) -> str:

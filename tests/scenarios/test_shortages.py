@@ -64,16 +64,17 @@ def test_pools_stay_apart() -> None:
     assert "and there is another finding." in screen
 
 
-def test_a_new_node_is_open_and_has_its_daemons() -> None:
-    """The copy of a cordoned node takes pods, but only beside the pod of a DaemonSet."""
+def test_a_new_node_has_its_daemons() -> None:
+    """A cordoned node is no room, and a new one has only what the pod of a DaemonSet leaves."""
     agent = workload("agent", requests(cpu=1), kind="DaemonSet")
     workers = [*nodes(1, "a", unschedulable=True), node("a-2", {"pool": "a"}, {"cpu": 2})]
 
-    _, _, data = checked([agent, asking("web", 1, 3)], workers, "--event=container-crash", TRY)
+    _, screen, data = checked([agent, asking("web", 1, 3)], workers, "--event=container-crash", TRY)
 
     [shortage] = [each for each in data["shortages"] if "Deployment/web" in each["objects"]]
     assert [each["closed"] for each in shortage["nodes"]] == ["cordoned", ""]
-    assert (shortage["at_least"], shortage["enough"]) == (2, [{"like": "a-1", "number": 2}])
+    assert (shortage["at_least"], shortage["enough"]) == (2, [{"like": "a-2", "number": 2}])
+    assert "untried or uncordon a-1" in screen
 
 
 def test_no_node_helps_a_pod_that_is_too_large() -> None:
@@ -83,6 +84,14 @@ def test_no_node_helps_a_pod_that_is_too_large() -> None:
     assert "no node that Deployment/web may use has enough CPU left" in screen
     assert "lower spec.template.spec.containers[].resources.requests.cpu" in screen
     assert data["shortages"][0]["like"] == ""
+
+
+def test_no_node_helps_the_pod_of_a_daemon_set() -> None:
+    """It can only run on its own node, so the advice is neither a node nor another node affinity."""
+    _, screen, _ = checked([workload("agent", requests(cpu=3), kind="DaemonSet")], nodes(2), "-v")
+
+    assert "DaemonSet/agent: set spec.template.spec.priorityClassName" in screen
+    assert "remove" not in screen
 
 
 def test_devices_and_places_run_out() -> None:

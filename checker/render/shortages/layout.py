@@ -29,7 +29,7 @@ from clusterproof.wording import counted
 MAX_NODES, MAX_WAITING, MAX_RESOURCES = 30, 3, 2
 """More would not fit a screen. The others are counted."""
 MARGIN, GAP, TEXT = 28, 14, 12
-MAX_NAME, NOTE, BARS = 320, 190, 760
+MAX_NAME, NOTE, BARS = 300, 200, 760
 """The widths of a name, of the words beside a bar, and of the bars of all resources together."""
 MIN_PART = 4
 """Narrower parts of a bar are joined."""

@@ -35,7 +35,7 @@ def free_text(node: FilledNode, resource: str) -> str:
 
 def resource_name(resource: str) -> str:
     """A resource in a sentence."""
-    return {"cpu": "CPU", PODS: "places for pods"}.get(resource, resource)
+    return {"cpu": "CPU", PODS: "places"}.get(resource, resource)
 
 
 def pool_text(shortage: Shortage) -> str:

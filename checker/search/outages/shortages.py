@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, po
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, pod_name
+from clusterproof.models.kubernetes.state.pods import ENDED
 from clusterproof.properties.excuses import needed_workloads
 from clusterproof.runtime.compiled import Compiled
 
@@ -38,7 +39,7 @@ def shortage_in(compiled: Compiled, found: Counterexample, causes: Collection[st
     first = lacks[blamed[0]]
     waiting = [p for p in dict.fromkeys([*blamed, *lacks]) if _is_alike(lacks[p], first)]
     resources = tuple(dict.fromkeys(name for p in waiting for name in lacks[p].resources))
-    placed = grouped((pod.node, p) for p, pod in c.pods.items() if pod.phase not in scheduler.ENDED)
+    placed = grouped((pod.node, p) for p, pod in c.pods.items() if pod.phase not in ENDED)
     targets = (each for step, _ in found.path.steps if is_disturbance(step) for each in step.arguments)
     return Shortage(
         struck=tuple(dict.fromkeys(str(each) for each in targets if each in c.scope.nodes)),
@@ -110,4 +111,4 @@ def _why_closed(c: Cluster, n: NodeId, lack: LackOfRoom) -> str:
     field = next(iter(lack.refusals[n].fields), "other pods")
     if field.startswith("node"):
         return "not selected"
-    return "tainted" if field == "tolerations" else f"ruled out by {field.rpartition('.')[2]}"
+    return "tainted" if field == "tolerations" else f"fails {field.rpartition('.')[2]}"

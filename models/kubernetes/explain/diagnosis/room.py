@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit impo
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.explain.catalogue.fix import MoreNodes
-from clusterproof.models.kubernetes.explain.catalogue.more_nodes import copy_of
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import copy_of, size_with
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, PodId
 
@@ -41,6 +41,8 @@ class LackOfRoom:
     pool_nodes: tuple[str, ...]
     more: MoreNodes | None
     """The nodes that all such pods need at least; None if no further node would take this one."""
+    cordoned: tuple[str, ...]
+    """The nodes that might take it, but have been cordoned from the beginning."""
 
 
 def pods_without_room(c: Cluster) -> dict[PodId, LackOfRoom]:
@@ -61,23 +63,31 @@ def _lack_of(c: Cluster, p: PodId, pod: Pod) -> LackOfRoom | None:
     if not (short and all(short)):
         return None
     useful = [] if _has_local_volume(c, p, pod) else [*_worth_a_copy(c, incoming, nodes)]
-    useful.sort(key=lambda node: (len(node.taints), [-node.allocatable.get(e.resource, 0) for e in short[0]]))
+    resources = tuple(dict.fromkeys(each.resource for own in short for each in own))
+    useful.sort(key=lambda node: _preference(node, resources))
     # The pool that has lost a node needs one, even if the pod could also go to another pool.
     member = next((node for node in useful if _is_struck(c, node)), next(iter(useful), full[0].spec))
     pool, pool_nodes = _pool_name(member), _pool_of(member, incoming, [node.spec for node in nodes])
     like = next((node.name for node in useful if node.name in pool_nodes), None)
     return LackOfRoom(
-        resources=tuple(dict.fromkeys(each.resource for own in short for each in own)),
+        resources=resources,
         refusals=refusals,
         pool=pool,
         pool_nodes=pool_nodes,
         more=None if like is None else MoreNodes(like=like, pool=pool),
+        cordoned=tuple(node.name for node in useful if node.unschedulable),
     )
 
 
 def _refusal_at_any_size(pod: PlacedPod, node: NodeInfo, nodes: Sequence[NodeInfo]) -> Refusal | None:
     refusals = (each(pod, node, nodes) for each in FILTERS if each is not node_resources_fit)
     return next((each for each in refusals if each is not None), None)
+
+
+def _preference(node: NodeSpec, resources: Sequence[str]) -> tuple[bool, int, list[int]]:
+    """Open nodes without taints come first, and then the largest. So most counterexamples name the same one."""
+    size = size_with(node, node.other_pods)
+    return node.unschedulable, len(node.taints), [-size.get(each, 0) for each in resources]
 
 
 def _is_struck(c: Cluster, node: NodeSpec) -> bool:

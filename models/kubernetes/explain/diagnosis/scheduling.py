@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 import attrs
 
@@ -15,13 +15,13 @@ from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import IN_USE, NO_VOLUME
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, MoreNodes
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_nodes
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
-from clusterproof.models.kubernetes.explain.diagnosis.room import pods_without_room
+from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, pods_without_room
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     PodOwner,
     advice,
@@ -35,6 +35,7 @@ from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
+from clusterproof.wording import listed
 
 ADD_WORKER = "add a worker, or bring back the nodes that are down or cordoned"
 ADD_NODES = SuggestedChange("or add nodes", adds_nodes=True)
@@ -64,11 +65,11 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
             workload = workload_of(c.scope, p, pod.owner)
             changes = tuple(_changes(targets, workload, list(reasons.values()), incoming, there))
             changes = tuple(_for_empty_classes(c, p, pod)) or changes
-            more = lacks[p].more if p in lacks else None
-            changes = _for_room(more, changes) if more else changes
+            if lack := lacks.get(p):
+                changes = _for_room(workload, lack, changes)
             fix = stopping_first(c, targets, workload)
             if workload and fix and _fits_instead(incoming, there, workload.selector):
-                changes = _for_a_surge(workload, fix, changes, lacks_room=more is not None)
+                changes = _for_a_surge(workload, fix, changes, needs_nodes=bool(lack and lack.more))
             groups.setdefault((refusals_text(incoming.spec, reasons), changes, _code(reasons)), []).append(p)
     for (error, changes, code), pods in groups.items():
         fit = "fits" if len(pods) == 1 else "fit"
@@ -91,23 +92,32 @@ def _for_empty_classes(c: Cluster, p: PodId, pod: Pod) -> Iterator[str]:
         yield workload.change(f"{why}; remove that field, name a class, or add a PersistentVolume that fits")
 
 
-def _for_room(more: MoreNodes, others: Iterable[str]) -> tuple[str, ...]:
-    """The changes for a pod that a further node would take. The pool is too small, so no single request is to blame.
+def _for_room(workload: PodOwner | None, lack: LackOfRoom, others: tuple[str, ...]) -> tuple[str, ...]:
+    """The changes for a pod without room. If a further node would take it, no single request is to blame.
 
     others: the changes to its spec. Those that let pods share a node stay as alternatives, which are not tried.
     """
-    opening = (each for each in map(SuggestedChange.of, others) if each.adds_nodes and ".resources." not in each.field)
-    return add_nodes(more), *(change(e.place, e.object_name, setting(e.field, f"or {e.text}")) for e in opening)
+    if workload and isinstance(workload.manifest, DaemonSet):  # its pod is meant for one node
+        text = "set {field}, so that its pods preempt others, or lower their requests, or use larger nodes"
+        return (workload.change(setting(f"{workload.pod_spec}.priorityClassName", text)),)
+    if lack.more is None:
+        return others
+    sharing = (each for each in map(SuggestedChange.of, others) if each.adds_nodes and ".resources." not in each.field)
+    return (
+        add_nodes(lack.more),
+        *([f"or uncordon {listed(lack.cordoned)}"] if lack.cordoned else []),
+        *(change(each.place, each.object_name, setting(each.field, f"or {each.text}")) for each in sharing),
+    )
 
 
-def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...], *, lacks_room: bool) -> tuple[str, ...]:
+def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...], *, needs_nodes: bool) -> tuple[str, ...]:
     """The changes for a new pod that would fit in the place of an old one. others: those of its spec."""
     stopping = advice(stop_first)
     if isinstance(workload.manifest, DaemonSet):  # each further node would have the same two pods
         return (workload.change(stopping),)
     if not stop_first.costs_an_outage:
         return workload.change(stopping), ADD_NODES
-    if lacks_room:  # one node spares all workloads of the pool their outages
+    if needs_nodes:  # one node spares all workloads of the pool their outages
         words = advice(attrs.evolve(stop_first, condition="")).text
         return *others, workload.change(setting(stopping.field, f"or, if {stop_first.condition}, {words}"))
     best, *rest = sorted([*map(SuggestedChange.of, others), stopping], key=lambda each: not each.fixes)
