@@ -253,7 +253,7 @@ def test_only_a_volume_that_is_tied_to_a_node_lets_pods_wait(run, mode, word):
     ids=["large enough", "too little memory", "too few devices", "zero devices", "no devices", "a selector"],
 )
 def test_a_node_that_is_only_too_small_lets_no_pod_wait(run, other, pod, word):
-    """A selector or a request for a device ties a pod to a kind of node. Its size does not."""
+    """A selector or a request for a device ties a pod to a kind of node, but its size does not."""
     sizes = {"worker-1": {"memory": "8Gi", GPU: 2}, "worker-2": other}
     Path("nodes.yaml").write_text(as_text(*(node(name, size={"cpu": 4, **size}) for name, size in sizes.items())))
     web = workload("web", {"resources": {"limits": {"memory": "4Gi", GPU: 2}}}, pod=pod)

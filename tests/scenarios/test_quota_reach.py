@@ -195,7 +195,7 @@ MISTAKES = {
 @pytest.mark.slow
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_quota_within_reach_refutes(cell, monkeypatch, name):
-    """The mended quota passes. So does the flawed one if the bound forgets something, which this test would find."""
+    """The mended quota passes, and the flawed one passes only if a mistake is planted in the bound."""
     event, objects, flawed, mended, function, planted = MISTAKES[name]
 
     assert cell(event, *objects, quota(flawed))["shown"] == REFUTED
@@ -265,8 +265,9 @@ def injector(**fields):
         ([webhook("injector", failurePolicy="Ignore")], {"requests.cpu": 99}, ""),
         ([namespace(**{"istio-injection": "enabled"})], {"requests.cpu": 99}, "istio-injection"),
         ([namespace(**{"istio-injection": "disabled"})], {"requests.cpu": 99}, ""),
+        ([namespace(**{"sidecar.istio.io/logLevel": "info"})], {"requests.cpu": 99}, ""),
     ],
-    ids=["tight", "loose", "a count", "other pods", "a neighbour", "validating", "a label", "a label that is off"],
+    ids=["tight", "loose", "a count", "other pods", "a neighbour", "validating", "a label", "off", "a mere setting"],
 )
 def test_beside_an_injector_a_quota_is_a_limit(cell, objects, hard, words):
     """Nothing says how large its containers are, so no amount is out of reach for certain."""

@@ -40,6 +40,6 @@ def injectors_of(origin: PodOrigin, manifests: api.Manifests) -> Iterator[str]:
         if each.kind == _WEBHOOKS and any(may_call_hook(webhook, sent) is not False for webhook in each.webhooks):
             yield str(Ref.to(each))
     for key, value in injection_marks(manifests, namespace, origin.template).items():
-        if value.lower() not in _REFUSALS:
+        if "inject" in key and value.lower() not in _REFUSALS:  # other keys only set a sidecar up, if there is one
             yield f"the webhook behind {key}"
     yield from (str(Ref.to(each)) for each in manifests.written if each.kind != _WEBHOOKS and is_mutation(each))
