@@ -51,6 +51,15 @@ class LimitKind(Enum):
         Effect.IS_NAMED,
         "{about} fails at its autoscaler's maximum, with {detail}. --set autoscaled=max shows why",
     )
+    ONE_PLACEMENT = (
+        Effect.WEAKENS,
+        "there is room while the pods are where the dump shows them; after they have moved, there may be none",
+    )
+    FIRST_DEPLOYMENT = (
+        Effect.IS_NAMED,
+        "{about} is assumed to run before the event, although it may find no room if it is deployed last",
+    )
+    NO_ROOM = Effect.VOIDS, "counting does not show that there is room for {about}, {detail}"
     NOT_PLAYED_BACK = Effect.IS_NAMED, "{about} is not checked {detail}"
     LIMITED_NEED = Effect.IS_NAMED, "{about} needs {detail}, which is itself not proved without a limit"
     HELD_DRAIN = (

@@ -12,6 +12,7 @@ from clusterproof.checker.cli.shared_options import add_list
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.live import CONTEXT, LIVE, LIVE_NODES, nodes_in, read_cluster
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, piped_texts
+from clusterproof.checker.inputs.targets.request import DUMPED_NODES, parse_settings
 from clusterproof.checker.stages import stage
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.wording import dashed
@@ -72,7 +73,9 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
     described = options.nodes or options.cluster
     if settings and not described:
         settings["control_plane"] = "managed"
-    with_nodes = not described and not settings
+    with_nodes = (
+        not described and not settings and parse_settings(options.set).get(DUMPED_NODES) not in ("off", "false")
+    )
     texts = piped_texts(manifests)
     for name in live:
         texts[name] = read_cluster(name, options.namespace, with_nodes=with_nodes)

@@ -121,7 +121,8 @@ class ReportData:
     @property
     def strict_warnings(self) -> list[str]:
         """The limits and warnings that `--strict` counts. Which search is faster is no fault of the specification."""
-        limits = [str(each) for each in self.result.caveats if each.kind.effect is Effect.WEAKENS]
+        caveats = {**self.result.caveats, **self.result.shown_caveats}
+        limits = [str(each) for each in caveats if each.kind.effect is Effect.WEAKENS]
         return [
             *self.mistake_warnings,
             *limits,

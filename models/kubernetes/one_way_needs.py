@@ -16,6 +16,7 @@ from clusterproof.models.kubernetes.components import (
     endpoints,
     kubectl,
     replicaset_controller,
+    scheduler,
     statefulset_controller,
     webhooks,
 )
@@ -62,6 +63,8 @@ class Delay(Flag):
     """An eviction comes late, because its budget counts pods that are not ready."""
     UNREADY = auto()
     """A running pod loses its readiness, and may then be evicted without its budget's consent."""
+    BINDINGS = auto()
+    """A new pod gets its node late, because the pods of other groups have left no room."""
 
 
 CREATIONS = (
@@ -106,7 +109,8 @@ def with_delays(system: System[Cluster], delays: Delay) -> System[Cluster]:
     """The system in which some steps may be held up for any time, but not forever."""
     if not delays:
         return system
-    delayed = (*CREATIONS, kubectl.evict) if Delay.EVICTIONS in delays else CREATIONS
+    actions = {Delay.CREATIONS: CREATIONS, Delay.EVICTIONS: (kubectl.evict,), Delay.BINDINGS: (scheduler.bind,)}
+    delayed = tuple(action for delay, own in actions.items() if delay in delays for action in own)
     components = (*system.components, _unready) if Delay.UNREADY in delays else system.components
     return attrs.evolve(system, components=components, delayed=delayed, last_in_proofs=LastInProofs())
 

@@ -160,6 +160,26 @@ def test_only_creations_and_evictions_wait_for_other_pods(workload: str, start: 
     assert readers or (workload, start) == ("daemon 1", "drain")
 
 
+@pytest.mark.parametrize(
+    ("workload", "start"),
+    [
+        ("deployment 2 apart", "drain"),
+        ("ordered 2 disk", "drain"),
+        ("deployment 1 pause", REBOOT),
+        ("ordered 1 disk", REBOOT),
+        ("deployment 2 pause", "crash-node"),
+        ("deployment 2 pause", "rollout"),
+        ("daemon 2 two-at-once", "rollout"),
+    ],
+)
+def test_delayed_bindings_lose_no_resting_state(workload: str, start: str) -> None:
+    """A pod that waits for room races with the clock, so there are more resting states."""
+    system = system_of(small(workload), start)
+    proof = proof_of(with_delays(system, Delay.BINDINGS))
+    assert compared(proof).mistakes == {}
+    assert len(proof.rests) > len(proof_of(system).rests)
+
+
 def test_a_rollout_with_delayed_creations_is_declined() -> None:
     """There, a pod that is gone early holds up the deletion of the next one."""
     system = system_of(small("daemon 2 two-at-once"), "rollout")

@@ -13,8 +13,11 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.release import MODEL, Release
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
+    DUMPED_NODES,
     OWN_NODES,
+    PLACEMENT,
     RECOVERY,
+    ROOM,
     SPARE_WORKERS,
     STORAGE_CLASSES,
     UNREACHABLE_QUOTAS,
@@ -59,6 +62,9 @@ SETTINGS = (
     SPARE_WORKERS,
     OWN_NODES,
     UNREACHABLE_QUOTAS,
+    DUMPED_NODES,
+    ROOM,
+    PLACEMENT,
     *node_pools.SETTINGS,
 )
 SCHEDULERS = ("any-feasible-node", "highest-score")

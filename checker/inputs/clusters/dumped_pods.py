@@ -1,13 +1,49 @@
-"""Finds the pods of each workload in a dump."""
+"""Puts what a dump shows of nodes and pods into the inputs of a check of events.
+
+A pod of the manifests' workloads may request more than its template. Any other pod takes room, too: it either stays on
+its node, which is then smaller, or it gets a workload that stands in for its controller.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import reduce
+from operator import or_
 
+import attrs
+
+from clusterproof.checker.inputs.clusters.stand_ins import StandIn, stand_ins_for
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import PodStatus
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, identity_of, selector_of
+from clusterproof.models.kubernetes.api.topology import OtherPod
+from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
+from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    full_name,
+    identity_of,
+    selector_of,
+    template_of,
+    with_each_workload,
+    with_pod_spec,
+    workloads_of,
+)
+
+
+@frozen(kw_only=True, eq=False)
+class DumpedPods:
+    """The pods of a dump that run or wait for a node. It is empty for manifests alone."""
+
+    of_workload: Mapping[str, Sequence[PodStatus]] = attrs.Factory(dict)
+    """Those of the manifests' workloads, and those of the stand-ins."""
+    stand_ins: Mapping[str, StandIn] = attrs.Factory(dict)
+    staying: Sequence[PodStatus] = ()
+    """The others, which belong to their nodes."""
 
 
 def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, list[PodStatus]]:
@@ -24,3 +60,107 @@ def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) ->
         if name is not None:
             found.setdefault(name, []).append(pod)
     return found
+
+
+def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
+    """The pods among the manifests and in the file of the nodes. Those on other nodes say nothing about these."""
+    nodes = {each.name: each for each in topology.nodes}
+    listed = {(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}
+    pods = [each for each in listed.values() if each.is_active and (each.node in nodes or not each.node)]
+    if not pods:
+        return DumpedPods()
+    with_pods = attrs.evolve(manifests, status=attrs.evolve(manifests.status, pods=tuple(pods)))
+    own = pods_by_workload([*workloads_of(manifests)], with_pods)
+    known = {(each.namespace, each.name) for some in own.values() for each in some}
+    jobs = {("Job", each.metadata.namespace, each.metadata.name) for each in manifests.jobs}
+    others = [each for each in pods if (each.namespace, each.name) not in known and each.workload not in jobs]
+    stand_ins = stand_ins_for([each for each in others if not _stays(each)], map(full_name, workloads_of(manifests)))
+    # `capacity_of` already allows for the static pods of the control plane.
+    staying = (e for e in others if _stays(e) and e.node and not (e.is_mirror and nodes[e.node].role != "worker"))
+    return DumpedPods(
+        of_workload={**own, **{name: each.pods for name, each in stand_ins.items()}},
+        stand_ins=stand_ins,
+        staying=tuple(staying),
+    )
+
+
+def _stays(pod: PodStatus) -> bool:
+    return pod.is_mirror or pod.workload[0] in ("DaemonSet", "Node")
+
+
+def with_dumped_requests(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
+    """The manifests whose pods request as much as the largest running one. A webhook may inject its sidecar again."""
+    if not dumped.of_workload:
+        return manifests
+    admitted = {full_name(each): template_of(each).spec for each in workloads_of(with_admitted_pods(manifests))}
+
+    def grown(workload: Workload) -> Workload:
+        spec, pods = admitted[full_name(workload)], dumped.of_workload.get(full_name(workload), ())
+        largest = reduce(or_, (Counter(each.requests) for each in pods), Counter[str]())
+        if more := largest - Counter(pod_requests(spec)):
+            return with_pod_spec(workload, overhead=dict(Counter(spec.overhead) + more))
+        return workload
+
+    return with_each_workload(manifests, grown)
+
+
+def with_stand_ins(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
+    """The manifests with a workload for the other pods that move. The pods of Jobs end, so they block nothing."""
+    lasting = [each.workload for each in dumped.stand_ins.values() if not each.ends]
+    return with_workloads(manifests, lasting)
+
+
+def with_workloads(manifests: api.Manifests, workloads: Sequence[api.Deployment | api.StatefulSet]) -> api.Manifests:
+    """The manifests with further workloads."""
+    return attrs.evolve(
+        manifests,
+        deployments=(*manifests.deployments, *(each for each in workloads if isinstance(each, api.Deployment))),
+        stateful_sets=(*manifests.stateful_sets, *(each for each in workloads if isinstance(each, api.StatefulSet))),
+    )
+
+
+def unhealthy_nodes(topology: api.Topology) -> dict[str, tuple[api.Taint, ...]]:
+    """The nodes that are NotReady or under pressure, each with the taints that keep new pods away."""
+    return {name: each.taints for name, each in topology.status.nodes.items() if each.taints}
+
+
+def with_dumped_state(topology: api.Topology, dumped: DumpedPods) -> api.Topology:
+    """The nodes with the taints of their conditions, and without the room that the staying pods take."""
+    taints = unhealthy_nodes(topology)
+    nodes = (attrs.evolve(each, taints=(*each.taints, *taints.get(each.name, ()))) for each in topology.nodes)
+    return with_other_pods(attrs.evolve(topology, nodes=tuple(nodes)), as_other_pods(dumped.staying))
+
+
+def as_described(topology: api.Topology) -> api.Topology:
+    """The nodes with their whole size again."""
+
+    def whole(node: api.NodeSpec) -> api.NodeSpec:
+        taken = _requests_of(node.other_pods)
+        size = {name: amount + taken[name] for name, amount in node.allocatable.items()}
+        return attrs.evolve(node, allocatable=size, other_pods=())
+
+    return attrs.evolve(topology, nodes=tuple(map(whole, topology.nodes)))
+
+
+def _requests_of(pods: Sequence[OtherPod]) -> Counter[str]:
+    return sum((Counter(each.requests) for each in pods), Counter(pods=len(pods)))
+
+
+def as_other_pods(pods: Iterable[PodStatus], workload: str = "") -> Iterator[tuple[str, OtherPod]]:
+    """Each pod with its node. workload: their name in the model, if they have one."""
+    for pod in pods:
+        kind, namespace, name = ("Pod", pod.namespace, pod.name) if pod.is_mirror else pod.workload
+        yield pod.node, OtherPod(workload=workload or str(Ref(kind, name, namespace)), requests=pod.requests)
+
+
+def with_other_pods(topology: api.Topology, pods: Iterable[tuple[str, OtherPod]]) -> api.Topology:
+    """The nodes without the room that some pods take. pods: each with its node."""
+    on_node = grouped(pods)
+
+    def smaller(node: api.NodeSpec) -> api.NodeSpec:
+        there = on_node.get(node.name, [])
+        taken = _requests_of(there)
+        left = {name: max(amount - taken[name], 0) for name, amount in node.allocatable.items()}
+        return attrs.evolve(node, allocatable=left, other_pods=(*node.other_pods, *there))
+
+    return attrs.evolve(topology, nodes=tuple(map(smaller, topology.nodes)))

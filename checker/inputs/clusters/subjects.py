@@ -16,14 +16,16 @@ from clusterproof.checker.inputs.clusters.inputs import (
     not_modelled,
     read_inputs,
 )
+from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.division import with_only_changed_groups
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.release import Release
-from clusterproof.checker.inputs.targets.request import RECOVERY, Request
+from clusterproof.checker.inputs.targets.request import PLACEMENT, RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, StoppedBy, quoting, stopped_by
+from clusterproof.checker.search.cluster_simulator.given_placement import given_placement
 from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.components import Action, Budget
@@ -32,7 +34,7 @@ from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
-from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
+from clusterproof.models.kubernetes.setup.initial.deployed import Searches, StableStates
 from clusterproof.models.kubernetes.setup.initial.groups import Group as ObjectGroup
 from clusterproof.models.kubernetes.setup.initial.groups import (
     independent_groups,
@@ -270,7 +272,6 @@ class CheckedCluster:
             preparation.note_size(len(compiled.instances))
             remember(compiled)
 
-        is_simulated = self.request.release >= Release.V0_4 and not preparation.on_rows
         system, found = cluster_system(
             self.inputs.applied,
             self.inputs.topology,
@@ -279,7 +280,7 @@ class CheckedCluster:
             first_only=preparation.first_only,
             keep_going=preparation.keep_going,
             remember=begin,
-            searches=SIMULATED if is_simulated else None,
+            searches=self._searches(preparation),
             name=self.title,
             components=[*dict.fromkeys(action.component for action in self.scope.own)],
             budgets=self.scope.own,
@@ -295,6 +296,13 @@ class CheckedCluster:
         start = start_text(self.scope.start, len(found.states), complete=found.complete)
         incomplete = _why_incomplete(found, preparation, sampled=self.scope.start == "sampled")
         return attrs.evolve(self._subject_of(system, start), incomplete=incomplete, unstarted=not found.states)
+
+    def _searches(self, preparation: Preparation) -> Searches | None:
+        """How its placements are found."""
+        if PLACEMENT in self.request.settings:
+            nodes = Placement.of(self.request).nodes(self.whole.dumped)
+            return attrs.evolve(SIMULATED, sampled=partial(given_placement, nodes), at_random=None)
+        return SIMULATED if self.request.release >= Release.V0_4 and not preparation.on_rows else None
 
     def _excused(self, system: System[Any]) -> Iterator[str]:
         may_stop = self.scope.fault_budgets()["stop-control-plane"].budget != 0

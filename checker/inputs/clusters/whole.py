@@ -16,23 +16,42 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
     with_replicas,
 )
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
+from clusterproof.checker.inputs.clusters.dumped_pods import (
+    DumpedPods,
+    dumped_pods,
+    with_dumped_requests,
+    with_dumped_state,
+    with_other_pods,
+    with_stand_ins,
+)
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.cycles import follows_cycles
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
-from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.inputs import Inputs, reads_dumped_state
 from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
+from clusterproof.checker.inputs.clusters.own_nodes import own_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
 from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.release import Release
-from clusterproof.checker.inputs.targets.request import OWN_NODES, RECOVERY, SPARE_WORKERS, Request
+from clusterproof.checker.inputs.targets.request import (
+    OWN,
+    OWN_NODES,
+    PLACEMENT,
+    RECOVERY,
+    ROOM,
+    SHARED,
+    SPARE_WORKERS,
+    Request,
+)
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
@@ -55,6 +74,8 @@ class WholeCluster:
     """The inputs with the needs of their pods, before anything is assumed about the nodes."""
     own: Mapping[Action[Any], Budget]
     """The budget of each action that a test has added to the cluster."""
+    dumped: DumpedPods = attrs.Factory(DumpedPods)
+    """The pods that run on described nodes. `described` has their requests, but not the stand-ins."""
     _parts: dict[object, Inputs] = attrs.field(init=False, factory=dict)
     _arounds: dict[object, Inputs] = attrs.field(init=False, factory=dict)
 
@@ -65,6 +86,11 @@ class WholeCluster:
         inputs = with_dependencies(with_quotas_for_events(inputs, request), request)
         if request.release >= Release.V0_4:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
+        if request.nodes and reads_dumped_state(request):
+            dumped = dumped_pods(inputs.applied[0], inputs.topology)
+            applied = tuple(with_dumped_requests(each, dumped) for each in inputs.applied)
+            inputs = attrs.evolve(inputs, applied=applied, topology=with_dumped_state(inputs.topology, dumped))
+            return cls(request=request, described=inputs, own=preparation.own, dumped=dumped)
         if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
             instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
             raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")
@@ -87,6 +113,11 @@ class WholeCluster:
         return names_in(self.described.applied)
 
     @cached_property
+    def stand_ins(self) -> frozenset[str]:
+        """The further workloads in a model whose room is shared. They get no cells."""
+        return frozenset(name for name, each in self.dumped.stand_ins.items() if not each.ends)
+
+    @cached_property
     def sizes(self) -> dict[str, Sizes]:
         """The sizes of its autoscaled workloads."""
         return autoscaled_sizes(self.described.applied[0], self.request.release)
@@ -103,16 +134,31 @@ class WholeCluster:
 
     def inputs_for(self, request: Request) -> Inputs:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
-        if missing := set(request.group) - self.names:
+        if missing := set(request.group) - self.names - self.stand_ins:
             raise unknown("object", min(missing), sorted(self.names))
-        of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES))
+        of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES, ROOM, PLACEMENT))
         key = request.group, fixed_size(request), of_nodes
         if key not in self._parts:
-            self._parts[key] = self._part(request)
+            self._parts[key] = self._in_its_room(request)
         inputs = self._parts[key]
         if not follows_cycles(request):
             return inputs
         return attrs.evolve(inputs, applied=tuple(with_needs(m, self.facts.cycles.needs) for m in inputs.applied))
+
+    def _in_its_room(self, request: Request) -> Inputs:
+        """A group on nodes of its own, or beside the pods that a placement puts around it."""
+        plain = attrs.evolve(
+            request, settings={k: v for k, v in request.settings.items() if k not in (ROOM, PLACEMENT)}
+        )
+        if request.choice(ROOM, SHARED, OWN) == OWN:
+            inputs = _restricted(self.inputs_for(plain), request.group or self.names)
+            keeps_all = not request.is_on(OWN_NODES, default=True)
+            return attrs.evolve(inputs, topology=own_nodes(inputs.topology, inputs.applied[0], keeps_all=keeps_all))
+        if PLACEMENT in request.settings and request.group:
+            inputs, whole = self.inputs_for(plain), self.inputs_for(attrs.evolve(plain, group=()))
+            others = Placement.of(request).other_pods(whole.applied[0], self.dumped, request.group)
+            return attrs.evolve(inputs, topology=with_other_pods(inputs.topology, others))
+        return self._part(plain)
 
     def _part(self, request: Request) -> Inputs:
         if request.group and not self._has_own_nodes(request):
@@ -120,7 +166,9 @@ class WholeCluster:
         if not request.is_on(RECOVERY):
             return self.inputs
         if not request.group:
-            return self._with_preset(_at_size(self.described, request), request)
+            inputs = self._with_preset(_at_size(self.described, request), request)
+            first, *later = inputs.applied
+            return attrs.evolve(inputs, applied=(with_stand_ins(first, self.dumped), *later))
         if request.is_on(OWN_NODES, default=True):
             own = self._with_preset(_at_size(_restricted(self.described, request.group), request), request)
             if request.release < Release.V0_6 or not notices_nodes(own, self._around(request).topology):

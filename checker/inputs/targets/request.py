@@ -46,6 +46,12 @@ OWN_NODES = "own_nodes"
 """The setting that is off if a group runs on the nodes that are assumed for the whole cluster."""
 UNREACHABLE_QUOTAS = "unreachable_quotas"
 """The setting that is off if the model lacks the ResourceQuotas that no single event can reach."""
+ROOM, SHARED, OWN = "room", "shared", "own"
+"""The setting that says whether a group shares described nodes with all other pods, or has them for itself."""
+PLACEMENT = "placement"
+"""The setting with the nodes of all pods at the start of a run: see `clusters/placement.py`."""
+DUMPED_NODES = "dumped_nodes"
+"""The setting that is off if the Nodes of a dump or of `--live` give way to assumed ones."""
 ALL_EVENTS = "all"
 
 

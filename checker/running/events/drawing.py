@@ -32,10 +32,12 @@ from clusterproof.checker.running.events.cells import (
     without_bystanders,
 )
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.running.events.planning import with_its_guards
+from clusterproof.checker.running.events.planning import for_simulations
 from clusterproof.checker.running.events.playback import Playback
 from clusterproof.checker.running.events.questions import Question
+from clusterproof.checker.running.events.room.witnesses import Witnesses
 from clusterproof.checker.running.events.simplifications import SIMULATED_SIZES, Cover, limited_cells
+from clusterproof.checker.running.events.variants import Failure
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
 from clusterproof.checker.running.joined_searches import joined_searches
@@ -71,7 +73,7 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
         raise UsageError("explore plays events with a clock; leave --timing untimed out, or use check")
     if not plan.groups:
         return CheckResult(engine="explore", timing=subject.system.timing)
-    plan = attrs.evolve(plan, groups=tuple(with_its_guards(plan, each) for each in plan.groups))
+    plan = for_simulations(plan)
     with deferred_interrupts() as interrupted:
         scenarios = _Scenarios(plan, search, work_clock.now(), interrupted)
         results = [*map(scenarios.alone, plan.groups)]
@@ -97,6 +99,12 @@ class _Scenarios:
     started: float
     interrupted: list[bool]
     has_finding: bool = False
+    _witnesses: Witnesses | None = attrs.field(init=False)
+
+    @_witnesses.default
+    def _of_the_room(self) -> Witnesses | None:
+        end = self.started + self.search.seconds
+        return None if self.plan.room is None else Witnesses(self.plan, self.plan.room, lambda: not self._cut(end))
 
     @property
     def seed(self) -> int:
@@ -114,7 +122,7 @@ class _Scenarios:
             self.has_finding = True
         records = tuple(each for each in group.simplifications if each.cover in PLAYED and not found)
         playback = Playback.of(self.plan, attrs.evolve(group, simplifications=records), lambda: not self._cut(end))
-        found += ((each.question, each.result) for each in playback.refuted)
+        found += ((each.question, each.result) for each in (*playback.refuted, *self._shortages(group)))
         limits = [e for own in group.questions for e in limited_cells(playback.unanswered(own), own, group.rows(own))]
         self.has_finding |= bool(found)
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
@@ -123,6 +131,14 @@ class _Scenarios:
         result = self._result(group, simulation, by_question, cut)
         others = self._open_cells(group, simulation, result.properties)
         return attrs.evolve(result, cells=(*result.cells, *others, *limits))
+
+    def _shortages(self, group: WorkloadGroup) -> list[Failure]:
+        """What the pods of the other groups do to it on described nodes."""
+        if self._witnesses is None:
+            return []
+        for question in group.questions:
+            self._witnesses.look_for(group, question, group.rows(question))
+        return [each for each in self._witnesses.found if not {*each.workloads}.isdisjoint(group.workloads)]
 
     def _open_cells(
         self, group: WorkloadGroup, simulation: Simulation, results: Sequence[PropertyResult]

@@ -24,9 +24,10 @@ from clusterproof.checker.running.events.cells import Owners, owners_in, repeats
 from clusterproof.checker.running.events.guarantees import with_allowance
 from clusterproof.checker.running.events.impossible import limits_of_event
 from clusterproof.checker.running.events.plan import EventPlan, Promise, WorkloadGroup
-from clusterproof.checker.running.events.planning import with_its_guards
+from clusterproof.checker.running.events.planning import shared_plan, with_its_guards
 from clusterproof.checker.running.events.playback import is_real
 from clusterproof.checker.running.events.questions import Question
+from clusterproof.checker.running.events.room.records import no_room
 from clusterproof.checker.running.events.simplifications import SEARCHED_SIZES, Simplification, limited_cells
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.joined_properties import joined
@@ -252,27 +253,38 @@ class _Attempts:
         return self.beside_guards(search)
 
     def beside_guards(self, search: EventSearch) -> EventResult:
-        """Search with the delays that the guards may cause. No trace may rest on one, because none need happen."""
-        promise = search.group.promises.get(search.question, Promise())
+        """Search with the delays that other groups may cause. No trace may rest on one, because none need happen."""
+        promise, late = search.group.promises.get(search.question, Promise()), search.group.room_delay(search.question)
         if promise.fallback is not None and not search.refuted:
-            found = self._optional().once(attrs.evolve(search, lifted=promise.answered), promise.delays)
+            found = self._optional().once(attrs.evolve(search, lifted=promise.answered), promise.delays | late)
             if found.is_stopped_by(StoppedBy.USER):
                 return search.skipped(INTERRUPTED)
             if _is_proved(found):
                 return found
         promise = promise.fallback or promise
         search = attrs.evolve(search, lifted=promise.answered)
-        delayed = self.once(search, promise.delays)
-        if not (promise.delays and delayed.refuted):
+        delayed = self.once(search, promise.delays | late)
+        if not (promise.delays | late and delayed.refuted):
             return delayed
         again = self._without_checkpoints(self.bounds)
         alone = again.once(search)
         if _proved(alone) <= _proved(delayed):
             return alone
+        if late:
+            return again.beside_all_pods(search)
         group = with_its_guards(search.plan, search.group)
         followed = frozenset(each.limit for each in search.group.modelled_guards)
         together = attrs.evolve(search, group=group, within_reach=frozenset(), lifted=followed)
         return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else again.once(together)
+
+    def beside_all_pods(self, search: EventSearch) -> EventResult:
+        """Search the whole cluster on its real nodes, because it matters how long a pod waits for room."""
+        group, question, room = search.group, search.question, search.plan.room
+        assert room is not None
+        if plan := shared_plan(search.plan, group.workloads, [question]):
+            return self.once(EventSearch(plan=plan, group=plan.groups[0], question=question, refuted=search.refuted))
+        record = no_room(room, group, question, group.rows(question))
+        return self.once(attrs.evolve(search, unanswered=(*search.unanswered, record)))
 
     def once(self, search: EventSearch, delays: Delay = Delay.NONE) -> EventResult:
         """Search in the time that is left."""

@@ -77,7 +77,7 @@ class _ServerSearch:
         if preparation.interrupted:
             return self.skipped(INTERRUPTED)
         system = subject.system if self.has_uncordon else one_way_needs.without_uncordon(subject.system)
-        system = one_way_needs.with_delays(system, self.delays)
+        system = one_way_needs.with_delays(system, self.delays | self.server.room_delay(self.question))
         result = joined(check.result(attrs.evolve(subject, system=system), progress))
         found = _ServerResult.of(subject, with_audit(result, system, system.bounds, len(self.plan.groups)))
         if {one.verdict for one in found.result.properties} - {None} != {Verdict.PROVED}:

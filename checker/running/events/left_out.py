@@ -7,16 +7,19 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.autoscaled import at_fixed_size
+from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
 from clusterproof.checker.inputs.clusters.facts.scalers import scaled_to_zero
+from clusterproof.checker.inputs.clusters.inputs import reads_dumped_state
 from clusterproof.checker.inputs.clusters.noticed_nodes import noticed_keys, notices_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.stand_ins import as_placed
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import OWN_NODES, SPARE_WORKERS, Request
+from clusterproof.checker.inputs.targets.request import OWN, OWN_NODES, ROOM, SPARE_WORKERS, Request
 from clusterproof.checker.running.events.plan import WorkloadGroup
 from clusterproof.checker.running.events.questions import (
     DRAIN,
@@ -31,9 +34,11 @@ from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
 from clusterproof.models.kubernetes.setup.initial.groups import restricted
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.wording import counted, listed, series
@@ -56,6 +61,7 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
     yield from _other_nodes(whole, request, group)
     yield from _nodes_under_load(whole, group)
     yield from _spare_workers(whole, request, group)
+    yield from _beside_the_dump(whole, group)
     if asks_for_convergence(request):
         guesses = whole.facts.guessed_waits
         yield from (each for name in in_the_model if name in guesses for each in _guess(guesses[name], group))
@@ -115,7 +121,8 @@ def _needed_at_zero(group: WorkloadGroup) -> Iterator[Simplification]:
 def _placement_matters(whole: WholeCluster, request: Request, group: WorkloadGroup) -> bool:
     """Whether one pod can take something from another, or one worker can hold all that the others need."""
     model = group.constants
-    may_be_full = whole.request.nodes or not request.settings.keys().isdisjoint(SIZES)
+    has_sizes = whole.request.nodes or not request.settings.keys().isdisjoint(SIZES)
+    may_be_full = has_sizes and request.settings.get(ROOM) != OWN
     competes = model.neighbours or model.claims or model.quotas or model.lock_rivals or may_be_full
     return bool(competes or model.webhooks or model.needed)
 
@@ -144,7 +151,9 @@ def _quotas_at(whole: WholeCluster, request: Request, group: WorkloadGroup, size
 
 
 def _other_nodes(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
-    """The search has only the nodes that the group needs."""
+    """The search has only the nodes that the group needs. Of described ones, only a DaemonSet could use more."""
+    if request.settings.get(ROOM) == OWN and not group.constants.daemon_sets:
+        return
     nodes = _topology_with(whole, request, OWN_NODES)
     labels = [each.labels for each in nodes.nodes]
     if labels != [each.labels for each in group.inputs.topology.nodes]:
@@ -183,6 +192,29 @@ def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) 
 def _topology_with(whole: WholeCluster, request: Request, off: str) -> api.Topology:
     """The nodes of a group if a setting is off."""
     return whole.inputs_for(attrs.evolve(request, settings={**request.settings, off: "off"})).topology
+
+
+# ---------------------------------------------------------------- dumps
+
+
+def _beside_the_dump(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simplification]:
+    """In the search, all nodes work, and the pods of other namespaces and of operators only take room."""
+    if not (whole.request.nodes and reads_dumped_state(whole.request)):
+        return
+    topology, dumped = whole.inputs.topology, whole.dumped
+    unhealthy = [each for each in topology.nodes if each.name in unhealthy_nodes(topology)]
+    others = [*dumped.staying, *(each.pods[0] for each in dumped.stand_ins.values())]
+    for pool in (each for each in pod_pools(group.constants) if each.templates and each.name not in whole.stand_ins):
+        pod, details = pool.templates[0], []
+        if tolerated := [each.name for each in unhealthy if may_run_on(pod.spec, each)]:
+            details.append(f"run on the unhealthy {listed(tolerated)}, whose taint it tolerates")
+        if near := dict.fromkeys(each.workload[2] for each in others if is_constrained_by(pod, as_placed(each))):
+            details.append(f"be placed as if the pods of {listed(near)} were not there, although rules relate them")
+        if whole.inputs.applied[0].status.inventory.lacks_pods:
+            details.append("share the nodes only with the pods that could be listed. Allow listing all pods")
+        for detail in details:
+            limit = Limit(LimitKind.UNMODELLED_PROGRAM, pool.name, detail)
+            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([pool.name])))
 
 
 # ---------------------------------------------------------------- guessed waits

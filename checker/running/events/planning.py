@@ -7,9 +7,11 @@ from functools import partial
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
 from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND, fixed_size
 from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.dumped_pods import as_described
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING
 from clusterproof.checker.inputs.clusters.facts.dependencies.one_way import without_waits
@@ -22,6 +24,9 @@ from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
+    OWN,
+    ROOM,
+    SHARED,
     UPGRADES,
     Request,
 )
@@ -40,12 +45,22 @@ from clusterproof.checker.running.events.questions import (
     questions_of,
     with_questions,
 )
+from clusterproof.checker.running.events.room.counting import room_of, summary_of, with_room
+from clusterproof.checker.running.events.room.records import (
+    advice_for,
+    with_other_room,
+    with_room_of_guards,
+    with_settled_room,
+)
+from clusterproof.checker.running.events.room.settling import Room
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.cluster import constants_of
 from clusterproof.models.kubernetes.manifests import ManifestError
+from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
 from clusterproof.models.kubernetes.setup.initial.groups import Group
@@ -53,6 +68,9 @@ from clusterproof.properties.excuses import needed_workloads
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed, listed
+
+MAX_SHARED_PODS = 60
+"""No search of a whole cluster with more pods ends, and even its simulation takes minutes."""
 
 
 def events_subject(title: str, request: Request, preparation: Preparation) -> EventSubject:
@@ -69,22 +87,10 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     is_single = _has_single_events(request) and not (request.own_properties or preparation.own)
     request = request_about_quotas(request, inputs, has_single_events=is_single)
     whole = WholeCluster.of(inputs, with_questions(request, ()), preparation)
-    # A circular wait joins its workloads only for the events that follow it.
-    first, *others = grouped((CHECKED_EVENTS[each.event].is_for_cycles, each) for each in questions).values()
-    cluster, groups = _divided(whole, title, request, first)
-    plan = _plan(cluster, request, first, groups)
-    for further in others:
-        if whole.facts.cycles.workloads or not all(each.is_added for each in further):
-            with_needs, joined = _divided(whole, title, request, further)
-            plan = attrs.evolve(plan, groups=(*plan.groups, *_plan(with_needs, request, further, joined).groups))
-
-    def is_asked(group: WorkloadGroup, question: Question) -> bool:
-        """`all` adds its event for circular waits only to the groups that have one."""
-        return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
-
-    plan = plan.only(is_asked)
+    plan, cluster, groups = _whole_plan(whole, title, request, questions)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
+        room=None if plan.room is None else summary_of(plan.room, whole, questions),
         inputs=inputs,
         named=tuple(dict.fromkeys(dashed(each) for each in request.properties if not means_recovery(each, request))),
         omits_recovery=_omits_recovery(request, questions),
@@ -93,6 +99,29 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         prepare_changed=partial(_changed_subject, request, inputs, plan),
     )
     return with_plan(subject, plan)
+
+
+def _whole_plan(
+    whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
+) -> tuple[EventPlan, CheckedCluster, Sequence[Group]]:
+    """The plan with all questions, and the cluster and the groups for the usual events."""
+    room = room_of(whole, request)
+    if room is not None or ROOM in request.settings:  # nothing may rest on nodes of its own unless the room is counted
+        request = with_room(request, SHARED if room is None else OWN)
+    # A circular wait joins its workloads only for the events that follow it.
+    first, *others = grouped((CHECKED_EVENTS[each.event].is_for_cycles, each) for each in questions).values()
+    cluster, groups = _divided(whole, title, request, first)
+    plan = _plan(cluster, request, first, groups, room)
+    for further in others:
+        if whole.facts.cycles.workloads or not all(each.is_added for each in further):
+            with_needs, joined = _divided(whole, title, request, further)
+            plan = attrs.evolve(plan, groups=(*plan.groups, *_plan(with_needs, request, further, joined, room).groups))
+
+    def is_asked(group: WorkloadGroup, question: Question) -> bool:
+        """`all` adds its event for circular waits only to the groups that have one."""
+        return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
+
+    return plan.only(is_asked), cluster, groups
 
 
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
@@ -120,13 +149,20 @@ def _omits_recovery(request: Request, questions: Sequence[Question]) -> bool:
 
 def _description(cluster: CheckedCluster, request: Request, plan: EventPlan) -> Subject:
     """What reports say about the cluster. Only a named property needs its objects, which show if it is about any."""
-    subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if request.properties else cluster.described()
     largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
+    if plan.room is not None or plan.whole.dumped.staying:  # the user knows the nodes as they are written
+        largest = as_described(plan.whole.inputs.topology)
+        cluster = _on_nodes(cluster, largest)
+    subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if request.properties else cluster.described()
     asked = {question.event for group in plan.groups for question in group.questions}
     events = ", ".join(each.name for each in events_of(request) if each.name in asked or not each.is_for_cycles)
     scope = scope_line(largest or cluster.inputs.topology, cluster.whole.facts.scope, events=events)
     facts = (*(each for each in subject.facts if each[0] not in ("", "faults", "actions", "start")), ("scope", scope))
     return attrs.evolve(subject, request=request, incomplete="", unstarted=False, scope=scope, facts=facts)
+
+
+def _on_nodes(cluster: CheckedCluster, topology: Topology) -> CheckedCluster:
+    return attrs.evolve(cluster, inputs=attrs.evolve(cluster.inputs, topology=topology))
 
 
 def _divided(
@@ -138,6 +174,8 @@ def _divided(
     may_divide = request.reductions and request.sliced is not False and not request.group
     if not may_divide:
         return cluster, ()
+    if request.settings.get(ROOM) == OWN:
+        cluster = _on_nodes(cluster, with_unlimited_capacity(whole.inputs.topology, cluster.inputs.applied[0]))
     if not _has_single_events(request):
         return cluster, cluster.groups(for_proofs=True)
     waits = [each for each in whole.facts.waits if each.can_be_proved] if request.is_on(SETTING) else []
@@ -157,24 +195,29 @@ def _groups_without(cluster: CheckedCluster, waits: Sequence[Wait]) -> Sequence[
 
 
 def _plan(
-    cluster: CheckedCluster, request: Request, questions: Sequence[Question], groups: Sequence[Group]
+    cluster: CheckedCluster, request: Request, questions: Sequence[Question], groups: Sequence[Group], room: Room | None
 ) -> EventPlan:
     """Groups that share the resources of nodes stay together, because each search must prove their shares."""
     divided = [request.group]
     if len(groups) > 1 and not any(each.is_crowded or each.shares for each in groups):
         by_size = sorted(groups, key=lambda each: len(each.objects) + each.pods)
-        divided = [tuple(sorted(each.objects)) for each in by_size]
+        divided = [tuple(sorted(each.objects)) for each in by_size if not each.objects <= cluster.whole.stand_ins]
     whole, by_objects = cluster.whole, {tuple(sorted(e.objects)) if len(groups) > 1 else (): e for e in groups}
     waits = whole.facts.waits if _has_single_events(request) else {}
     planned: list[WorkloadGroup] = []
     needs: dict[tuple[str, ...], list[OneWayNeed]] = {}
     for objects in divided:
-        planned.append(_group(whole, attrs.evolve(request, group=objects), questions))
+        planned.append(_group(whole, attrs.evolve(request, group=objects), questions, room))
         if objects in by_objects:
             planned[-1] = attrs.evolve(planned[-1], joined_by=by_objects[objects].joined_by)
             needs[objects] = [*by_objects[objects].guards, *(each for each in waits if each.workload in objects)]
     guarded = tuple(each for each in with_guards(whole, planned, needs) if each.questions)
-    return EventPlan(title=cluster.title, request=request, whole=whole, groups=guarded)
+    if room is not None:
+        guarded = tuple(with_room_of_guards(room, each) for each in guarded)
+    objects_of = {name: each.objects or tuple(whole.names) for each in planned for name in each.workloads}
+    return EventPlan(
+        title=cluster.title, request=request, whole=whole, groups=guarded, room=room, objects_of=objects_of
+    )
 
 
 def _has_single_events(request: Request) -> bool:
@@ -195,7 +238,7 @@ def joined_group(
 ) -> WorkloadGroup:
     """The group with the same cells, in a model of more objects, which these needs join."""
     request = attrs.evolve(plan.request, group=tuple(sorted(objects)))
-    joined = _group(plan.whole, request, group.questions, rows=group.workloads)
+    joined = _group(plan.whole, request, group.questions, plan.room, rows=group.workloads)
     names = grouped((isinstance(each, Wait), name_of_need(each)) for each in needs)
     reasons = [
         f"pods need {listed(dict.fromkeys(own))}"
@@ -209,24 +252,56 @@ def joined_group(
     return attrs.evolve(joined, joined_by="; ".join(reasons), simplifications=(*joined.simplifications, *kept))
 
 
+def shared_plan(plan: EventPlan, rows: Sequence[str], questions: Sequence[Question]) -> EventPlan | None:
+    """The plan for some cells in which the whole cluster is one group on its real nodes; None if that is too large."""
+    assert plan.room is not None
+    load = plan.room.load
+    if sum(len(e.nodes) if e.is_daemon_set else e.count for e in load.pods.values()) > MAX_SHARED_PODS:
+        return None
+    if load.preempting and any(each.workload for each in questions):  # then a rollout may harm any other workload
+        rows = sorted(filter(is_workload, plan.whole.names))
+    request = with_room(plan.request, SHARED)
+    try:
+        group = _group(plan.whole, request, questions, None, rows)
+    except ManifestError:
+        return None
+    why = f"their requests may fill the nodes. {advice_for(plan.room)}"
+    shared = attrs.evolve(plan, request=request, groups=(attrs.evolve(group, joined_by=why),), room=None)
+    return None if group.exceeds_the_model else shared
+
+
+def for_simulations(plan: EventPlan) -> EventPlan:
+    """The plan for runs that prove nothing. Each group has its guards, and a small cluster shares its room."""
+    if plan.room is not None and not plan.room.load.is_ample:
+        rows = [*dict.fromkeys(name for each in plan.groups for name in each.workloads)]
+        questions = [*dict.fromkeys(question for each in plan.groups for question in each.questions)]
+        plan = shared_plan(plan, rows, questions) or plan
+    return attrs.evolve(plan, groups=tuple(with_its_guards(plan, each) for each in plan.groups))
+
+
 def _group(
-    whole: WholeCluster, request: Request, questions: Sequence[Question], rows: Sequence[str] = ()
+    whole: WholeCluster, request: Request, questions: Sequence[Question], room: Room | None, rows: Sequence[str] = ()
 ) -> WorkloadGroup:
     """The group that a request names, with the questions about it. rows: its own workloads, if not all are."""
     stop_if_overdue()
-    workloads = tuple(name for name in sorted(request.group or whole.names) if is_workload(name))
+    everything = whole.names if room is not None else whole.names | whole.stand_ins
+    workloads = tuple(name for name in sorted(request.group or everything) if is_workload(name))
+    rows = rows or [name for name in workloads if name not in whole.stand_ins]
     own = tuple(each for each in questions if not each.workload or each.workload in workloads)
     asked = with_questions(request, own)
     inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
     try:
-        constants, exceeds = constants_of(inputs.applied, inputs.topology, scope), False
+        constants, exceeds = (
+            constants_of(inputs.applied, inputs.topology, scope),
+            len(inputs.topology.nodes) > MAX_NODES,
+        )
     except ManifestError:
-        if not request.group or len(workloads) == 1:
+        if not (whole.request.nodes and whole.dumped.of_workload) and (not request.group or len(workloads) == 1):
             raise
         constants, exceeds = constants_of(inputs.applied, inputs.topology, scope, for_check=False), True
     group = WorkloadGroup(
-        workloads=tuple(rows) or workloads,
-        judged_elsewhere=frozenset(workloads).difference(rows or workloads),
+        workloads=tuple(rows),
+        judged_elsewhere=frozenset(workloads).difference(rows),
         objects=request.group,
         questions=own,
         inputs=inputs,
@@ -243,6 +318,8 @@ def _group(
         sizes = {name: whole.sizes[name] for name in workloads if name in whole.sizes}
         group = attrs.evolve(group, sizes=sizes, has_smallest_size=is_smallest)
     group = attrs.evolve(group, simplifications=tuple(simplifications_of(whole, asked, group)))
+    if room is not None:
+        group = with_settled_room(room, group)
     is_plain = not (request.properties or request.faults or request.actions)
     return attrs.evolve(group, is_idle=is_plain and _has_only_harmless_jobs(group, whole))
 
@@ -276,6 +353,7 @@ def _changed_subject(
         known, keys = {*map(GroupKeys(plan).of, plan.groups)}, GroupKeys(subject.plan)
         touched += [each for each in subject.plan.groups if keys.of(each) not in known] or subject.plan.groups
     changed.update(name for each in touched for name in each.workloads)
+    changed.update(with_other_room(plan.groups, subject.plan.groups))
 
     def is_changed(group: WorkloadGroup, _: Question) -> bool:
         objects = (*group.objects, *(name for each in group.guards for name in each.server.objects))

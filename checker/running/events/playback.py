@@ -121,7 +121,7 @@ class Playback:
     def _as_written(self, cover: Cover, questions: Sequence[Question]) -> Played:
         """Simulate the group with its webhooks, on the nodes of the whole cluster."""
         group = attrs.evolve(self.group, objects=self.group.with_modelled_guards, questions=tuple(questions))
-        plan, settings = self.plan, {OWN_NODES: "off"} if group.objects else {}
+        plan, settings = self.plan, {OWN_NODES: "off"} if group.objects or self.plan.room else {}
         if cover is not Cover.WRITTEN_RUN or group.has_smallest_size:
             settings[AUTOSCALED] = SIMULATED_SIZES[cover]
         if cover is not Cover.WRITTEN_RUN and not group.has_smallest_size:  # only recovery is asked at other sizes

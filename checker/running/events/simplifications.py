@@ -34,6 +34,8 @@ class Cover(Enum):
     LARGEST_SEARCH = auto()
     GUARANTEE = auto()
     """A proof about the group with the pods that are left out: `guards.py`."""
+    SHARED_SEARCH = auto()
+    """A search of the whole cluster on its real nodes, if no simulation finds a shortage first: `room/`."""
 
 
 SIMULATED_SIZES = {Cover.SMALLEST_RUN: "min", Cover.WRITTEN_RUN: "written", Cover.LARGEST_RUN: "max"}
@@ -51,12 +53,15 @@ class Simplification:
     """The workloads whose cells it concerns."""
     starts: tuple[str, ...] = ()
     """The faults and commands under which it matters; empty for all."""
+    questions: tuple[Question, ...] = ()
+    """The questions for which it matters; empty for all."""
     omitted: tuple[object, ...] = ()
     """What its answer reads besides the group, so that `--from` notices a change."""
 
     def concerns(self, question: Question) -> bool:
         """Whether it matters for a question."""
-        return not self.starts or question.start in self.starts
+        is_asked = not self.questions or question in self.questions
+        return is_asked and (not self.starts or question.start in self.starts)
 
 
 def limited_cells(unanswered: Iterable[Simplification], question: Question, rows: Iterable[str]) -> Iterator[EventCell]:

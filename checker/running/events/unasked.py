@@ -15,7 +15,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.alone import played_alone, simulation_of
 from clusterproof.checker.running.events.cells import owners_in, workloads_behind
 from clusterproof.checker.running.events.plan import EventPlan
-from clusterproof.checker.running.events.planning import events_subject, with_its_guards
+from clusterproof.checker.running.events.planning import events_subject, for_simulations
 from clusterproof.checker.running.events.variants import MAX_INSTANCES
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.limits import Limit, LimitKind
@@ -63,15 +63,14 @@ def _unrecovered(subject: Subject, request: Request) -> Iterator[tuple[str, Prop
     """Each event that fails, with its verdict and its workloads."""
     request = attrs.evolve(request, settings={AUTOSCALED: "written", **request.settings})  # as in the proof
     whole = Preparation(inputs=subject.inputs)
-    plan = EventPlan.of(
-        events_subject(subject.title, attrs.evolve(request, events=UNTRIED, reductions=True, sliced=None), whole)
-    )
+    asked = attrs.evolve(request, events=UNTRIED, reductions=True, sliced=None)
+    plan = for_simulations(EventPlan.of(events_subject(subject.title, asked, whole)))
     simulations: list[Simulation] = []
 
     def may_go_on(_: object = None) -> bool:
         return sum(each.steps for each in simulations) < MAX_STEPS
 
-    for group in (with_its_guards(plan, each) for each in plan.searched):
+    for group in plan.searched:
         if not may_go_on():
             return
         preparation = Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)

@@ -76,11 +76,11 @@ def played(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool])
         return question not in unfinished
 
     found = [*played_alone(plan, group, simulation, may_play)]
-    failures = _failures(group, simulation, found)
+    failures = failures_among(group, simulation, found)
     return Played(failures=failures, is_deployed=not simulation.failure, unfinished=frozenset(unfinished))
 
 
-def _failures(
+def failures_among(
     group: WorkloadGroup, simulation: Simulation, found: Sequence[tuple[Question | None, PropertyResult]]
 ) -> list[Failure]:
     """Those of the group's own workloads. A webhook may bring others into the model, but their group judges them."""

@@ -9,11 +9,13 @@ from __future__ import annotations
 import itertools
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import partial
 from typing import Any
 
 import attrs
 
 from clusterproof import Action, Map, System
+from clusterproof.checker.search.cluster_simulator.given_placement import NodesOfPods, WantedNodes
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS
@@ -63,6 +65,10 @@ class Scenario:
     """The seed of the order of steps, and of their choices. With 0, components act in turn, and pods spread out."""
     starts_late: bool = False
     """Whether the first move waits until nothing changes, as after the runs of a CronJob."""
+    last: str = ""
+    """A workload whose pods are bound after all other steps of their instant."""
+    nodes: NodesOfPods = attrs.field(factory=dict, eq=False)
+    """Where the pods should be in the end. A new pod takes such a node if it can."""
 
 
 class ScenarioPlayer(Simulator[Cluster]):
@@ -73,7 +79,8 @@ class ScenarioPlayer(Simulator[Cluster]):
         first = system.initial_states[placement]
         actions = [each for component in system.components for each in component.actions]
         self._keys: dict[Action[Any], tuple[int]] = {}
-        orders = {each: lambda *_, action=each: self._keys.get(action, ()) for each in actions}
+        self._last, self._wanted = "", WantedNodes(first.scope, {})
+        orders = {each: partial(self._order_of, each) for each in actions}
         maps = (name for name in hints_of_fields(Cluster) if isinstance(getattr(first, name), Map))
         super().__init__(attrs.evolve(system, initial=first), orders=orders, constants=["scope", *maps])
         possible = [each for each in actions if not each.urgent and system.budgets.get(each) != 0]
@@ -84,7 +91,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         self._repairs = [each for each in possible if each.fairness is not None]
         self._patience = MIN_INSTANTS + INSTANTS_PER_POD * len(first.pods)
         self.max_steps = MIN_STEPS + STEPS_PER_POD * len(first.pods)
-        self.prefer = self._emptiest_node
+        self.prefer = self._preferred_node
         self.recording = True
         self.settle()
         self._start = self.mark()
@@ -122,6 +129,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         """Play a scenario to its end. Return whether a liveness property looks broken there. Raises LimitError."""
         self.seed = scenario.order
         self._keys = {each: (draw(self.seed, str(each)),) for each in self._actions if scenario.order}
+        self._last, self._wanted.nodes = scenario.last, scenario.nodes
         self.rewind()
         try:
             if scenario.starts_late:
@@ -179,9 +187,17 @@ class ScenarioPlayer(Simulator[Cluster]):
             return bool(found.given and not found.then)
         return not all(each.holds for each in found)
 
-    def _emptiest_node(self, action: Action[Any], _: tuple[Any, ...], options: Sequence[Any]) -> Any:
+    def _order_of(self, action: Action[Any], *arguments: Any) -> tuple[int, ...]:
+        if action is scheduler.bind and self._last and self._wanted.workload_of(*arguments) == self._last:
+            return (0,)
+        return self._keys.get(action, ())
+
+    def _preferred_node(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
+        """A wanted node, or else the one with the fewest pods."""
         if self.seed or action is not scheduler.bind:
             return None
+        if self._wanted.nodes and (wanted := self._wanted.of(self.state, *arguments)):
+            return wanted[0]
         pods = Counter(pod.node for pod in self.state.pods.values())
         return min(options, key=pods.__getitem__)
 

@@ -55,7 +55,7 @@ def _has_no_grace_period(pod: PlacedPod) -> bool:
 
 def hosts_matter(scope: ClusterScope) -> bool:
     """Whether it can matter which of two equal, healthy workers has a pod, once no fault is left."""
-    pods = [(_by_host_only(each), len(pool.pods)) for pool in pod_pools(scope) for each in pool.templates]
+    pods = [(by_host_only(each), len(pool.pods)) for pool in pod_pools(scope) for each in pool.templates]
     return (
         any(depends_on_pods(pod, [*scope.nodes.values()], pods) for pod, _ in pods)
         or any(volume.reach == "node" for volume in scope.volumes.values())
@@ -63,7 +63,7 @@ def hosts_matter(scope: ClusterScope) -> bool:
     )
 
 
-def _by_host_only(pod: PlacedPod) -> PlacedPod:
+def by_host_only(pod: PlacedPod) -> PlacedPod:
     """The pod without rules about other labels, in which equal workers agree."""
     apart = tuple(each for each in pod.spec.required_pod_anti_affinity if each.topology_key == HOSTNAME)
     spread = tuple(each for each in pod.spec.topology_spread_constraints if each.topology_key == HOSTNAME)

@@ -20,11 +20,13 @@ def with_runtime_class(spec: PodSpec, classes: Classes) -> PodSpec:
     added = classes.get(spec.stated.runtime_class)
     if added is None:
         return spec
+    # A template that states another overhead is refused. So a larger one holds what a webhook is known to inject.
+    overhead = added.overhead if spec.stated.is_admitted else {**added.overhead, **spec.overhead}
     return evolve(
         spec,
         node_selector={**spec.node_selector, **added.node_selector},
         tolerations=tuple(dict.fromkeys((*spec.tolerations, *added.tolerations))),
-        overhead=added.overhead or spec.overhead,
+        overhead=overhead or spec.overhead,
     )
 
 

@@ -1,0 +1,111 @@
+"""Chooses the described nodes on which a group is searched alone. `running/events/room/` answers for the others."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from math import gcd
+from typing import NamedTuple
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.assumed_capacity import MANY_DEVICES, UNLIMITED_UNLESS_STATED
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.decisions.node_lifecycle import is_node_excluded_from_disruption_checks
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
+from clusterproof.models.kubernetes.decisions.scheduling.volume_zone import TOPOLOGY_LABELS
+from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
+from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers, largest_sizes
+from clusterproof.models.kubernetes.setup.constants.jobs import CRON_JOB_RUNS
+from clusterproof.models.kubernetes.setup.initial.equal_nodes import is_named
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
+
+FURTHER_NODES = 2
+"""Beside a node for each pod, one is struck and one stays empty."""
+DAEMON_NODES = 3
+"""The fewest nodes of each kind. For a DaemonSet that is no symmetry, so it is played back on all nodes."""
+
+
+class _Pods(NamedTuple):
+    """The most pods that a workload has at once during one event, which replaces each pod at most once."""
+
+    spec: api.PodSpec
+    number: int
+    is_on_each_node: bool = False
+
+
+def own_nodes(topology: api.Topology, manifests: api.Manifests, *, keeps_all: bool) -> api.Topology:
+    """The nodes as the pods of a group tell them apart, and unless `keeps_all`, as many of each kind as they can use.
+
+    A label stays if the group may read it, and a resource if the group alone can use it up.
+    """
+    pods = [*_pods_at_once(manifests)]
+    has_claims = bool(manifests.stateful_sets) or any(each.spec.claims for each in pods)
+    storage = (manifests.persistent_volumes, manifests.storage_classes) if has_claims else ()
+    text = repr([[each.spec for each in pods], storage, topology.port_mappings])
+    read = {HOSTNAME, *TOPOLOGY_LABELS} if has_claims else {HOSTNAME}
+    requests = [({**pod_requests(each.spec), "pods": 1}, each.number) for each in pods]
+
+    def is_read(key: str, value: str) -> bool:
+        return key in read or repr(key) in text or is_node_excluded_from_disruption_checks({key: value})
+
+    def bare(node: api.NodeSpec) -> api.NodeSpec:
+        labels = {key: value for key, value in node.labels.items() if is_read(key, value)}
+        return attrs.evolve(node, labels=labels, allocatable=_size_for(requests, node))
+
+    nodes = [*map(bare, topology.nodes)]
+    if keeps_all or _counts_nodes(manifests, nodes):
+        return attrs.evolve(topology, nodes=tuple(nodes))
+    domains = (each.min_domains or 1 for one in pods for each in hard_constraints(one.spec))
+    moving = sum(each.number for each in pods if not each.is_on_each_node)
+    most = max(moving + FURTHER_NODES, DAEMON_NODES, *domains)
+    kept = {node.name for alike in grouped((_kind(e, text), e) for e in nodes).values() for node in alike[:most]}
+    return attrs.evolve(topology, nodes=tuple(each for each in nodes if each.name in kept))
+
+
+def _pods_at_once(manifests: api.Manifests) -> Iterator[_Pods]:
+    admitted = with_admitted_pods(manifests)
+    scaled = {"/".join(target): size for target, size in largest_sizes(build_autoscalers([admitted]).values()).items()}
+    for each in workloads_of(admitted):
+        spec, replicas = template_of(each).spec, max(replicas_of(each) or 0, scaled.get(full_name(each), 0))
+        if isinstance(each, api.DaemonSet):
+            yield _Pods(spec, 2, is_on_each_node=True)
+        else:
+            yield _Pods(spec, replicas if isinstance(each, api.StatefulSet | api.Pod) else 2 * replicas)
+    yield from (_Pods(each.template.spec, 2 * each.parallelism) for each in admitted.jobs)
+    for job in (each.job for each in admitted.cron_jobs):
+        yield _Pods(job.template.spec, 2 * CRON_JOB_RUNS * job.parallelism)
+
+
+def _size_for(requests: Sequence[tuple[Mapping[str, int], int]], node: api.NodeSpec) -> dict[str, int]:
+    """A size that holds the same sets of these pods. Machines of one type differ by a few bytes, and are then equal."""
+    total: Counter[str] = Counter()
+    for each, number in requests:
+        total.update({name: amount * number for name, amount in each.items()})
+    size, capacity = dict[str, int](), capacity_of(node)
+    for name in (name for name in +total if name in capacity):
+        if total[name] > capacity[name]:
+            unusable = capacity[name] % gcd(*(each.get(name, 0) for each, _ in requests))
+            size[name] = node.allocatable[name] - unusable
+        elif name not in UNLIMITED_UNLESS_STATED:
+            size[name] = MANY_DEVICES
+    return size
+
+
+def _counts_nodes(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> bool:
+    """Whether each node matters: its pod of a DaemonSet uses a quota, or its host name may be a number or shared."""
+    limited = {each.metadata.namespace for each in manifests.resource_quotas}
+    hostnames = {each.labels.get(HOSTNAME, "0") for each in nodes}
+    has_odd_names = len(hostnames) < len(nodes) or any(map(str.isdigit, hostnames))
+    return has_odd_names or any(each.metadata.namespace in limited for each in manifests.daemon_sets)
+
+
+def _kind(node: api.NodeSpec, text: str) -> str:
+    """A text that is equal for the workers that differ only in names which the group does not mention."""
+    if node.role != "worker" or is_named(node.name, text) or is_named(node.labels[HOSTNAME], text):
+        return repr(node)
+    return repr(attrs.evolve(node, name="", labels=dict(sorted({**node.labels, HOSTNAME: ""}.items()))))

@@ -1,0 +1,100 @@
+"""Records what the search of a group lacks on described nodes: the pods of all other groups."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.running.events.plan import WorkloadGroup
+from clusterproof.checker.running.events.questions import ROLLOUT, Question
+from clusterproof.checker.running.events.room.bound import STRIKING, Start, has_room
+from clusterproof.checker.running.events.room.settling import Room, Settlement
+from clusterproof.checker.running.events.simplifications import Cover, Simplification
+from clusterproof.limits import Limit, LimitKind
+from clusterproof.wording import counted, listed
+
+_WHOLE_CLUSTER = (object(),)
+"""What a simulation or a search of the whole cluster reads. No key of a group has it, so `--from` repeats these."""
+
+
+def with_settled_room(room: Room, group: WorkloadGroup) -> WorkloadGroup:
+    """The group with its records, and with the questions in which its pods may wait for room."""
+    in_the_model = (*group.workloads, *sorted(group.judged_elsewhere))
+    settled = {each: room.settle(in_the_model, each) for each in group.questions}
+    records = [
+        *(record for question, each in settled.items() for record in _of_the_event(room, group, question, each)),
+        *_of_first_deployments(room, group),
+        *_at_the_largest_size(room, group, settled),
+    ]
+    waiting = frozenset(question for question, each in settled.items() if each.may_wait and not each.lacking)
+    return attrs.evolve(group, simplifications=(*group.simplifications, *records), waits_for_room=waiting)
+
+
+def no_room(room: Room, group: WorkloadGroup, question: Question, lacking: Sequence[str]) -> Simplification:
+    """The record for a question that counting has not settled. lacking: as in `Settlement`."""
+    return Simplification(
+        cover=Cover.SHARED_SEARCH,
+        limit=Limit(LimitKind.NO_ROOM, listed(lacking), f"and no simulation found a shortage. {advice_for(room)}"),
+        rows=group.rows(question),
+        questions=(question,),
+        omitted=_WHOLE_CLUSTER,
+    )
+
+
+def advice_for(room: Room) -> str:
+    """What the user can do about a cell that counting has not settled."""
+    if room.load.has_dump:
+        return "clusterproof drill simulates the present placement"
+    return "Give a dump of your cluster, or --live, so that its own placement counts"
+
+
+def with_room_of_guards(room: Room, group: WorkloadGroup) -> WorkloadGroup:
+    """A guarantee is proved on the server alone. So a client that a search would join to it has only its room."""
+    servers = [name for each in group.modelled_guards for name in each.server.workloads]
+    settled = {each: room.settle(servers, each) for each in group.questions if servers and each.start != ROLLOUT}
+    records = (no_room(room, group, question, each.lacking) for question, each in settled.items() if each.lacking)
+    return attrs.evolve(group, simplifications=(*group.simplifications, *records))
+
+
+def with_other_room(before: Sequence[WorkloadGroup], after: Sequence[WorkloadGroup]) -> Iterator[str]:
+    """The workloads for which a change to others, such as a further replica, has raised a new doubt about the room."""
+
+    def doubts(group: WorkloadGroup) -> set[object]:
+        records = (each for each in group.simplifications if each.cover is Cover.SHARED_SEARCH)
+        return {*group.waits_for_room, *((each.limit.kind, each.questions) for each in records)}
+
+    known = {(each.objects, doubt) for each in before for doubt in doubts(each)}
+    for group in after:
+        if any((group.objects, doubt) not in known for doubt in doubts(group)):
+            yield from group.workloads
+
+
+def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: Settlement) -> Iterator[Simplification]:
+    if found.lacking:
+        yield no_room(room, group, question, found.lacking)
+    elif found.start is Start.THE_DUMP:
+        limit, rows = Limit(LimitKind.ONE_PLACEMENT), group.rows(question)
+        yield Simplification(cover=Cover.SHARED_SEARCH, limit=limit, rows=rows, questions=(question,))
+
+
+def _of_first_deployments(room: Room, group: WorkloadGroup) -> Iterator[Simplification]:
+    """A proof begins while all pods run."""
+    for name in group.workloads:
+        if name in room.load.pods and room.may_lack_first_place(room.load.pods[name]):
+            limit, rows = Limit(LimitKind.FIRST_DEPLOYMENT, name), tuple(group.needing([name]))
+            yield Simplification(cover=Cover.SHARED_SEARCH, limit=limit, rows=rows, omitted=_WHOLE_CLUSTER)
+
+
+def _at_the_largest_size(
+    room: Room, group: WorkloadGroup, settled: dict[Question, Settlement]
+) -> Iterator[Simplification]:
+    """The pods are counted at their written size."""
+    largest = {name: each.max for name, each in group.sizes.items() if each.written < each.max}
+    load = room.load.with_counts(largest)
+    for name in (each for each in group.workloads if each in largest and each in load.pods):
+        moving = (each for each in settled if each.start in STRIKING or each.workload == name)
+        if short := tuple(e for e in moving if not has_room(load, load.pods[name], e.start, settled[e].start)):
+            detail = f"for room with {counted(largest[name], 'pod')}. --set autoscaled=max counts that many"
+            limit = Limit(LimitKind.NOT_PLAYED_BACK, name, detail)
+            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=(name,), questions=short)

@@ -1,0 +1,90 @@
+"""Deploys a cluster so that its pods get given nodes. Every binding is one that the scheduler may choose."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from clusterproof import System
+from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, step_limit
+from clusterproof.checker.search.simulator import LimitError, Simulator
+from clusterproof.models.kubernetes.components import preemption, scheduler
+from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.runtime.compiled import Compiled
+
+NodesOfPods = Mapping[str, Sequence[str]]
+"""The node of each pod, by workload."""
+
+_BY_HAND = (scheduler.bind, scheduler.report_unschedulable, preemption.nominate)
+
+
+class WantedNodes:
+    """Says where a pod should go, so that the cluster gets closer to a placement."""
+
+    def __init__(self, scope: ClusterScope, nodes: NodesOfPods) -> None:
+        self._pool = {p: each for each in pod_pools(scope) for p in each.pods}
+        self.nodes = nodes
+
+    def workload_of(self, p: PodId) -> str:
+        """The full name of a pod's workload."""
+        return self._pool[p].name
+
+    def of(self, c: Cluster, p: PodId) -> list[str]:
+        """The nodes that still lack a pod of its workload."""
+        siblings = (c.pods[q] for q in self._pool[p].pods if q in c.pods)
+        there = Counter[Any](each.node for each in siblings if not each.deleting)
+        return [*Counter(self.nodes.get(self.workload_of(p), ())) - there]
+
+
+def given_placement(
+    nodes: NodesOfPods,
+    fault_free: System[Cluster],
+    *,
+    samples: int = 1,
+    keep_going: KeepGoing,
+    remember: Callable[[Compiled], object],
+) -> StableStates:
+    """Like `sampled_states`, with one sample. A pod that cannot have its node, or has none, is bound last."""
+    assert samples >= 1
+    actions = [action for component in fault_free.components for action in component.actions]
+    sim = Simulator(fault_free, eager=actions, by_hand=_BY_HAND, constants=["scope"])
+    wanted, sim.max_steps = WantedNodes(sim.state.scope, nodes), step_limit(fault_free.initial_states[0])
+    try:
+        sim.settle()
+        # The clock comes second, because a later ordinal of a StatefulSet must still find its node free.
+        while _bind_as_wanted(sim, wanted) or sim.advance() or _schedule_the_rest(sim):
+            sim.settle()
+            if sim.steps > sim.max_steps or not keep_going(sim.steps):
+                return StableStates([], sim.steps, complete=False)
+    except LimitError:
+        return StableStates([], sim.steps, complete=False)
+    compiled = Compiled(fault_free)
+    remember(compiled)
+    return StableStates([*map(compiled.schema.state, compiled.rows_of([sim.frozen()]))], sim.steps)
+
+
+def _waiting(sim: Simulator[Cluster]) -> list[PodId]:
+    return [p for p, pod in sim.state.pods.items() if pod.node is None]
+
+
+def _bind_as_wanted(sim: Simulator[Cluster], wanted: WantedNodes) -> bool:
+    """Return whether a pod was bound."""
+    before = sim.steps
+    for p in _waiting(sim):
+        nodes = wanted.of(sim.state, p)
+        outcomes = sim.outcomes(scheduler.bind, (p,), lambda picks, _, p=p: (sim.state.pods[p].node, picks))  # type: ignore[misc]
+        if picks := next((picks for node, picks in outcomes if node in nodes), None):
+            sim.take(scheduler.bind, (p,), picks)
+    return sim.steps > before
+
+
+def _schedule_the_rest(sim: Simulator[Cluster]) -> bool:
+    """Take one step of the scheduler, and return whether there was one."""
+    preempting = sim.state.scope.preempting_pods
+    steps = ((action, p) for action in _BY_HAND for p in _waiting(sim))
+    return any(sim.do(action, p) for action, p in steps if action is not preemption.nominate or p in preempting)
