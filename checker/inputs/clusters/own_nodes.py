@@ -90,7 +90,8 @@ def _size_for(requests: Sequence[tuple[Mapping[str, int], int]], node: api.NodeS
     for name in (name for name in +total if name in capacity):
         if total[name] > capacity[name]:
             unusable = capacity[name] % gcd(*(each.get(name, 0) for each, _ in requests))
-            size[name] = node.allocatable[name] - unusable
+            # A node with too few of a device keeps one, because a node without any is an excuse: see `excuses.py`.
+            size[name] = max(node.allocatable[name] - unusable, min(node.allocatable[name], 1))
         elif name not in UNLIMITED_UNLESS_STATED:
             size[name] = MANY_DEVICES
     return size
@@ -98,7 +99,7 @@ def _size_for(requests: Sequence[tuple[Mapping[str, int], int]], node: api.NodeS
 
 def _counts_nodes(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> bool:
     """Whether each node matters: its pod of a DaemonSet uses a quota, or its host name may be a number or shared."""
-    limited = {each.metadata.namespace for each in manifests.resource_quotas}
+    limited = {each.metadata.namespace for each in manifests.resource_quotas if each.hard or each.other_resources}
     hostnames = {each.labels.get(HOSTNAME, "0") for each in nodes}
     has_odd_names = len(hostnames) < len(nodes) or any(map(str.isdigit, hostnames))
     return has_odd_names or any(each.metadata.namespace in limited for each in manifests.daemon_sets)
