@@ -40,7 +40,7 @@ class DumpedPods:
     """The pods of a dump that run or wait for a node. It is empty for manifests alone."""
 
     of_workload: Mapping[str, Sequence[PodStatus]] = attrs.Factory(dict)
-    """Those of the manifests' workloads, and those of the stand-ins."""
+    """Those of the manifests' workloads and of the stand-ins, as far as they are on the nodes or wait for one."""
     stand_ins: Mapping[str, StandIn] = attrs.Factory(dict)
     staying: Sequence[PodStatus] = ()
     """The others, which belong to their nodes."""
@@ -63,10 +63,10 @@ def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) ->
 
 
 def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
-    """The pods among the manifests and in the file of the nodes. Those on other nodes say nothing about these."""
+    """The pods among the manifests and in the file of the nodes. One on a node that is not described has no place."""
     nodes = {each.name: each for each in topology.nodes}
     listed = {(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}
-    pods = [each for each in listed.values() if each.is_active and (each.node in nodes or not each.node)]
+    pods = [each for each in listed.values() if each.is_active]
     if not pods:
         return DumpedPods()
     with_pods = attrs.evolve(manifests, status=attrs.evolve(manifests.status, pods=tuple(pods)))
@@ -76,9 +76,11 @@ def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
     others = [each for each in pods if (each.namespace, each.name) not in known and each.workload not in jobs]
     stand_ins = stand_ins_for([each for each in others if not _stays(each)], map(full_name, workloads_of(manifests)))
     # `capacity_of` already allows for the static pods of the control plane.
-    staying = (e for e in others if _stays(e) and e.node and not (e.is_mirror and nodes[e.node].role != "worker"))
+    on_nodes = (each for each in others if _stays(each) and each.node in nodes)
+    staying = (each for each in on_nodes if not each.is_mirror or nodes[each.node].role == "worker")
+    by_workload = {**own, **{name: each.pods for name, each in stand_ins.items()}}
     return DumpedPods(
-        of_workload={**own, **{name: each.pods for name, each in stand_ins.items()}},
+        of_workload={name: [e for e in some if e.node in nodes or not e.node] for name, some in by_workload.items()},
         stand_ins=stand_ins,
         staying=tuple(staying),
     )

@@ -63,6 +63,11 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
     restricted_actions,
 )
 
+COUNTED_ROOM = (
+    "room: the pods of other groups are counted, and not searched. An event begins while all pods run, "
+    "a DaemonSet gets its nodes first, and a Job that has a node ends"
+)
+
 
 @frozen(kw_only=True, eq=False)
 class WholeCluster:
@@ -153,7 +158,8 @@ class WholeCluster:
         if request.choice(ROOM, SHARED, OWN) == OWN:
             inputs = _restricted(self.inputs_for(plain), request.group or self.names)
             keeps_all = not request.is_on(OWN_NODES, default=True)
-            return attrs.evolve(inputs, topology=own_nodes(inputs.topology, inputs.applied[0], keeps_all=keeps_all))
+            topology = own_nodes(inputs.topology, inputs.applied[0], keeps_all=keeps_all)
+            return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
         if PLACEMENT in request.settings and request.group:
             inputs, whole = self.inputs_for(plain), self.inputs_for(attrs.evolve(plain, group=()))
             others = Placement.of(request).other_pods(whole.applied[0], self.dumped, request.group)

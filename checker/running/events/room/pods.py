@@ -74,6 +74,7 @@ class Pods:
     """The number of those on unhealthy nodes. They may be replaced at any time, or never."""
     ends: bool
     """Whether its pods run to completion."""
+    has_init_containers: bool
     is_stand_in: bool
     is_exact: bool
     """Whether a simulation may move its pods, because their places, their size and all their rules are known."""
@@ -164,6 +165,7 @@ class PodsReader:
             pending=pending,
             stranded=stranded,
             ends=ends or (stand_in is not None and stand_in.ends),
+            has_init_containers=any(each.init_containers for each in (pod.spec, *(one.spec for one in dumped))),
             is_stand_in=stand_in is not None,
             is_exact=not (has_unknown_rules or stranded) and all(own == requests for _, own in placed),
         )

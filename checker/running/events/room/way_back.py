@@ -65,8 +65,8 @@ class WayBack:
         # A pod that already waits may take the place for good.
         if any(not each.nodes.isdisjoint(pods.nodes) for each in self.waiting):
             yield Premise.NOBODY_WAITS
-        # A Job may take the place, and gives it back only if it does not wait for another pod itself.
-        if any(self.needs.get(each.name) for each in self._jobs_near(pods)):
+        # A Job may take the place until it ends, but its init container may wait for the very pod that it keeps out.
+        if any(each.has_init_containers for each in self._jobs_near(pods)):
             yield Premise.JOBS_END
         # A dump may show a pod on a node that has been cordoned, tainted or labelled since.
         if not pods.homes <= pods.nodes:
