@@ -22,10 +22,9 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
+from clusterproof.limits import LimitKind
 from clusterproof.wording import counted, listed, series
 
-ONE_PLACEMENT = "one-placement"
-"""The code of the limit on a proof that holds only from the placement in a dump."""
 AS_PLACED = "while the pods are where the dump shows them"
 MAX_NAMES = 3
 _SIZES = {"min": "their smallest size", "max": "their largest size", "written": "their written size"}
@@ -208,16 +207,17 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
 def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence[str]) -> tuple[CanLose, str]:
     subject, is_partial = outcome.subject, _is_partial(outcome)
     margin = subject.room.margin if subject.room else None
-    limits = {limit.kind.code for each in cells for limit in each.caveats}
+    limits = {limit.kind for each in cells for limit in each.caveats}
     words = f"you can lose {_any_worker(outcome)}"
     if is_partial:
         words = f"for the {counted(len(cells), 'workload')} of this run, {words}"
-    if ONE_PLACEMENT in limits:
+    is_as_placed = LimitKind.ONE_PLACEMENT in limits
+    if is_as_placed:
         words += f" {AS_PLACED}"
     if margin and margin.percent and not is_partial:
         words += f", even with {margin.percent}% more requests"
-        words += "" if margin.in_every_placement or ONE_PLACEMENT in limits else f" {AS_PLACED}"
-    reservations = [*_reservations(outcome, waiting, has_limits=bool(limits - {ONE_PLACEMENT}))]
+        words += "" if margin.in_every_placement or is_as_placed else f" {AS_PLACED}"
+    reservations = [*_reservations(outcome, waiting, has_limits=bool(limits - {LimitKind.ONE_PLACEMENT}))]
     can_lose = CanLose.YES_BUT if reservations or limits or is_partial else CanLose.YES
     buts = [*reservations, *_other_failures(outcome)]
     return can_lose, f"{words}, but {series(buts)}" if buts else words
@@ -252,18 +252,23 @@ def _other_failures(outcome: ReportData) -> Iterator[str]:
 
 
 def _counted(outcome: ReportData) -> str:
-    room = outcome.subject.room
+    room, inputs = outcome.subject.room, outcome.subject.inputs
+    assert inputs is not None
+    if room is None and (inputs.applied[0].status.pods or inputs.topology.status.pods):
+        return "This counts the pods of the checked workloads, and the others that the dump shows."
     if room is None:
-        return "Only the pods of the manifests were counted."
+        return "This counts only the pods of the manifests."
     own = counted(room.own_pods, "pod")
     size = f", with autoscaled workloads at {_SIZES.get(room.size, 'any size')}" if room.size else ""
     if room.other_pods:
         text = f"This counts the {own} of the checked workloads{size}, and {counted(room.other_pods, 'other pod')}"
-        text += " that the dump shows, which get no verdict." if room.other_pods > 1 else " that the dump shows."
+        text += f" that only {'takes' if room.other_pods == 1 else 'take'} room."
     elif room.has_placement:
         text = f"This counts the {own} of the dump's workloads{size}."
     else:
         text = f"This counts only the {own} of the manifests{size}; a dump or --live adds the others on your nodes."
+    if inputs.applied[0].status.inventory.lacks_pods:
+        text += " The dump may lack pods of other namespaces."
     if room.closed:
         text += f" {_names(room.closed)} {'takes' if len(room.closed) == 1 else 'take'} no new pods."
     return text

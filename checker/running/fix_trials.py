@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import partial
 from typing import Protocol
 
 import attrs
@@ -18,6 +19,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.findings import findings
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
@@ -31,7 +33,9 @@ from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.preparing import preparation_for
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.data_classes import define
+from clusterproof.limits import LimitKind
 from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import series
 
 MIN_STATES = 40_000
 """The states that any short trial may search, because a second pod makes a small cluster many times larger."""
@@ -83,25 +87,30 @@ class Trials:
     progress: ProgressLine
     is_short: bool
     """Whether the trials have limits of their own, besides the bounds of the check."""
-    results: dict[frozenset[str], CheckResult] = Factory(dict)
-    """The result for each set of changes."""
+    results: dict[tuple[frozenset[str], frozenset[CellKey]], CheckResult] = Factory(dict)
+    """The result for each set of changes, and for the cells that they were tried on; none stands for all."""
     is_interrupted: bool = False
 
     def of(self, traces: Sequence[Trace]) -> Trial:
         """Try the fixes of a finding."""
-        trial = trial_of(traces, self.first, self._checked)
-        result = self.results.get(frozenset(trial.changes))
+        from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes  # loads the model
+
+        cells = _cells_for_nodes(self.first, traces) if added_nodes(_patches(traces)) else frozenset[CellKey]()
+        trial = trial_of(traces, self.first, partial(self._checked, cells))
+        result = self.results.get((frozenset(trial.changes), cells))
+        if result and cells and trial.effect is Effect.PROVED:
+            return attrs.evolve(trial, reason=_reservations(self.first, result))
         if result and trial.effect is Effect.UNDECIDED and self._own_bound() and StoppedBy.STATES in _stops(result):
             return attrs.evolve(trial, reason=f"{trial.reason}; --try-fixes on searches further")
         return trial
 
-    def _checked(self, changes: Sequence[SuggestedChange]) -> CheckResult:
-        key = frozenset(changes)
+    def _checked(self, cells: frozenset[CellKey], changes: Sequence[SuggestedChange]) -> CheckResult:
+        key = frozenset(changes), cells
         if key not in self.results:
             if why := self._obstacle():
                 raise NotTried(why)
             try:
-                self.results[key] = self._check(changes)
+                self.results[key] = self._check(changes, cells)
             except KeyboardInterrupt:
                 self.is_interrupted = True
                 raise NotTried(self._obstacle()) from None
@@ -128,7 +137,7 @@ class Trials:
         states = MIN_STATES + (0 if is_by_chance else self.first.states // SHARE_OF_STATES)
         return states if self.is_short and states < (self.subject.system.bounds.states or math.inf) else None
 
-    def _check(self, changes: Sequence[SuggestedChange]) -> CheckResult:
+    def _check(self, changes: Sequence[SuggestedChange], cells: frozenset[CellKey]) -> CheckResult:
         """Check the changed manifests, in the time that the first check has left."""
         subject, bounds, now = self.subject, self.subject.system.bounds, work_clock.now()
         assert subject.prepare_changed is not None
@@ -137,7 +146,10 @@ class Trials:
         preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, now)
         with deferred_interrupts() as preparation.interrupted:
             changed = subject.prepare_changed(changes, preparation)
-        changed = _within_first_cells(changed, self.first, changes)
+        if cells:
+            from clusterproof.checker.running.events.selection import with_only_cells  # loads the model
+
+            changed = with_only_cells(changed, cells)
         check = attrs.evolve(self.check, stop_at_first=False, verify=0, checkpoints=None, audit=False)
         changed = attrs.evolve(with_time_left(changed, bounds, preparation), max_seconds=subject.max_seconds)
         result = check_subject(changed, self.progress, check)[0]
@@ -150,14 +162,21 @@ class Trials:
         return with_audit(result, changed.system, attrs.evolve(bounds, seconds=left))
 
 
-def _within_first_cells(changed: Subject, first: CheckResult, changes: Sequence[SuggestedChange]) -> Subject:
-    """New nodes change every group. What the first check has not asked may be broken without them, too."""
-    from clusterproof.checker.running.events.selection import with_only_cells  # these load the model
-    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes
+def _cells_for_nodes(first: CheckResult, traces: Sequence[Trace]) -> frozenset[CellKey]:
+    """The cells that new nodes are tried on: those that the first check has for the events of a shortage.
 
-    if first.cells and added_nodes(changes):
-        return with_only_cells(changed, {each.key for each in first.cells})
-    return changed
+    Any other cell may be refuted with or without the nodes, or need more of them for a shortage of its own.
+    """
+    events = {event for trace in traces for _, event in trace.cells}
+    return frozenset(each.key for each in first.cells if each.event in events)
+
+
+def _reservations(first: CheckResult, result: CheckResult) -> str:
+    """What a proof with new nodes leaves open."""
+    events = [*dict.fromkeys(each.event for each in result.cells)]
+    is_partial = any(each.event not in events for each in first.cells)
+    limits = [str(each) for each in result.shown_caveats if each.kind is LimitKind.ONE_PLACEMENT]
+    return "; ".join([*([f"only {series(events)} was checked again"] if is_partial else []), *limits[:1]])
 
 
 def trial_of(
@@ -167,6 +186,7 @@ def trial_of(
 
     search: returns the result for the changed manifests, or raises NotTried.
     """
+    from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes
     from clusterproof.models.kubernetes.explain.diagnosis.combining import combined
 
     wanted = {(trace.property_name, trace.object_name) for trace in traces}
@@ -175,9 +195,9 @@ def trial_of(
         try:
             result = search(changes)
         except NotTried as why:
-            return trial or Trial(
-                effect=Effect.NOT_TRIED, changes=tuple(changes), untried=_sentences(traces), reason=str(why)
-            )
+            if trial and not added_nodes(changes):  # that fewer nodes are too few says nothing against these
+                return trial
+            return Trial(effect=Effect.NOT_TRIED, changes=tuple(changes), untried=_sentences(traces), reason=str(why))
         trial, left = _judged(first, result, wanted, changes)
         trial = attrs.evolve(trial, untried=_sentences([*traces, *left]))
         further = combined(changes, _patches(left))

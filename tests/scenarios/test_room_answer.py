@@ -5,7 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from support.kubernetes.builder import apart, bare_pod, budget, service, workload
+from support.kubernetes import dumps
+from support.kubernetes.builder import apart, autoscaler, bare_pod, budget, service, workload
 from support.kubernetes.full_nodes import asking, checked, nodes
 
 from clusterproof.checker.cli import main
@@ -83,6 +84,43 @@ def test_it_comes_first_everywhere() -> None:
     assert f'"headline":"{YES}' in Path("out.html").read_text()
 
 
+def test_the_margin_holds() -> None:
+    """The margin is on the screen and in the JSON, and the pods recover with that much more."""
+    _, screen, data = checked([asking("web", "800m"), asking("mail", "800m")], nodes(2))
+
+    assert screen.startswith(f"{YES}, even with 25% more requests. This counts only the 2 pods of the manifests")
+    assert data["room"]["margin"] == {"percent": 25, "in_every_placement": True}
+    assert [checked([asking("web", cpu), asking("mail", cpu)], nodes(2)).exit_code for cpu in (1, "1040m")] == [0, 1]
+
+
+def test_it_names_what_was_counted() -> None:
+    """Other pods, closed nodes and the size of autoscaled workloads are in the text and in the JSON."""
+    workers = [*nodes(2), *nodes(1, "old", unschedulable=True), dumps.pod("other-a", "node-1", cpu="100m")]
+
+    _, screen, data = checked([asking("web", "100m"), autoscaler(2, 3)], workers, "--set=autoscaled=max")
+
+    assert "the 3 pods of the checked workloads, with autoscaled workloads at their largest size, and 1 other" in screen
+    assert "old-1 takes no new pods." in screen
+    counts = [data["room"][key] for key in ("workers", "closed", "own_pods", "other_pods", "size", "has_placement")]
+    assert counts == [3, ["old-1"], 3, 1, "max", True]
+
+
+def test_room_from_one_placement_is_no_plain_yes() -> None:
+    """The large pod finds a gap only because the small ones of the dump share a node."""
+    small = [dumps.pod(f"small-{each}", "node-2", cpu="100m") for each in "abcdef"]
+    objects = [
+        asking("large", "1950m"),
+        asking("small", "100m", 6),
+        dumps.pod("large-a", "node-1", cpu="1950m"),
+        *small,
+    ]
+
+    _, screen, data = checked(objects, nodes(3))
+
+    assert screen.startswith("You can lose any one of 3 workers while the pods are where the dump shows them")
+    assert data["room"]["can_lose_a_worker"] == "yes, but"
+
+
 def test_a_single_worker() -> None:
     """No pod has to recover without the only worker, which is no reason to say yes."""
     code, screen, _ = checked([WEB, workload("agent", kind="DaemonSet")], nodes(1))
@@ -101,9 +139,9 @@ def test_an_interrupted_check_says_no_yes(monkeypatch: pytest.MonkeyPatch) -> No
     """After Ctrl-C, the cells that were not searched leave the question open."""
     simulated = proving._simulated
 
-    def interrupted(*arguments):
-        arguments[-1].append(True)
-        return simulated(*arguments)
+    def interrupted(*arguments, **options):
+        options["interrupted"].append(True)
+        return simulated(*arguments, **options)
 
     monkeypatch.setattr(proving, "_simulated", interrupted)
 

@@ -6,11 +6,13 @@ import json
 from pathlib import Path
 
 import pytest
+from support.kubernetes import dumps
 from support.kubernetes.builder import as_text, budget, node, requests, workload
 from support.kubernetes.full_nodes import asking, checked, nodes
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.render.itf import read_trace
+from clusterproof.checker.running import fix_trials
 from clusterproof.testing import PropertyFailed, check, system_from
 
 pytestmark = pytest.mark.slow
@@ -53,6 +55,26 @@ def test_the_number_of_nodes_is_found() -> None:
     assert [checked(pods, nodes(count)).exit_code for count in (3, 4)] == [1, 0]
 
 
+def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.MonkeyPatch) -> None:
+    """If one node is too few and no check is left for two, these are advised as untried."""
+    monkeypatch.setattr(fix_trials.Trials, "_obstacle", lambda self: "no time" if self.results else "")
+
+    _, screen, _ = checked([asking("web", replicas=3)], nodes(2, "a"), TRY)
+
+    assert "the pool a needs at least 2 more like a-1" in screen
+    assert "fix add 2 nodes like a-1 to the pool a tried no: no time" in screen
+
+
+def test_each_event_gets_its_own_trial() -> None:
+    """The nodes for a lost worker are not counted up by another event, which the trial says it has left out."""
+    pods = [asking("web", replicas=2), budget(minAvailable=2)]
+
+    _, screen, data = checked(pods, nodes(2), "--event=worker-lost", "--event=upgrade", TRY)
+
+    assert [each["enough"] for each in data["shortages"]] == [[{"like": "node-1", "number": 1}]]
+    assert "is PROVED for Deployment/web; only worker-lost was checked again" in screen
+
+
 def test_pools_stay_apart() -> None:
     """Each pool that is too small has its own finding and its own fix."""
     pods = [asking("web", replicas=2, pool="main"), asking("train", replicas=2, pool="gpu")]
@@ -73,8 +95,20 @@ def test_a_new_node_has_its_daemons() -> None:
 
     [shortage] = [each for each in data["shortages"] if "Deployment/web" in each["objects"]]
     assert [each["closed"] for each in shortage["nodes"]] == ["cordoned", ""]
-    assert (shortage["at_least"], shortage["enough"]) == (2, [{"like": "a-2", "number": 2}])
+    assert shortage["enough"] == [{"like": "a-2", "number": 2}]
     assert "untried or uncordon a-1" in screen
+
+
+def test_the_daemons_of_a_dump_count_on_old_and_new_nodes() -> None:
+    """A node has its real size, and a new one has only the room that a DaemonSet outside the manifests leaves."""
+    agents = [dumps.pod(f"agent-{n}", f"node-{n}", owner="DaemonSet", cpu="1") for n in (1, 2)]
+
+    _, _, data = checked([asking("web", 1, 3)], [*nodes(2), *agents], TRY)
+
+    [shortage] = data["shortages"]
+    assert {each["size"]["cpu"] for each in shortage["nodes"]} == {2000}
+    assert shortage["nodes"][0]["pods"][0] == {"pod": "", "workload": "DaemonSet/agent", "requests": {"cpu": 1000}}
+    assert shortage["enough"] == [{"like": "node-1", "number": 2}]
 
 
 def test_no_node_helps_a_pod_that_is_too_large() -> None:

@@ -22,6 +22,7 @@ from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.api.topology import OtherPod
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import size_with
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
@@ -135,13 +136,8 @@ def with_dumped_state(topology: api.Topology, dumped: DumpedPods) -> api.Topolog
 
 def as_described(topology: api.Topology) -> api.Topology:
     """The nodes with their whole size again."""
-
-    def whole(node: api.NodeSpec) -> api.NodeSpec:
-        taken = _requests_of(node.other_pods)
-        size = {name: amount + taken[name] for name, amount in node.allocatable.items()}
-        return attrs.evolve(node, allocatable=size, other_pods=())
-
-    return attrs.evolve(topology, nodes=tuple(map(whole, topology.nodes)))
+    nodes = (attrs.evolve(each, allocatable=size_with(each, each.other_pods), other_pods=()) for each in topology.nodes)
+    return attrs.evolve(topology, nodes=tuple(nodes))
 
 
 def _requests_of(pods: Sequence[OtherPod]) -> Counter[str]:
@@ -152,7 +148,8 @@ def as_other_pods(pods: Iterable[PodStatus], workload: str = "") -> Iterator[tup
     """Each pod with its node. workload: their name in the model, if they have one."""
     for pod in pods:
         kind, namespace, name = ("Pod", pod.namespace, pod.name) if pod.is_mirror else pod.workload
-        yield pod.node, OtherPod(workload=workload or str(Ref(kind, name, namespace)), requests=pod.requests)
+        owner = workload or str(Ref(kind, name, namespace))
+        yield pod.node, OtherPod(workload=owner, requests=pod.requests, is_static=pod.is_mirror)
 
 
 def with_other_pods(topology: api.Topology, pods: Iterable[tuple[str, OtherPod]]) -> api.Topology:

@@ -7,13 +7,15 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.documents import Documents, key_of
+from clusterproof.checker.inputs.clusters.dumped_pods import dumped_pods, with_dumped_state
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, rollouts_in, without_namesakes
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.parameters import hiding_parameter, with_parameters
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes, with_more_nodes
+from clusterproof.models.kubernetes.explain.catalogue.fix import MoreNodes
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes, with_copies
 from clusterproof.suggested_changes import SuggestedChange
 
 
@@ -24,9 +26,7 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
     Raises ManifestError if Kubernetes would refuse the result, and UsageError if a setting would hide a change.
     """
     for more in added_nodes(changes):
-        if all(each.name != more.like for each in inputs.topology.nodes):
-            raise UsageError(f"{more.like} is only assumed; describe your nodes with --nodes FILE")
-        inputs = attrs.evolve(inputs, topology=with_more_nodes(inputs.topology, more))
+        inputs = _with_more_nodes(inputs, more)
     changes = [each for each in changes if not added_nodes([each])]
     if not changes:
         return inputs
@@ -45,6 +45,16 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
     applied = zip(inputs.applied, with_parameters(read, request), strict=True)
     kept = (attrs.evolve(new, omitted=old.omitted, secret_values=old.secret_values) for old, new in applied)
     return attrs.evolve(inputs, applied=tuple(kept))
+
+
+def _with_more_nodes(inputs: Inputs, more: MoreNodes) -> Inputs:
+    """A dump shows no pods on the new nodes, so they get those of the DaemonSets on the node that they copy."""
+    topology = inputs.topology
+    nodes = with_dumped_state(topology, dumped_pods(inputs.applied[0], topology)).nodes
+    like = next((each for each in nodes if each.name == more.like), None)
+    if like is None:
+        raise UsageError(f"{more.like} is only assumed; describe your nodes with --nodes FILE")
+    return attrs.evolve(inputs, topology=with_copies(topology, like, more.number))
 
 
 def patched_objects(changes: Sequence[SuggestedChange]) -> set[str]:

@@ -42,6 +42,8 @@ class OtherPod:
     workload: str
     """The full name of its workload, or its own."""
     requests: Mapping[str, int]
+    is_static: bool = False
+    """Whether the kubelet runs it from a file."""
 
 
 @frozen(kw_only=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, OtherPod
 from clusterproof.models.kubernetes.explain.catalogue.fix import MoreNodes
-from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_nodes, with_more_nodes
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_nodes, with_copies
 from clusterproof.models.kubernetes.explain.diagnosis.combining import combined
 
 
@@ -24,7 +24,7 @@ def test_a_copy_is_open_and_empty() -> None:
         ),
     )
 
-    _, *copies = with_more_nodes(Topology(name="", nodes=(old,)), MoreNodes(like=old.name, number=2)).nodes
+    _, *copies = with_copies(Topology(name="", nodes=(old,)), old, 2).nodes
 
     assert copies == [
         NodeSpec(name=name, labels={HOSTNAME: name, "pool": "gpu"}, taints=(own,), allocatable={"cpu": 1900, "pods": 9})

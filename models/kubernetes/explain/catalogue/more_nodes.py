@@ -37,9 +37,9 @@ def size_with(node: NodeSpec, pods: Iterable[OtherPod]) -> dict[str, int]:
 
 
 def copy_of(node: NodeSpec, taken_names: Collection[str]) -> NodeSpec:
-    """A new, healthy node of the same kind. Of the pods outside the model, it has only those of DaemonSets."""
+    """A new, healthy node of the same kind. Of the pods outside the model, it has only the static ones and daemons."""
     name = next(name for number in count(1) if (name := f"new-node-{number}") not in taken_names)
-    daemons = tuple(each for each in node.other_pods if each.workload.startswith("DaemonSet/"))
+    daemons = tuple(each for each in node.other_pods if each.is_static or each.workload.startswith("DaemonSet/"))
     return NodeSpec(
         name=name,
         labels={**node.labels, HOSTNAME: name},
@@ -49,10 +49,10 @@ def copy_of(node: NodeSpec, taken_names: Collection[str]) -> NodeSpec:
     )
 
 
-def with_more_nodes(topology: Topology, more: MoreNodes) -> Topology:
-    """The cluster with copies of one of its nodes."""
+def with_copies(topology: Topology, node: NodeSpec, number: int) -> Topology:
+    """The cluster with some copies of a node."""
     nodes = {each.name: each for each in topology.nodes}
-    for _ in range(more.number):
-        copy = copy_of(nodes[more.like], nodes)
+    for _ in range(number):
+        copy = copy_of(node, nodes)
         nodes[copy.name] = copy
     return attrs.evolve(topology, nodes=tuple(nodes.values()))
