@@ -15,6 +15,7 @@ nav:
   - Guides:
       - guides/test-your-manifests.md
       - guides/check-a-pull-request.md
+      - guides/lose-a-node.md
       - guides/drain.md
       - guides/undetermined.md
       - tutorial.md
@@ -23,6 +24,7 @@ nav:
       - examples/application/README.md
       - examples/chart/README.md
       - examples/overlap/README.md
+      - examples/full-pool/README.md
       - examples/drain/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
