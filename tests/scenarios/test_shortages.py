@@ -111,6 +111,16 @@ def test_the_daemons_of_a_dump_count_on_old_and_new_nodes() -> None:
     assert shortage["enough"] == [{"like": "node-1", "number": 2}]
 
 
+def test_a_group_that_is_searched_alone_shows_the_real_nodes() -> None:
+    """Its search needs neither the label of the pool nor the last half of a core, but the report has both."""
+    workers = [node(name, {"pool": "main"}, {"cpu": "2500m"}) for name in ("a", "b")]
+
+    _, screen, _ = checked([asking("web", replicas=2)], workers)
+
+    assert screen.startswith("Losing a worker of the pool main")
+    assert "with 0.5 of 2.5 cores free" in screen
+
+
 def test_no_node_helps_a_pod_that_is_too_large() -> None:
     """More nodes of the same size are no advice for a pod that is larger than each."""
     _, screen, data = checked([asking("web", 3)], nodes(2))

@@ -55,7 +55,7 @@ def own_nodes(topology: api.Topology, manifests: api.Manifests, *, keeps_all: bo
 
     def bare(node: api.NodeSpec) -> api.NodeSpec:
         labels = {key: value for key, value in node.labels.items() if is_read(key, value)}
-        return attrs.evolve(node, labels=labels, allocatable=_size_for(requests, node))
+        return attrs.evolve(node, labels=labels, allocatable=_size_for(requests, node), simplified_from=node)
 
     nodes = [*map(bare, topology.nodes)]
     if keeps_all or _counts_nodes(manifests, nodes):
