@@ -101,7 +101,7 @@ CHANGED: dict[str, tuple[Objects, Objects]] = {
     "right to write Leases": ([WEB], [WEB, *LEASES]),
     "new webhook": ([WEB, app("cart")], [WEB, app("cart"), GUARD]),
     "pods of a webhook": ([WEB, app("cart", replicas=2), GUARD], [WEB, app("cart", replicas=1), GUARD]),
-    "node": ([WEB, node("a", size={"cpu": 2})], [WEB, node("a", size={"cpu": 1})]),
+    "node": tuple([workload("web", requests(cpu=1)), node("a", size={"cpu": cpu})] for cpu in (2, 1)),
 }
 
 
@@ -182,7 +182,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     files = (
         file for each in (*folders, "checker/search/cluster_simulator") for file in (checkout.root / each).rglob("*.py")
     )
-    planning = ("group_keys", "planning", "left_out", "guarded_groups", "selection")
+    planning = ("group_keys", "planning", "left_out", "guarded_groups", "selection", "counting", "records")
     found = {
         f"{file.stem}.{each.attr}"
         for file in files

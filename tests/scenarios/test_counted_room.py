@@ -1,0 +1,154 @@
+"""What the commands make of described nodes and dumps. tests/differential/test_room.py tests the arguments."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from support.kubernetes import dumps
+from support.kubernetes.builder import Object, apart, as_text, autoscaler, budget, with_metadata
+from support.kubernetes.full_nodes import Checked, asking, checked, nodes
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import planning
+from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
+
+pytestmark = pytest.mark.slow
+
+pytest_plugins = ["pytester"]
+
+CRASH = "--event=container-crash"
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def running(name: str, cpu: str, on: str) -> Object:
+    """Return the pod of a Deployment, as a dump has it."""
+    return dumps.changed(dumps.pod(f"{name}-1", on), "spec", containers=[dumps.container(name, cpu=cpu)])
+
+
+def cell_of(found: Checked, name: str = "web") -> tuple[str, list[str]]:
+    """Return what the only cell of a Deployment reads, and the codes of its limits."""
+    [cell] = [each for each in found.data["cells"] if each["workload"] == f"Deployment/{name}"]
+    return cell["shown"], [each["code"] for each in cell["limits"]]
+
+
+def of_dump(objects: list[Object], *words: str) -> tuple[int, dict]:
+    """Return the exit code and the JSON for a lost worker, if the Nodes are among the objects."""
+    Path("dump.yaml").write_text(as_text(*objects))
+    options = ["--event=worker-lost", "--cores=1", "--try-fixes=off", "--json=out.json"]
+    return main(["check", "-f", "dump.yaml", *options, *words]), json.loads(Path("out.json").read_text())
+
+
+def test_all_nodes_of_a_dump_are_used() -> None:
+    """More nodes than one model may have are checked, and a setting gives the assumed ones back."""
+    workers = [*nodes(MAX_NODES + 5, cpu=1), *nodes(1, "large", cpu=4)]
+
+    assert of_dump([asking("web", 2), *workers])[0] == 1
+    assert of_dump([asking("web", 1), *workers])[0] == 0
+    assert of_dump([asking("web", 2), *workers], "--set=dumped_nodes=off")[0] == 0
+
+
+def test_an_unknown_version_keeps_its_nodes(capsys: pytest.CaptureFixture[str]) -> None:
+    """Assumed nodes would hide the shortage."""
+    workers = [dumps.changed(each, "status", nodeInfo={"kubeletVersion": "v1.99.0"}) for each in nodes(2)]
+
+    assert of_dump([asking("web"), asking("mail"), *workers])[0] == 1
+    assert "the cluster is checked as Kubernetes" in capsys.readouterr().out
+
+
+def test_a_pod_on_another_node_still_needs_a_place() -> None:
+    """The user may describe fewer nodes than the dump has."""
+    other = with_metadata(running("api", "2", "gone"), namespace="other")
+
+    assert checked([asking("web")], [*nodes(2), other]).exit_code == 1
+    assert checked([asking("web")], [*nodes(3), other]).exit_code == 0
+
+
+def test_strict_searches_the_other_placements() -> None:
+    """Counting does not see that the neighbours keep to one node. The search of the whole cluster does."""
+    together = {"affinity": {"podAffinity": apart("api")["affinity"]["podAntiAffinity"]}}
+    pods = [running("web", "1500m", "node-1"), running("api", "600m", "node-2"), running("mail", "600m", "node-2")]
+
+    def found(rule: dict, *words: str) -> Checked:
+        objects = [asking("web", "1500m"), asking("api", "600m"), asking("mail", "600m", pod=rule), *pods]
+        return checked(objects, nodes(3), "--workload=web", *words)
+
+    assert cell_of(found(together)) == ("PROVED, but", ["one-placement"])
+    assert cell_of(found(together, "--strict")) == ("PROVED", [])
+    assert (found({}).exit_code, found({}, "--strict").exit_code) == (0, 3)
+
+
+def test_a_first_deployment_is_a_limit_or_a_finding() -> None:
+    """The large pod finds no gap if it comes last. That is a finding if the manifests have this order."""
+    small, large = [asking("api", 1), asking("mail", 1)], asking("web", 2)
+
+    assert cell_of(checked([large, *small], nodes(2), CRASH)) == ("PROVED, but", ["first-deployment"])
+    assert cell_of(checked([*small, large], nodes(2), CRASH)) == ("REFUTED", [])
+    assert cell_of(checked([*small, large], nodes(3), CRASH)) == ("PROVED", [])
+
+
+def test_what_nothing_settles_is_undetermined(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The advice is to give a dump. A small cluster gets the verdict of its whole search instead."""
+    together = {"affinity": {"podAffinity": apart("api")["affinity"]["podAntiAffinity"]}}
+    objects = [asking("web", "1500m"), asking("api", "600m"), asking("mail", "600m", pod=together)]
+    assert cell_of(checked(objects, nodes(3), "--workload=web")) == ("PROVED", [])
+    monkeypatch.setattr(planning, "MAX_SHARED_PODS", 2)
+
+    found = checked(objects, nodes(3), "--workload=web")
+
+    assert (found.exit_code, cell_of(found)[0]) == (3, "UNDETERMINED")
+    assert "room for Deployment/web, and no simulation found a shortage. Give a dump" in found.screen
+
+
+def test_the_largest_size_is_counted() -> None:
+    """The group alone has room for three pods, but not beside its neighbour."""
+    objects = [asking("web", 1), autoscaler(1, 3), asking("api", 2)]
+
+    assert cell_of(checked(objects, nodes(3)))[0] == "PROVED, but"
+    assert cell_of(checked(objects, nodes(3), "--set=autoscaled=max"))[0] == "REFUTED"
+    assert cell_of(checked(objects, nodes(5)))[0] == "PROVED"
+
+
+def test_a_shortage_replays_and_can_be_pinned(pytester: pytest.Pytester) -> None:
+    """The pinned test fails until the cluster has another node."""
+    objects = [asking("web", 1, 2), budget(maxUnavailable=1), asking("api", 2, 2)]
+    assert checked(objects, nodes(3), "--event=upgrade", "--out=traces").exit_code == 1
+    trace = min(Path("traces").glob("*.json"))
+    assert "placement" in trace.read_text()
+
+    assert main(["replay", str(trace)]) == 0
+    assert main(["pin", str(trace), "pinned"]) == 0
+    pytester.runpytest_inprocess("pinned").assert_outcomes(failed=1)
+    Path("nodes.yaml").write_text(as_text(*nodes(4)))
+    pytester.runpytest_inprocess("pinned").assert_outcomes(passed=1)
+
+
+def test_a_change_of_a_neighbour_is_noticed() -> None:
+    """`--from` searches a workload again whose own manifest is the same."""
+    Path("old.yaml").write_text(as_text(asking("web"), asking("api")))
+
+    assert cell_of(checked([asking("web"), asking("api", 1)], nodes(3), "--from=old.yaml"))[0] == "unchanged"
+    assert cell_of(checked([asking("web"), asking("api", 2, 2)], nodes(3), "--from=old.yaml"))[0] == "REFUTED"
+
+
+@pytest.mark.parametrize("most", [planning.MAX_SHARED_PODS, 1], ids=["small", "large"])
+def test_explore_finds_a_shortage(most: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A small cluster is played whole, and a large one gets the simulated shortages of a check."""
+    monkeypatch.setattr(planning, "MAX_SHARED_PODS", most)
+
+    codes = [checked([asking("web"), asking("api")], nodes(n), "--examples=1", command="explore") for n in (2, 3)]
+
+    assert [each.exit_code for each in codes] == [1, 0]
+
+
+def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]) -> None:
+    """Users meet the setting in pinned tests."""
+    Path("app.yaml").write_text(as_text(asking("web"), *nodes(2)))
+
+    assert main(["check", "-f", "app.yaml", "--event=upgrade", "--set=placement=web"]) == 2
+    assert "'web' names no node; write dump, or a workload with its nodes" in capsys.readouterr().err
