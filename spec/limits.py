@@ -59,6 +59,10 @@ class LimitKind(Enum):
         Effect.IS_NAMED,
         "{about} is assumed to run before the event, although it may find no room if it is deployed last",
     )
+    DRAIN_OF_OTHERS = (
+        Effect.IS_NAMED,
+        "a pod may find room only after the drain, and {detail} is assumed not to hold the drain up",
+    )
     NO_ROOM = Effect.VOIDS, "counting does not show that there is room for {about}, {detail}"
     NOT_PLAYED_BACK = Effect.IS_NAMED, "{about} is not checked {detail}"
     LIMITED_NEED = Effect.IS_NAMED, "{about} needs {detail}, which is itself not proved without a limit"

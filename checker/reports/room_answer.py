@@ -229,6 +229,8 @@ def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bo
         yield f"{_names(waiting)} may wait until it returns"
     if bare := [each.workload for each in outcome.result.cells if each.workload.startswith("Pod/")]:
         yield f"nothing replaces {_names(bare)}"
+    if outcome.subject.room and (others := outcome.subject.room.others_without_room):
+        yield f"{_names(others)}, which only the dump shows, may find no node"
     if has_limits:
         yield "the proof has the limits below the table"
     if outcome.subject.omitted:

@@ -34,5 +34,7 @@ class RoomSummary:
     """The size of autoscaled workloads, as in the setting `autoscaled`; empty if there are none."""
     has_placement: bool
     """Whether a dump says where pods are."""
+    others_without_room: tuple[str, ...] = ()
+    """The workloads without cells for which counting finds no room after the loss of a worker."""
     margin: Margin | None = None
     """None if `worker-lost` is not asked, or if counting does not find room for every pod after it."""

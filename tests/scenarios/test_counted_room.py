@@ -11,7 +11,7 @@ from support.kubernetes.builder import Object, apart, as_text, autoscaler, budge
 from support.kubernetes.full_nodes import Checked, asking, checked, nodes
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running.events import planning
+from clusterproof.checker.running.events.room import whole_cluster
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 
 pytestmark = pytest.mark.slow
@@ -97,7 +97,7 @@ def test_what_nothing_settles_is_undetermined(monkeypatch: pytest.MonkeyPatch) -
     together = {"affinity": {"podAffinity": apart("api")["affinity"]["podAntiAffinity"]}}
     objects = [asking("web", "1500m"), asking("api", "600m"), asking("mail", "600m", pod=together)]
     assert cell_of(checked(objects, nodes(3), "--workload=web")) == ("PROVED", [])
-    monkeypatch.setattr(planning, "MAX_SHARED_PODS", 2)
+    monkeypatch.setattr(whole_cluster, "MAX_PODS", 2)
 
     found = checked(objects, nodes(3), "--workload=web")
 
@@ -136,10 +136,10 @@ def test_a_change_of_a_neighbour_is_noticed() -> None:
     assert cell_of(checked([asking("web"), asking("api", 2, 2)], nodes(3), "--from=old.yaml"))[0] == "REFUTED"
 
 
-@pytest.mark.parametrize("most", [planning.MAX_SHARED_PODS, 1], ids=["small", "large"])
+@pytest.mark.parametrize("most", [whole_cluster.MAX_PODS, 1], ids=["small", "large"])
 def test_explore_finds_a_shortage(most: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """A small cluster is played whole, and a large one gets the simulated shortages of a check."""
-    monkeypatch.setattr(planning, "MAX_SHARED_PODS", most)
+    monkeypatch.setattr(whole_cluster, "MAX_PODS", most)
 
     codes = [checked([asking("web"), asking("api")], nodes(n), "--examples=1", command="explore") for n in (2, 3)]
 
@@ -147,8 +147,10 @@ def test_explore_finds_a_shortage(most: int, monkeypatch: pytest.MonkeyPatch) ->
 
 
 def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]) -> None:
-    """Users meet the setting in pinned tests."""
+    """Users meet the setting in pinned tests. With events, it would let one placement pass for all."""
     Path("app.yaml").write_text(as_text(asking("web"), *nodes(2)))
 
-    assert main(["check", "-f", "app.yaml", "--event=upgrade", "--set=placement=web"]) == 2
+    assert main(["check", "-f", "app.yaml", "--event=upgrade", "--set=placement=dump"]) == 2
+    assert "only a trace names one; leave it out" in capsys.readouterr().err
+    assert main(["check", "-f", "app.yaml", "--set=placement=web"]) == 2
     assert "'web' names no node; write dump, or a workload with its nodes" in capsys.readouterr().err

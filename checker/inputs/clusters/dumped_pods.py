@@ -1,7 +1,7 @@
 """Puts what a dump shows of nodes and pods into the inputs of a check of events.
 
-A pod of the manifests' workloads may request more than its template. Any other pod takes room, too: it either stays on
-its node, which is then smaller, or it gets a workload that stands in for its controller.
+A workload of the manifests may have more and larger pods than it says. Any other pod takes room, too: it either stays
+on its node, which is then smaller, or it gets a workload that stands in for its controller.
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.api.topology import OtherPod
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import CONTROL_PLANE_REQUESTS
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import size_with
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
@@ -67,7 +68,7 @@ def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
     """The pods among the manifests and in the file of the nodes. One on a node that is not described has no place."""
     nodes = {each.name: each for each in topology.nodes}
     listed = {(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}
-    pods = [each for each in listed.values() if each.is_active]
+    pods = [each for each in listed.values() if _takes_room(each)]
     if not pods:
         return DumpedPods()
     with_pods = attrs.evolve(manifests, status=attrs.evolve(manifests.status, pods=tuple(pods)))
@@ -76,9 +77,7 @@ def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
     jobs = {("Job", each.metadata.namespace, each.metadata.name) for each in manifests.jobs}
     others = [each for each in pods if (each.namespace, each.name) not in known and each.workload not in jobs]
     stand_ins = stand_ins_for([each for each in others if not _stays(each)], map(full_name, workloads_of(manifests)))
-    # `capacity_of` already allows for the static pods of the control plane.
-    on_nodes = (each for each in others if _stays(each) and each.node in nodes)
-    staying = (each for each in on_nodes if not each.is_mirror or nodes[each.node].role == "worker")
+    staying = (each for each in others if _stays(each) and each.node in nodes)
     by_workload = {**own, **{name: each.pods for name, each in stand_ins.items()}}
     return DumpedPods(
         of_workload={name: [e for e in some if e.node in nodes or not e.node] for name, some in by_workload.items()},
@@ -87,24 +86,41 @@ def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
     )
 
 
+def _takes_room(pod: PodStatus) -> bool:
+    """These kinds replace a terminating pod only when it is gone, so it stands for its successor."""
+    return pod.is_active or (not pod.has_ended and pod.workload[0] in ("StatefulSet", "DaemonSet"))
+
+
 def _stays(pod: PodStatus) -> bool:
-    return pod.is_mirror or pod.workload[0] in ("DaemonSet", "Node")
+    """Whether it has a node, and nothing replaces it on another."""
+    return bool(pod.node) and (pod.is_mirror or pod.workload[0] in ("DaemonSet", "Node", "Pod"))
 
 
-def with_dumped_requests(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
-    """The manifests whose pods request as much as the largest running one. A webhook may inject its sidecar again."""
+def as_dumped(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
+    """The manifests whose workloads have as many pods as in the dump, as large as the largest, and with their priority.
+
+    Whatever has scaled a workload, or has injected a sidecar, may do so again.
+    """
     if not dumped.of_workload:
         return manifests
     admitted = {full_name(each): template_of(each).spec for each in workloads_of(with_admitted_pods(manifests))}
+    classes = {each.metadata.name for each in manifests.priority_classes}
 
-    def grown(workload: Workload) -> Workload:
+    def changed(workload: Workload) -> Workload:
         spec, pods = admitted[full_name(workload)], dumped.of_workload.get(full_name(workload), ())
         largest = reduce(or_, (Counter(each.requests) for each in pods), Counter[str]())
         if more := largest - Counter(pod_requests(spec)):
-            return with_pod_spec(workload, overhead=dict(Counter(spec.overhead) + more))
-        return workload
+            workload = with_pod_spec(workload, overhead=dict(Counter(spec.overhead) + more))
+        is_unknown = not spec.priority and spec.priority_class_name not in classes
+        if is_unknown and (real := next((each.spec for each in pods if each.priority), None)):
+            workload = with_pod_spec(workload, priority=real.priority, preemption_policy=real.preemption_policy)
+        if isinstance(workload, api.DaemonSet | api.Pod) or identity_of(workload) in manifests.status.workloads:
+            return workload
+        # A manifest may differ from the real size. A rollout in progress has further pods, but not of one revision.
+        revisions = Counter(each.revision for each in pods if each.is_active)
+        return attrs.evolve(workload, replicas=max([workload.replicas, *revisions.values()]))
 
-    return with_each_workload(manifests, grown)
+    return with_each_workload(manifests, changed)
 
 
 def with_stand_ins(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
@@ -131,7 +147,18 @@ def with_dumped_state(topology: api.Topology, dumped: DumpedPods) -> api.Topolog
     """The nodes with the taints of their conditions, and without the room that the staying pods take."""
     taints = unhealthy_nodes(topology)
     nodes = (attrs.evolve(each, taints=(*each.taints, *taints.get(each.name, ()))) for each in topology.nodes)
-    return with_other_pods(attrs.evolve(topology, nodes=tuple(nodes)), as_other_pods(dumped.staying))
+    control_planes = {each.name for each in topology.nodes if each.role != "worker"}
+    static = grouped((each.node, each) for each in dumped.staying if each.is_mirror and each.node in control_planes)
+    others = as_other_pods(each for each in dumped.staying if not (each.is_mirror and each.node in control_planes))
+    return with_other_pods(attrs.evolve(topology, nodes=tuple(nodes)), [*others, *_beyond_the_usual(static)])
+
+
+def _beyond_the_usual(static: Mapping[str, Sequence[PodStatus]]) -> Iterator[tuple[str, OtherPod]]:
+    """What the static pods of each control-plane node request beyond those for which `capacity_of` allows."""
+    for node, pods in static.items():
+        total = sum((Counter(each.requests) for each in pods), Counter[str]())
+        if more := total - Counter(CONTROL_PLANE_REQUESTS):
+            yield node, OtherPod(workload=str(Ref("Node", node)), requests=more, is_static=True)
 
 
 def as_described(topology: api.Topology) -> api.Topology:

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from math import gcd
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 import attrs
@@ -14,7 +12,6 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.node_lifecycle import is_node_excluded_from_disruption_checks
-from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.volume_zone import TOPOLOGY_LABELS
@@ -41,21 +38,22 @@ class _Pods(NamedTuple):
 def own_nodes(topology: api.Topology, manifests: api.Manifests, *, keeps_all: bool) -> api.Topology:
     """The nodes as the pods of a group tell them apart, and unless `keeps_all`, as many of each kind as they can use.
 
-    A label stays if the group may read it, and a resource if the group alone can use it up.
+    A label stays if the group may read it. A node has enough of each resource that it has at all.
     """
     pods = [*_pods_at_once(manifests)]
     has_claims = bool(manifests.stateful_sets) or any(each.spec.claims for each in pods)
     storage = (manifests.persistent_volumes, manifests.storage_classes) if has_claims else ()
     text = repr([[each.spec for each in pods], storage, topology.port_mappings])
     read = {HOSTNAME, *TOPOLOGY_LABELS} if has_claims else {HOSTNAME}
-    requests = [({**pod_requests(each.spec), "pods": 1}, each.number) for each in pods]
+    devices = {name for each in pods for name in pod_requests(each.spec)}.difference(UNLIMITED_UNLESS_STATED)
 
     def is_read(key: str, value: str) -> bool:
         return key in read or repr(key) in text or is_node_excluded_from_disruption_checks({key: value})
 
     def bare(node: api.NodeSpec) -> api.NodeSpec:
         labels = {key: value for key, value in node.labels.items() if is_read(key, value)}
-        return attrs.evolve(node, labels=labels, allocatable=_size_for(requests, node), simplified_from=node)
+        size = dict.fromkeys(sorted(devices & node.resources), MANY_DEVICES)
+        return attrs.evolve(node, labels=labels, allocatable=size, other_pods=())
 
     nodes = [*map(bare, topology.nodes)]
     if keeps_all or _counts_nodes(manifests, nodes):
@@ -79,22 +77,6 @@ def _pods_at_once(manifests: api.Manifests) -> Iterator[_Pods]:
     yield from (_Pods(each.template.spec, 2 * each.parallelism) for each in admitted.jobs)
     for job in (each.job for each in admitted.cron_jobs):
         yield _Pods(job.template.spec, 2 * CRON_JOB_RUNS * job.parallelism)
-
-
-def _size_for(requests: Sequence[tuple[Mapping[str, int], int]], node: api.NodeSpec) -> dict[str, int]:
-    """A size that holds the same sets of these pods. Machines of one type differ by a few bytes, and are then equal."""
-    total: Counter[str] = Counter()
-    for each, number in requests:
-        total.update({name: amount * number for name, amount in each.items()})
-    size, capacity = dict[str, int](), capacity_of(node)
-    for name in (name for name in +total if name in capacity):
-        if total[name] > capacity[name]:
-            unusable = capacity[name] % gcd(*(each.get(name, 0) for each, _ in requests))
-            # A node with too few of a device keeps one, because a node without any is an excuse: see `excuses.py`.
-            size[name] = max(node.allocatable[name] - unusable, min(node.allocatable[name], 1))
-        elif name not in UNLIMITED_UNLESS_STATED:
-            size[name] = MANY_DEVICES
-    return size
 
 
 def _counts_nodes(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> bool:

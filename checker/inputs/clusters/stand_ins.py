@@ -34,10 +34,25 @@ class StandIn:
 
     workload: api.Deployment | api.StatefulSet
     pods: Sequence[PodStatus]
-    is_exact: bool
-    """Whether its pods may go exactly where the real ones may. Otherwise they may go to more places."""
-    ends: bool
-    """Whether its pods run to completion."""
+    has_all_rules: bool
+    """Whether it has all rules of its pods about other pods. Otherwise it may go to more places than they may."""
+
+    @property
+    def has_claims(self) -> bool:
+        """Whether volumes may tie its pods to their zones or nodes, which it does not know."""
+        return bool(self.pods[0].spec.claims)
+
+    @property
+    def ends(self) -> bool:
+        """Whether its pods run to completion. A pod that is never restarted, such as a virtual machine, need not."""
+        return self.pods[0].workload[0] == "Job"
+
+    @property
+    def is_exact(self) -> bool:
+        """Whether it does just what the real controller would: it replaces each pod, and these need only a node."""
+        is_held_back = any(not each.node and each.reason != "Unschedulable" for each in self.pods)
+        is_replaced = self.pods[0].runs_permanently and self.pods[0].workload[0] != "Pod"
+        return self.has_all_rules and is_replaced and not (self.has_claims or is_held_back)
 
 
 def as_placed(pod: PodStatus) -> PlacedPod:
@@ -80,12 +95,7 @@ def _stand_in(ref: Ref, pods: Sequence[PodStatus], *, is_whole: bool) -> StandIn
     real, model = as_placed(first), placed_pod(workload)
     keeps_rules = _rules_in(spec) == _rules_in(first.spec) and (is_whole or not _rules_in(spec))
     keeps_rules = keeps_rules and is_constrained_by(model, model) == is_constrained_by(real, real)
-    return StandIn(
-        workload=workload,
-        pods=pods,
-        is_exact=keeps_rules and not first.spec.claims and first.workload[0] != "Pod",
-        ends=not first.runs_permanently or first.workload[0] == "Job",
-    )
+    return StandIn(workload=workload, pods=pods, has_all_rules=keeps_rules)
 
 
 def _spec_of(pod: PodStatus, selector: api.LabelSelector) -> api.PodSpec:

@@ -300,8 +300,12 @@ class CheckedCluster:
     def _searches(self, preparation: Preparation) -> Searches | None:
         """How its placements are found."""
         if PLACEMENT in self.request.settings:
-            nodes = Placement.of(self.request).nodes(self.whole.dumped)
-            return attrs.evolve(SIMULATED, sampled=partial(given_placement, nodes), at_random=None)
+            placement, dumped = Placement.of(self.request), self.whole.dumped
+            real = attrs.evolve(placement, further={}).nodes(dumped)
+            given = partial(given_placement, placement.nodes(dumped), real)
+            # An invented placement proves nothing, so a proof that has one begins in all placements of its group.
+            every = SIMULATED.every if placement.further else given
+            return Searches(every=every, sampled=given, has_only_these=True)
         return SIMULATED if self.request.release >= Release.V0_4 and not preparation.on_rows else None
 
     def _excused(self, system: System[Any]) -> Iterator[str]:

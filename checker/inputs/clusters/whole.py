@@ -18,8 +18,8 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
 from clusterproof.checker.inputs.clusters.dumped_pods import (
     DumpedPods,
+    as_dumped,
     dumped_pods,
-    with_dumped_requests,
     with_dumped_state,
     with_other_pods,
     with_stand_ins,
@@ -93,7 +93,7 @@ class WholeCluster:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
         if request.nodes and reads_dumped_state(request):
             dumped = dumped_pods(inputs.applied[0], inputs.topology)
-            applied = tuple(with_dumped_requests(each, dumped) for each in inputs.applied)
+            applied = tuple(as_dumped(each, dumped) for each in inputs.applied)
             inputs = attrs.evolve(inputs, applied=applied, topology=with_dumped_state(inputs.topology, dumped))
             return cls(request=request, described=inputs, own=preparation.own, dumped=dumped)
         if (nodes := len(inputs.topology.nodes)) > MAX_NODES:

@@ -32,9 +32,9 @@ from clusterproof.checker.running.events.cells import (
     without_bystanders,
 )
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.running.events.planning import for_simulations
 from clusterproof.checker.running.events.playback import Playback
 from clusterproof.checker.running.events.questions import Question
+from clusterproof.checker.running.events.room.whole_cluster import for_simulations
 from clusterproof.checker.running.events.room.witnesses import Witnesses
 from clusterproof.checker.running.events.simplifications import SIMULATED_SIZES, Cover, limited_cells
 from clusterproof.checker.running.events.variants import Failure

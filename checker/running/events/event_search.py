@@ -24,10 +24,11 @@ from clusterproof.checker.running.events.cells import Owners, owners_in, repeats
 from clusterproof.checker.running.events.guarantees import with_allowance
 from clusterproof.checker.running.events.impossible import limits_of_event
 from clusterproof.checker.running.events.plan import EventPlan, Promise, WorkloadGroup
-from clusterproof.checker.running.events.planning import shared_plan, with_its_guards
+from clusterproof.checker.running.events.planning import with_its_guards
 from clusterproof.checker.running.events.playback import is_real
 from clusterproof.checker.running.events.questions import Question
 from clusterproof.checker.running.events.room.records import no_room
+from clusterproof.checker.running.events.room.whole_cluster import WholeSearch
 from clusterproof.checker.running.events.simplifications import SEARCHED_SIZES, Simplification, limited_cells
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.joined_properties import joined
@@ -281,7 +282,9 @@ class _Attempts:
         """Search the whole cluster on its real nodes, because it matters how long a pod waits for room."""
         group, question, room = search.group, search.question, search.plan.room
         assert room is not None
-        if plan := shared_plan(search.plan, group.workloads, [question]):
+        whole = WholeSearch.of(search.plan, group.workloads, [question], from_dump=False)
+        if whole is not None and whole.can_prove and whole.can_refute:
+            plan = whole.plan
             return self.once(EventSearch(plan=plan, group=plan.groups[0], question=question, refuted=search.refuted))
         record = no_room(room, group, question, group.rows(question))
         return self.once(attrs.evolve(search, unanswered=(*search.unanswered, record)))

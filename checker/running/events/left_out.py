@@ -30,10 +30,13 @@ from clusterproof.checker.running.events.questions import (
     asks_for_convergence,
 )
 from clusterproof.checker.running.events.simplifications import SIMULATED_SIZES, Cover, Simplification
+from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import NOT_READY, PodStatus
+from clusterproof.models.kubernetes.decisions.node_lifecycle import ZoneState, compute_zone_state, zone_key
 from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
@@ -210,11 +213,48 @@ def _beside_the_dump(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simp
             details.append(f"run on the unhealthy {listed(tolerated)}, whose taint it tolerates")
         if near := dict.fromkeys(each.workload[2] for each in others if is_constrained_by(pod, as_placed(each))):
             details.append(f"be placed as if the pods of {listed(near)} were not there, although rules relate them")
-        if whole.inputs.applied[0].status.inventory.lacks_pods:
-            details.append("share the nodes only with the pods that could be listed. Allow listing all pods")
-        for detail in details:
+        if any(_has_fewer_nodes(each, pod.spec, topology) for each in dumped.of_workload.get(pool.name, ())[:1]):
+            details.append("run on all nodes that its template allows, although its running pods may not")
+        for detail in (*details, *_unknown_pods(whole)):
             limit = Limit(LimitKind.UNMODELLED_PROGRAM, pool.name, detail)
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([pool.name])))
+    if _may_stop_evictions(topology):
+        detail = (
+            "be evicted from a lost worker, although Kubernetes slows or stops that with so many dead nodes in a zone"
+        )
+        limits = {row: Limit(LimitKind.UNMODELLED_PROGRAM, row, detail) for row in group.workloads}
+        yield from (
+            Simplification(cover=Cover.NOTHING, limit=e, rows=(row,), starts=(LOSS,)) for row, e in limits.items()
+        )
+
+
+def _has_fewer_nodes(pod: PodStatus, template: api.PodSpec, topology: api.Topology) -> bool:
+    """Whether admission has added a selector to a pod. That of a DaemonSet is always tied to its node."""
+    if pod.workload[0] == "DaemonSet":
+        return False
+    real = attrs.evolve(
+        template, node_selector=pod.spec.node_selector, required_node_affinity=pod.spec.required_node_affinity
+    )
+    return real != template and any(may_run_on(template, e) and not may_run_on(real, e) for e in topology.nodes)
+
+
+def _unknown_pods(whole: WholeCluster) -> Iterator[str]:
+    """What is assumed about the pods that take room, but that nothing describes."""
+    status = whole.inputs.applied[0].status
+    if status.inventory.lacks_pods:
+        yield "share the nodes only with the pods that could be listed. Allow listing all pods"
+    running = {each.workload for each in (*status.pods, *whole.inputs.topology.status.pods)}
+    unread = (each for each in sorted(status.unread_workloads - running) if each[0] != "Pod")
+    if others := dict.fromkeys(namespace for _, namespace, _ in unread):
+        yield f"share the nodes with no workload of {listed(others)}, which -n leaves out"
+
+
+def _may_stop_evictions(topology: api.Topology) -> bool:
+    """Whether one more lost worker may put a zone into partial disruption."""
+    dead = {name for name, each in topology.status.nodes.items() if NOT_READY in each.problems}
+    zones = grouped((zone_key(e.labels), "Unknown" if e.name in dead else "True") for e in topology.nodes)
+    after = (["Unknown", *sorted(each)[1:]] for each in zones.values())  # `True` sorts first
+    return any(compute_zone_state(each) is ZoneState.PARTIAL_DISRUPTION for each in after)
 
 
 # ---------------------------------------------------------------- guessed waits

@@ -25,6 +25,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
     OWN,
+    PLACEMENT,
     ROOM,
     SHARED,
     UPGRADES,
@@ -47,7 +48,6 @@ from clusterproof.checker.running.events.questions import (
 )
 from clusterproof.checker.running.events.room.counting import room_of, summary_of, with_room
 from clusterproof.checker.running.events.room.records import (
-    advice_for,
     with_other_room,
     with_room_of_guards,
     with_settled_room,
@@ -68,9 +68,6 @@ from clusterproof.properties.excuses import needed_workloads
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed, listed
-
-MAX_SHARED_PODS = 60
-"""No search of a whole cluster with more pods ends, and even its simulation takes minutes."""
 
 
 def events_subject(title: str, request: Request, preparation: Preparation) -> EventSubject:
@@ -121,7 +118,8 @@ def _whole_plan(
         """`all` adds its event for circular waits only to the groups that have one."""
         return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
 
-    return plan.only(is_asked), cluster, groups
+    plan = plan.only(is_asked)
+    return plan if room is None else attrs.evolve(plan, all_groups=plan.groups), cluster, groups
 
 
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
@@ -138,6 +136,9 @@ def _refuse_wrong_names(request: Request) -> None:
     events_of(request)
     if request.ranges:
         raise UsageError.at(request.place_of_setting(request.ranges[0]), "events take no range; write one value")
+    if PLACEMENT in request.settings:
+        why = "events are proved for every placement, and only a trace names one; leave it out"
+        raise UsageError.at(request.place_of_setting(PLACEMENT), why)
     refuse_unknown_settings(request)
     chosen_properties(with_questions(request, ()))
 
@@ -207,17 +208,14 @@ def _plan(
     planned: list[WorkloadGroup] = []
     needs: dict[tuple[str, ...], list[OneWayNeed]] = {}
     for objects in divided:
-        planned.append(_group(whole, attrs.evolve(request, group=objects), questions, room))
+        planned.append(planned_group(whole, attrs.evolve(request, group=objects), questions, room))
         if objects in by_objects:
             planned[-1] = attrs.evolve(planned[-1], joined_by=by_objects[objects].joined_by)
             needs[objects] = [*by_objects[objects].guards, *(each for each in waits if each.workload in objects)]
     guarded = tuple(each for each in with_guards(whole, planned, needs) if each.questions)
     if room is not None:
         guarded = tuple(with_room_of_guards(room, each) for each in guarded)
-    objects_of = {name: each.objects or tuple(whole.names) for each in planned for name in each.workloads}
-    return EventPlan(
-        title=cluster.title, request=request, whole=whole, groups=guarded, room=room, objects_of=objects_of
-    )
+    return EventPlan(title=cluster.title, request=request, whole=whole, groups=guarded, room=room)
 
 
 def _has_single_events(request: Request) -> bool:
@@ -238,7 +236,7 @@ def joined_group(
 ) -> WorkloadGroup:
     """The group with the same cells, in a model of more objects, which these needs join."""
     request = attrs.evolve(plan.request, group=tuple(sorted(objects)))
-    joined = _group(plan.whole, request, group.questions, plan.room, rows=group.workloads)
+    joined = planned_group(plan.whole, request, group.questions, plan.room, rows=group.workloads)
     names = grouped((isinstance(each, Wait), name_of_need(each)) for each in needs)
     reasons = [
         f"pods need {listed(dict.fromkeys(own))}"
@@ -252,34 +250,7 @@ def joined_group(
     return attrs.evolve(joined, joined_by="; ".join(reasons), simplifications=(*joined.simplifications, *kept))
 
 
-def shared_plan(plan: EventPlan, rows: Sequence[str], questions: Sequence[Question]) -> EventPlan | None:
-    """The plan for some cells in which the whole cluster is one group on its real nodes; None if that is too large."""
-    assert plan.room is not None
-    load = plan.room.load
-    if sum(len(e.nodes) if e.is_daemon_set else e.count for e in load.pods.values()) > MAX_SHARED_PODS:
-        return None
-    if load.preempting and any(each.workload for each in questions):  # then a rollout may harm any other workload
-        rows = sorted(filter(is_workload, plan.whole.names))
-    request = with_room(plan.request, SHARED)
-    try:
-        group = _group(plan.whole, request, questions, None, rows)
-    except ManifestError:
-        return None
-    why = f"their requests may fill the nodes. {advice_for(plan.room)}"
-    shared = attrs.evolve(plan, request=request, groups=(attrs.evolve(group, joined_by=why),), room=None)
-    return None if group.exceeds_the_model else shared
-
-
-def for_simulations(plan: EventPlan) -> EventPlan:
-    """The plan for runs that prove nothing. Each group has its guards, and a small cluster shares its room."""
-    if plan.room is not None and not plan.room.load.is_ample:
-        rows = [*dict.fromkeys(name for each in plan.groups for name in each.workloads)]
-        questions = [*dict.fromkeys(question for each in plan.groups for question in each.questions)]
-        plan = shared_plan(plan, rows, questions) or plan
-    return attrs.evolve(plan, groups=tuple(with_its_guards(plan, each) for each in plan.groups))
-
-
-def _group(
+def planned_group(
     whole: WholeCluster, request: Request, questions: Sequence[Question], room: Room | None, rows: Sequence[str] = ()
 ) -> WorkloadGroup:
     """The group that a request names, with the questions about it. rows: its own workloads, if not all are."""

@@ -15,7 +15,8 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.alone import played_alone, simulation_of
 from clusterproof.checker.running.events.cells import owners_in, workloads_behind
 from clusterproof.checker.running.events.plan import EventPlan
-from clusterproof.checker.running.events.planning import events_subject, for_simulations
+from clusterproof.checker.running.events.planning import events_subject
+from clusterproof.checker.running.events.room.whole_cluster import for_simulations
 from clusterproof.checker.running.events.variants import MAX_INSTANCES
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.limits import Limit, LimitKind

@@ -1,19 +1,20 @@
-"""Deploys a cluster so that its pods get given nodes. Every binding is one that the scheduler may choose."""
+"""Deploys a cluster so that its pods get given nodes. Unless a dump shows it, the scheduler may choose each."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 from clusterproof import System
 from clusterproof.checker.search.cluster_simulator.placements import KeepGoing, step_limit
 from clusterproof.checker.search.simulator import LimitError, Simulator
-from clusterproof.models.kubernetes.components import preemption, scheduler
+from clusterproof.models.kubernetes.components import apiserver, preemption, scheduler, volumes
 from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import PodId
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.compiled import Compiled
 
@@ -43,21 +44,26 @@ class WantedNodes:
 
 def given_placement(
     nodes: NodesOfPods,
+    dumped: NodesOfPods,
     fault_free: System[Cluster],
     *,
     samples: int = 1,
     keep_going: KeepGoing,
     remember: Callable[[Compiled], object],
 ) -> StableStates:
-    """Like `sampled_states`, with one sample. A pod that cannot have its node, or has none, is bound last."""
+    """Like `sampled_states`, with one sample. A pod that cannot have its node, or has none, is bound last.
+
+    dumped: those of the nodes that a dump shows. A pod gets such a node even if it is closed to new pods by now.
+    """
     assert samples >= 1
     actions = [action for component in fault_free.components for action in component.actions]
     sim = Simulator(fault_free, eager=actions, by_hand=_BY_HAND, constants=["scope"])
     wanted, sim.max_steps = WantedNodes(sim.state.scope, nodes), step_limit(fault_free.initial_states[0])
+    real = WantedNodes(sim.state.scope, dumped)
     try:
         sim.settle()
         # The clock comes second, because a later ordinal of a StatefulSet must still find its node free.
-        while _bind_as_wanted(sim, wanted) or sim.advance() or _schedule_the_rest(sim):
+        while _bind_as_wanted(sim, wanted) or _put_as_dumped(sim, real) or sim.advance() or _schedule_the_rest(sim):
             sim.settle()
             if sim.steps > sim.max_steps or not keep_going(sim.steps):
                 return StableStates([], sim.steps, complete=False)
@@ -78,9 +84,27 @@ def _bind_as_wanted(sim: Simulator[Cluster], wanted: WantedNodes) -> bool:
     for p in _waiting(sim):
         nodes = wanted.of(sim.state, p)
         outcomes = sim.outcomes(scheduler.bind, (p,), lambda picks, _, p=p: (sim.state.pods[p].node, picks))  # type: ignore[misc]
-        if picks := next((picks for node, picks in outcomes if node in nodes), None):
+        if picks := next((picks for each in nodes for node, picks in outcomes if node == each), None):
             sim.take(scheduler.bind, (p,), picks)
     return sim.steps > before
+
+
+def _put_as_dumped(sim: Simulator[Cluster], real: WantedNodes) -> bool:
+    """Bind one pod without the scheduler's filters, except that for its volumes. Return whether there was one."""
+    c = sim.state
+    for p in _waiting(sim):
+        usable = volumes.usable_nodes(c, p, c.pods[p])
+        if node := next((n for n in real.of(c, p) if all(n in each.nodes for each in usable)), None):
+            sim.edit(partial(_put, p=p, n=NodeId(node)))
+            return True
+    return False
+
+
+def _put(c: Cluster, p: PodId, n: NodeId) -> None:
+    pod = c.pods[p]
+    pod.node = n
+    volumes.bind(c, p, pod, n)
+    apiserver.update(c, pod)
 
 
 def _schedule_the_rest(sim: Simulator[Cluster]) -> bool:

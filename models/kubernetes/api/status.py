@@ -204,6 +204,8 @@ class ClusterStatus:
     workloads: Mapping[Identity, WorkloadStatus] = Factory(dict)
     sizes: Mapping[Identity, int] = Factory(dict)
     """The replicas that each workload has now, whatever its autoscaler allows."""
+    unread_workloads: frozenset[Identity] = frozenset()
+    """The workloads of the manifests that are in other namespaces than the one which was asked for."""
     budgets: Mapping[tuple[str, str], BudgetStatus] = Factory(dict)
     """By namespace and name."""
     budget_owners: Mapping[tuple[str, str], tuple[str, str]] = Factory(dict)

@@ -62,14 +62,13 @@ class NodeSpec:
     usable_memory: int | None = field(default=None, repr=False)
     """The allocatable memory without what pods outside the manifests use; None if there are no such pods."""
     other_pods: tuple[OtherPod, ...] = field(default=(), repr=False, eq=False)
-    """The pods whose requests have been taken from `allocatable`. Only reports read them."""
-    simplified_from: NodeSpec | None = field(default=None, repr=False, eq=False)
-    """The node with all its labels and its exact size, if a search has left out what it need not know."""
+    """The pods whose requests have been taken from `allocatable`."""
 
     @property
-    def for_reports(self) -> NodeSpec:
-        """The node as the user knows it."""
-        return self.simplified_from or self
+    def resources(self) -> set[str]:
+        """The resources of which it has any, even if other pods have taken it all."""
+        held = (name for pod in self.other_pods for name, amount in pod.requests.items() if amount)
+        return {*(name for name, amount in self.allocatable.items() if amount), *held}
 
     @property
     def memory_for_pods(self) -> int | None:

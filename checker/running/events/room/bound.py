@@ -70,6 +70,17 @@ def has_room(load: Load, pods: Pods, event: str, start: Start, further: int | No
     return not any(_may_lack_room(load, pods, event, each, further) for each in situations)
 
 
+def has_first_places(load: Load, daemon_set: Pods) -> bool:
+    """Whether a DaemonSet has room on each node that lacks its pod, even if all other new pods have come before it."""
+    for n in daemon_set.nodes - daemon_set.homes:
+        free = Counter(load.free_now[n])
+        take(free, daemon_set.requests, times=-1)
+        others = [(each.requests, each.unplaced) for each in load.movable if n in each.nodes and not each.ends]
+        if may_fill([free], 1, daemon_set.requests, others):
+            return False
+    return True
+
+
 def _anywhere(load: Load, pods: Pods, event: str) -> _Situation:
     loose = Counter({each: each.count for each in load.movable})
     return _Situation(load.empty, loose, _ANY_WORKER if event in STRIKING else "", pods.parts)
@@ -104,7 +115,7 @@ def _is_near(load: Load, pods: Pods, n: str, home: str) -> bool:
 def _may_lack_room(load: Load, pods: Pods, event: str, now: _Situation, further: int) -> bool:
     """If the other filters allow any node of a part, they allow all but the struck one and one for each rival pod."""
     rivals = [load.pods[name] for name in pods.rivals if name in load.pods]
-    closed = sum(len(each.nodes) if each.is_daemon_set else each.count for each in rivals)
+    closed = sum(each.at_rest for each in rivals)
     loose = Counter(now.loose)
     if not pods.is_daemon_set:  # its other pods are on other nodes
         loose[pods] += further - 1

@@ -79,12 +79,18 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
     return RoomSummary(
         workers=len(workers),
         closed=tuple(n for n in workers if n in unhealthy or load.scope.nodes[n].unschedulable),
-        own_pods=sum(len(each.nodes) if each.is_daemon_set else each.count for each in own),
+        own_pods=sum(each.at_rest for each in own),
         other_pods=len(whole.dumped.staying) + sum(len(each.pods) for each in whole.dumped.stand_ins.values()),
         size=room.size if whole.sizes else "",
         has_placement=load.has_dump,
+        others_without_room=() if loss is None else _others_without_room(room, loss),
         margin=None if loss is None else _margin(room, loss),
     )
+
+
+def _others_without_room(room: Room, loss: Question) -> tuple[str, ...]:
+    stand_ins = (name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends)
+    return tuple(name for name in stand_ins if name in room.settle([name], loss).lacking)
 
 
 def _margin(room: Room, loss: Question) -> Margin | None:
@@ -96,10 +102,9 @@ def _margin(room: Room, loss: Question) -> Margin | None:
 
     def is_too_much(percent: int) -> bool:
         grown = attrs.evolve(room, load=room.load.grown(percent))
-        is_overfull = grown.load.overcommitted - room.load.overcommitted
-        if found.start is Start.THE_DUMP and is_overfull:
-            return True
-        return bool(grown.settle_from(own, loss, found.start).lacking)
+        # Nothing is asked of a pod that waits for its worker, but it must still fit there.
+        is_overfull = grown.load.overcommitted - room.load.overcommitted or len(grown.waiting) > len(room.waiting)
+        return bool(is_overfull or grown.settle_from(own, loss, found.start).lacking)
 
     steps = range(MARGIN_STEP, MAX_MARGIN + 1, MARGIN_STEP)
     percent = MARGIN_STEP * bisect_left(steps, True, key=is_too_much)

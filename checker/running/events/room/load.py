@@ -72,6 +72,16 @@ class Load:
         free = self.without((n, each.requests) for each in self.movable for n, _ in each.placed)
         return frozenset(n for n, each in free.items() if min(each.values(), default=0) < 0)
 
+    def cannot_start(self, pods: Pods) -> bool:
+        """Whether a pod lacks room in every order of arrival: all its nodes are too small, or full of what stays."""
+        is_crowded_out = pods.is_daemon_set and not self.overcommitted.isdisjoint(pods.nodes - pods.homes)
+        return is_crowded_out or (pods.is_too_large and (pods.is_daemon_set or len(pods.placed) < pods.count))
+
+    @cached_property
+    def is_all_dumped(self) -> bool:
+        """Whether the dump shows every lasting pod, on a healthy node or without one."""
+        return self.has_dump and all(each.ends or each.unplaced == each.pending for each in self.movable)
+
     @cached_property
     def on_node(self) -> dict[str, list[tuple[Pods, Amounts]]]:
         """The movable pods that the dump shows on each node, with their requests."""
@@ -94,18 +104,13 @@ class Load:
     @cached_property
     def is_ample(self) -> bool:
         """Whether each node holds all pods that may go there, even twice."""
-        free = self.without(
-            (
-                n,
-                {
-                    name: amount * (1 if each.is_daemon_set else 2 * each.count)
-                    for name, amount in each.requests.items()
-                },
-            )
-            for each in self.pods.values()
-            for n in each.nodes | each.homes
+        free = self.without(())
+        for each in self.pods.values():
+            for n in each.nodes | each.homes:
+                take(free[n], each.requests, times=1 if each.is_daemon_set else 2 * each.count)
+        return not any(each.is_too_large for each in self.pods.values()) and all(
+            min(each.values(), default=0) >= 0 for each in free.values()
         )
-        return all(min(each.values(), default=0) >= 0 for each in free.values())
 
     def with_counts(self, counts: Mapping[str, int]) -> Load:
         """The same with at least so many pods of some workloads."""

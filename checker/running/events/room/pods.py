@@ -15,7 +15,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.decisions import percent, scheduler
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import ports_conflict
@@ -30,6 +30,7 @@ from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of
 from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.storage_scope import VolumeScope
+from clusterproof.properties.excuses import is_meant_for
 
 Owner = Workload | Job | CronJob
 
@@ -59,7 +60,7 @@ class Pods:
     nodes: frozenset[str]
     """The open nodes that its rules about nodes allow, and that are large enough for it."""
     parts: tuple[tuple[str, ...], ...]
-    """These nodes in sets. The other filters refuse a whole set, or a single node because a rival is there."""
+    """These and the smaller ones, in sets. The other filters refuse a whole set, or a single node that has a rival."""
     related: tuple[str, ...]
     """The workloads whose pods these filters read."""
     rivals: tuple[str, ...]
@@ -77,7 +78,7 @@ class Pods:
     has_init_containers: bool
     is_stand_in: bool
     is_exact: bool
-    """Whether a simulation may move its pods, because their places, their size and all their rules are known."""
+    """Whether a simulation may move its pods, because their places, number, next size and rules are all known."""
 
     @property
     def pod(self) -> PlacedPod:
@@ -93,6 +94,26 @@ class Pods:
     def is_daemon_set(self) -> bool:
         """Whether it has a pod on each of its nodes."""
         return self.kind == "DaemonSet"
+
+    @cached_property
+    def allowed(self) -> frozenset[str]:
+        """Its nodes with those that are too small, such as because of the pods that stay there."""
+        return frozenset(n for each in self.parts for n in each)
+
+    @property
+    def at_rest(self) -> int:
+        """The most pods that it has on all nodes while none is replaced."""
+        return len(self.nodes) if self.is_daemon_set else self.count
+
+    @property
+    def is_too_large(self) -> bool:
+        """Whether it lacks a pod even on empty nodes, only because these are too small."""
+        return self.allowed != self.nodes and (self.is_daemon_set or not self.nodes)
+
+    @property
+    def is_resized(self) -> bool:
+        """Whether a running pod is smaller than its successor. A model has only the larger size."""
+        return any(own != self.requests for _, own in self.placed)
 
     @cached_property
     def homes(self) -> frozenset[str]:
@@ -149,14 +170,17 @@ class PodsReader:
         pending, stranded = sum(not e.node for e in dumped), sum(e.node in self.unhealthy for e in dumped)
         is_daemon_set = isinstance(owner, api.DaemonSet)
         ends = Ref.named(pool.name).kind in JOB_KINDS or pod.spec.restart_policy != "Always"
-        has_unknown_rules = stand_in is not None and not stand_in.is_exact
+        is_each_alone = is_daemon_set or (stand_in is not None and not stand_in.has_all_rules)
+        # The claim of a stand-in may keep it in its zone. If it is local, its pod waits only for its own old place.
+        is_zonal = stand_in is not None and stand_in.has_claims
+        is_uniform = all(own == placed[0][1] for _, own in placed) and (is_daemon_set or len(dumped) <= _count(owner))
         return Pods(
             name=pool.name,
             pool=pool,
             requests=requests,
             count=1 if is_daemon_set else max(_count(owner), len(dumped)),
-            nodes=frozenset(nodes),
-            parts=self._parts(pod, nodes, related, volumes, is_each_alone=is_daemon_set or has_unknown_rules),
+            nodes=frozenset(n for n in nodes if not node_resources_fit(pod, NodeInfo(spec=self.scope.nodes[n]), ())),
+            parts=tuple((n,) for n in nodes) if is_each_alone else self._parts(pod, nodes, related, volumes, is_zonal),
             related=tuple(each.name for each in related),
             rivals=tuple(each.name for each in rivals),
             volumes=volumes,
@@ -167,20 +191,21 @@ class PodsReader:
             ends=ends or (stand_in is not None and stand_in.ends),
             has_init_containers=any(each.init_containers for each in (pod.spec, *(one.spec for one in dumped))),
             is_stand_in=stand_in is not None,
-            is_exact=not (has_unknown_rules or stranded) and all(own == requests for _, own in placed),
+            is_exact=is_uniform and not stranded and (stand_in is None or stand_in.is_exact),
         )
 
     def _nodes(self, pool: PodPool, owner: Owner, volumes: Sequence[VolumeScope]) -> list[NodeId]:
+        """The nodes that its group's search, which knows no sizes, may choose."""
         pod = pool.templates[0]
         healthy = {n: node for n, node in self.scope.nodes.items() if n not in self.unhealthy}
         infos = {n: NodeInfo(spec=node, unschedulable=node.unschedulable) for n, node in healthy.items()}
-        nodes = [n for n, each in infos.items() if not node_resources_fit(pod, each, ())]
+        nodes = [*healthy]
         if isinstance(owner, api.DaemonSet):
             pods_on = self.scope.daemon_sets[DaemonSetId(Ref.named(pool.name).qualified_name)].pods
             return [n for n in nodes if pods_on.get(n)]
         nodes = [n for n in nodes if not node_unschedulable(pod, infos[n], ())]
         nodes = [n for n in nodes if not volumes or any(n in each.nodes for each in volumes)]
-        return [n for n in nodes if scheduler.may_run_on(pod.spec, healthy[n])]
+        return [n for n in nodes if is_meant_for(pod.spec, healthy[n])]
 
     def _parts(
         self,
@@ -188,11 +213,10 @@ class PodsReader:
         nodes: Sequence[NodeId],
         related: Sequence[PodPool],
         volumes: Sequence[VolumeScope],
-        *,
-        is_each_alone: bool,
+        is_zonal: bool,
     ) -> tuple[tuple[str, ...], ...]:
         """A rule about host names closes only the nodes of rivals, unless it is an affinity or nodes share a name."""
-        if is_each_alone or tells_revisions_apart(pod.spec):
+        if tells_revisions_apart(pod.spec):
             return tuple((n,) for n in nodes)
         specs = (pod.spec, *(each.templates[0].spec for each in related))
         keys = {term.topology_key for each in specs for term in each.required_pod_anti_affinity}
@@ -200,6 +224,8 @@ class PodsReader:
         if self._has_own_hostnames:
             keys.discard(HOSTNAME)
         keys |= {each.topology_key for each in pod.spec.required_pod_affinity}
+        if is_zonal:
+            keys.add(ZONE)
 
         def part(n: NodeId) -> object:
             labels = self.scope.nodes[n].labels

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.checker.running.events.plan import WorkloadGroup
-from clusterproof.checker.running.events.questions import ROLLOUT, Question
+from clusterproof.checker.running.events.questions import DRAIN, ROLLOUT, Question
 from clusterproof.checker.running.events.room.bound import STRIKING, Start, has_room
-from clusterproof.checker.running.events.room.settling import Room, Settlement
+from clusterproof.checker.running.events.room.settling import Room, Settlement, gets_new_pods
 from clusterproof.checker.running.events.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.wording import counted, listed
@@ -25,6 +25,7 @@ def with_settled_room(room: Room, group: WorkloadGroup) -> WorkloadGroup:
     records = [
         *(record for question, each in settled.items() for record in _of_the_event(room, group, question, each)),
         *_of_first_deployments(room, group),
+        *_of_misplaced_pods(room, group),
         *_at_the_largest_size(room, group, settled),
     ]
     waiting = frozenset(question for question, each in settled.items() if each.may_wait and not each.lacking)
@@ -74,8 +75,27 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
     if found.lacking:
         yield no_room(room, group, question, found.lacking)
     elif found.start is Start.THE_DUMP:
-        limit, rows = Limit(LimitKind.ONE_PLACEMENT), group.rows(question)
-        yield Simplification(cover=Cover.SHARED_SEARCH, limit=limit, rows=rows, questions=(question,))
+        yield one_placement_only(group, question)
+    others = [name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends]
+    if question.start == DRAIN and others and (found.may_wait or found.lacking):  # no model has their budgets
+        limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=listed(others))
+        yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads, questions=(question,))
+
+
+def one_placement_only(group: WorkloadGroup, question: Question) -> Simplification:
+    """The record for a question that is settled only from the placement of the dump."""
+    limit, rows = Limit(LimitKind.ONE_PLACEMENT), group.rows(question)
+    return Simplification(cover=Cover.SHARED_SEARCH, limit=limit, rows=rows, questions=(question,))
+
+
+def _of_misplaced_pods(room: Room, group: WorkloadGroup) -> Iterator[Simplification]:
+    """A search begins in the placements that the scheduler can reach today."""
+    for pods in (room.load.pods[name] for name in group.workloads if name in room.load.pods):
+        moving = tuple(each for each in group.questions if gets_new_pods(pods, each))
+        if moving and room.is_misplaced(pods):
+            detail = "in all orders from its place in the dump, which the scheduler would not give it again"
+            limit, rows = Limit(LimitKind.NOT_PLAYED_BACK, pods.name, detail), tuple(group.needing([pods.name]))
+            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=rows, questions=moving, omitted=_WHOLE_CLUSTER)
 
 
 def _of_first_deployments(room: Room, group: WorkloadGroup) -> Iterator[Simplification]:

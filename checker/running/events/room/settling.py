@@ -9,7 +9,14 @@ from typing import NamedTuple
 import attrs
 
 from clusterproof.checker.running.events.questions import LOSS, ROLLOUT, Question
-from clusterproof.checker.running.events.room.bound import NO_EVENT, STRIKING, Start, has_room, is_replaced
+from clusterproof.checker.running.events.room.bound import (
+    NO_EVENT,
+    STRIKING,
+    Start,
+    has_first_places,
+    has_room,
+    is_replaced,
+)
 from clusterproof.checker.running.events.room.load import Load
 from clusterproof.checker.running.events.room.packing import best_deployment
 from clusterproof.checker.running.events.room.pods import Pods
@@ -52,7 +59,7 @@ class Room:
         """The answer for some placements."""
         own, event = [self.load.pods[name] for name in workloads if name in self.load.pods], question.start
         lacking, may_wait = [*self._not_running(own, start)], False
-        for pods in (each for each in own if _gets_new_pods(each, question)):
+        for pods in (each for each in own if gets_new_pods(each, question)):
             if self._has_room(pods, question, start):
                 continue
             if event == LOSS and self._may_wait_for_its_worker(pods):
@@ -66,7 +73,14 @@ class Room:
 
     def may_lack_first_place(self, pods: Pods) -> bool:
         """Whether a pod that no dump shows as running may find no room when it is deployed."""
+        if pods.is_daemon_set:  # with a priority, it makes room for itself
+            return pods not in self.load.preempting and not has_first_places(self.load, pods)
         return bool(pods.unplaced) and not pods.ends and not self._fits_at_rest(pods, Start.THE_DUMP)
+
+    def is_misplaced(self, pods: Pods) -> bool:
+        """Whether the dump has it where no deployment would put it today, and that place may bind its successors."""
+        is_bound = pods.volumes or pods.pod.spec.required_pod_affinity
+        return bool(is_bound) and not (pods.homes <= pods.nodes and self.way_back.do_rules_allow_homes(pods))
 
     @cached_property
     def way_back(self) -> WayBack:
@@ -84,12 +98,13 @@ class Room:
 
     def _short(self, start: Start) -> list[Pods]:
         """The workloads that may lack room before any event."""
-        crowded = (e for e in self.load.daemon_sets if not self.load.overcommitted.isdisjoint(e.nodes - e.homes))
+        crowded = (each for each in self.load.daemon_sets if self.load.cannot_start(each))
         waiting = (each for each in self.load.movable if each in self.waiting)
         return [*crowded, *(each for each in waiting if not self._fits_at_rest(each, start))]
 
     def _not_running(self, own: Collection[Pods], start: Start) -> Iterator[Pods]:
         """If not all pods fit, the order of their arrival decides which one waits."""
+        yield from filter(self.load.cannot_start, own)
         if short := self._short(start):
             yield from (each for each in own if each in short or self.may_lack_first_place(each))
 
@@ -97,13 +112,12 @@ class Room:
         """The bound. A Job may start a pod at any time, also beside the new pods of a rollout."""
         key = pods, question.start, start, question.workload if pods.ends else ""
         if key not in self._bounds:
-            load, event = self.load, question.start
-            if pods.ends and event not in STRIKING:
-                if rolled := load.pods.get(question.workload):
-                    load = load.with_surge_of(rolled)
-                pods, event = load.pods[pods.name], NO_EVENT
-            is_there = not pods.ends or event == NO_EVENT or has_room(load, pods, NO_EVENT, start)
-            self._bounds[key] = is_there and has_room(load, pods, event, start)
+            load, events = self.load, [question.start]
+            if pods.ends:
+                events = [NO_EVENT, question.start] if question.start in STRIKING else [NO_EVENT]
+                if question.workload in load.pods:
+                    load = load.with_surge_of(load.pods[question.workload])
+            self._bounds[key] = all(has_room(load, pods, each, start) for each in events)
         return self._bounds[key]
 
     def _may_wait_for_its_worker(self, pods: Pods) -> bool:
@@ -122,17 +136,18 @@ class Room:
             return []
         found = [each for each in self._short(start) if each in self.load.preempting]
         for pods in (each for each in self.load.pods.values() if each in self.load.preempting):
-            if not (_gets_new_pods(pods, question) or pods in self.waiting):
+            if not (gets_new_pods(pods, question) or pods in self.waiting):
                 continue
             related = (self.load.pods[name] for name in pods.related if name in self.load.pods)
             avoids_lower = any(each.pod.spec.priority < pods.pod.spec.priority for each in related)
-            may_lack_room = _gets_new_pods(pods, question) and not self._has_room(pods, question, start)
+            may_lack_room = gets_new_pods(pods, question) and not self._has_room(pods, question, start)
             if avoids_lower or (may_lack_room and any(self.way_back.broken_premises(pods, question.start, start))):
                 found.append(pods)
         return found
 
 
-def _gets_new_pods(pods: Pods, question: Question) -> bool:
+def gets_new_pods(pods: Pods, question: Question) -> bool:
+    """Whether a pod of a workload may need a node during a question's event."""
     if question.start == ROLLOUT:
         return pods.ends or pods.name == question.workload
     return pods.ends or is_replaced(pods, question.start)

@@ -7,23 +7,25 @@ from collections.abc import Callable, Iterator, Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
-from clusterproof.checker.results.cell import CellKey, joined_cell
+from clusterproof.checker.results.cell import joined_cell
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import owners_in, repeats, workloads_behind
-from clusterproof.checker.running.events.event_search import EventSearch
+from clusterproof.checker.running.events.event_search import EventResult, EventSearch
 from clusterproof.checker.running.events.plan import EventPlan
-from clusterproof.checker.running.events.planning import shared_plan
 from clusterproof.checker.running.events.questions import Question
+from clusterproof.checker.running.events.room.records import one_placement_only
+from clusterproof.checker.running.events.room.whole_cluster import WholeSearch
 from clusterproof.checker.running.events.room.witnesses import Witnesses
 from clusterproof.checker.running.events.simplifications import Cover
-from clusterproof.checker.running.scheduler import Scheduler
 from clusterproof.groups import grouped
 from clusterproof.limits import LimitKind
 from clusterproof.properties.workloads import CONVERGE
 
 Simulate = Callable[[EventPlan], list[EventSearch]]
 """Simulates the groups of a plan, and returns their searches."""
+Prove = Callable[[EventPlan], Sequence[EventResult]]
+"""Searches the groups of a plan at once, and shows no finding."""
 
 
 def with_shortages(
@@ -47,45 +49,46 @@ def with_shortages(
     return [*map(completed, searches)]
 
 
-def with_shared_searches(searches: Sequence[EventSearch], simulate: Simulate) -> list[EventSearch]:
-    """Add a search of the whole cluster for the cells that are still open, unless it is too large to begin.
+def with_whole_searches(searches: Sequence[EventSearch], simulate: Simulate, prove: Prove) -> list[EventSearch]:
+    """Search the whole cluster for the cells that are still open: from the dump's placement, or else from all.
 
-    A cell gets the more serious verdict of both searches, so that one answers the record of the other.
+    A cell gets the more serious verdict of both searches, so that one answers the record of the other. If the
+    counterexamples of the whole cluster would not be real, only its proofs count.
     """
-    answered, further = set[EventSearch](), list[EventSearch]()
-    open_searches = (each for each in searches if _has_limit(each, LimitKind.NO_ROOM) and _open_rows(each))
-    for own, plan in _shared_plans([*open_searches]):
-        answered.update(own)
-        further += simulate(plan)
-    return [*(_answered(each) if each in answered else each for each in searches), *further]
+    changed, further = dict[EventSearch, EventSearch](), list[EventSearch]()
+    for own, whole in _whole_searches(_limited_by(searches, LimitKind.NO_ROOM), from_dump=True):
+        answered = own if whole.can_prove else []
+        if whole.can_refute:
+            further += simulate(whole.plan)
+        elif answered:
+            answered = _proved(own, prove(whole.plan))
+        changed |= {each: _answered(each, only_for_the_dump=whole.is_from_dump) for each in answered}
+    return [*(changed.get(each, each) for each in searches), *further]
 
 
-def in_every_placement(searches: Sequence[EventSearch], simulate: Simulate, scheduler: Scheduler) -> list[EventSearch]:
-    """Lift the limit to the dump's placement where a search of the whole cluster proves a cell without any limit.
-
-    Its counterexamples begin in other placements than the user's, so they are no findings.
-    """
-    limited = [each for each in searches if _has_limit(each, LimitKind.ONE_PLACEMENT) and _open_rows(each)]
-    shared = [search for _, plan in _shared_plans(limited) for search in simulate(plan)]
-    check = attrs.evolve(scheduler.check, checkpoints=None, stop_at_first=False, expects_findings=True)
-    found = attrs.evolve(scheduler, check=check).run(shared, lambda *_: None)
-    parts = grouped((cell.key, cell) for each in found for cell in each.cells)
-    proved = {key for key, own in parts.items() if joined_cell(key, own).verdict is Verdict.PROVED}
-
-    def is_proved(search: EventSearch) -> bool:
-        cells: set[CellKey] = {(row, search.question.event) for row in search.group.rows(search.question)}
-        return search in limited and cells <= proved
-
-    return [_answered(each) if is_proved(each) else each for each in searches]
+def in_every_placement(searches: Sequence[EventSearch], prove: Prove) -> list[EventSearch]:
+    """Lift the limit to the dump's placement where the whole cluster is proved in all. The others refute nothing."""
+    wanted = _whole_searches(_limited_by(searches, LimitKind.ONE_PLACEMENT), from_dump=False)
+    proved = {each for own, whole in wanted if whole.can_prove for each in _proved(own, prove(whole.plan))}
+    return [_answered(each, only_for_the_dump=False) if each in proved else each for each in searches]
 
 
-def _shared_plans(searches: Sequence[EventSearch]) -> Iterator[tuple[list[EventSearch], EventPlan]]:
-    """For each event, some searches and the plan that asks their questions of the whole cluster."""
+def _whole_searches(
+    searches: Sequence[EventSearch], *, from_dump: bool
+) -> Iterator[tuple[list[EventSearch], WholeSearch]]:
+    """For each event, some searches and the one that asks their questions of the whole cluster."""
     for own in grouped((each.question.event, each) for each in searches).values():
         questions: list[Question] = [*dict.fromkeys(each.question for each in own)]
         rows = [*dict.fromkeys(name for each in own for name in each.group.workloads)]
-        if plan := shared_plan(own[0].plan, rows, questions):
-            yield own, plan
+        if whole := WholeSearch.of(own[0].plan, rows, questions, from_dump=from_dump):
+            yield own, whole
+
+
+def _proved(searches: Sequence[EventSearch], found: Sequence[EventResult]) -> list[EventSearch]:
+    """The searches all of whose cells these results prove."""
+    parts = grouped((cell.key, cell) for each in found for cell in each.cells)
+    proved = {key for key, own in parts.items() if joined_cell(key, own).verdict is Verdict.PROVED}
+    return [e for e in searches if proved.issuperset((row, e.question.event) for row in e.group.rows(e.question))]
 
 
 def _open_rows(search: EventSearch) -> list[str]:
@@ -95,10 +98,13 @@ def _open_rows(search: EventSearch) -> list[str]:
     return [] if search.is_decided else [row for row in search.group.rows(search.question) if row not in refuted]
 
 
-def _has_limit(search: EventSearch, kind: LimitKind) -> bool:
-    return any(each.limit.kind is kind for each in search.unanswered)
+def _limited_by(searches: Sequence[EventSearch], kind: LimitKind) -> list[EventSearch]:
+    return [e for e in searches if any(each.limit.kind is kind for each in e.unanswered) and _open_rows(e)]
 
 
-def _answered(search: EventSearch) -> EventSearch:
-    """The search of the whole cluster has all placements, and all first deployments."""
-    return attrs.evolve(search, unanswered=tuple(e for e in search.unanswered if e.cover is not Cover.SHARED_SEARCH))
+def _answered(search: EventSearch, *, only_for_the_dump: bool) -> EventSearch:
+    """A search of the whole cluster in all placements also has all first deployments."""
+    left = [each for each in search.unanswered if each.cover is not Cover.SHARED_SEARCH]
+    if only_for_the_dump:
+        left.append(one_placement_only(search.group, search.question))
+    return attrs.evolve(search, unanswered=tuple(left))

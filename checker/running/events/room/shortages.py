@@ -11,7 +11,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.running.events.questions import DRAIN, ROLLOUT
-from clusterproof.checker.running.events.room.bound import NO_EVENT, STRIKING, is_replaced
+from clusterproof.checker.running.events.room.bound import STRIKING, is_replaced
 from clusterproof.checker.running.events.room.load import Load
 from clusterproof.checker.running.events.room.packing import Packing, as_written, best_deployment, by_scores, size_of
 from clusterproof.checker.running.events.room.pods import Pods
@@ -48,14 +48,13 @@ class Suspects:
     def before_any_event(self, pods: Pods) -> Iterator[Suspect]:
         """The deployment in the order of the manifests, if it leaves a pod of a workload without a node."""
         packing = self._as_written
-        is_crowded = pods.is_daemon_set and not self.load.overcommitted.isdisjoint(pods.nodes - pods.homes)
-        if pods in packing.left or is_crowded:
+        if pods in packing.left or self.load.cannot_start(pods):
             left = frozenset((*packing.left, pods))
             yield Suspect(placement=packing.placement(), left=left, moving=frozenset([pods]))
 
     def after(self, pods: Pods, event: str) -> Iterator[Suspect]:
         """The usual placements first, and then some that are made to leave no gap for a workload."""
-        if event == NO_EVENT or not (event == ROLLOUT or (event in STRIKING and is_replaced(pods, event))):
+        if not _is_followed(pods, event):
             return
         for packing in self._placements(pods, event):
             if pods in packing.left:
@@ -66,6 +65,13 @@ class Suspects:
             else:  # a budget waits on a node with several of its pods
                 for n in sorted(homes, key=packing.nodes_of(pods).count, reverse=True):
                     yield from _without_a_worker(packing, pods, event, n)
+
+    def as_dumped(self, pods: Pods, event: str) -> Iterator[Suspect]:
+        """The event as it strikes a workload where the dump has it, whatever the room."""
+        if not _is_followed(pods, event):
+            return
+        for n in [""] if event == ROLLOUT else sorted(pods.homes, key=pods.nodes.__contains__):
+            yield _suspect(self._best, self._best, [pods], n)
 
     @cached_property
     def _as_written(self) -> Packing:
@@ -97,6 +103,11 @@ class Suspects:
             packing.place(order, partial(_at_home, home) if pods.is_daemon_set else prefer)
             if len(packing.left) <= len(self._best.left):
                 yield packing
+
+
+def _is_followed(pods: Pods, event: str) -> bool:
+    """Whether a suspect can be made for an event."""
+    return event == ROLLOUT or (event in STRIKING and is_replaced(pods, event))
 
 
 def _at_home(home: str, _packing: Packing, _pods: Pods, n: str) -> bool:

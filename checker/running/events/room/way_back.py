@@ -75,7 +75,7 @@ class WayBack:
         if not self.load.overcommitted.isdisjoint(pods.nodes if pods.is_daemon_set else pods.homes):
             yield Premise.SUCCESSORS_FIT
         # Rules about other pods hold only at the binding, so a dump may be skewed.
-        if not all(self._is_allowed_again(pods, n) for n in pods.homes):
+        if not self.do_rules_allow_homes(pods):
             yield Premise.RULES_ALLOW_HOME
         # The pods that it must run beside may have moved, or new siblings may gather elsewhere.
         if spec.required_pod_affinity:
@@ -92,7 +92,7 @@ class WayBack:
         # While a surge pod waits, the controller stops an old pod only if all pods that have a node get ready.
         if is_rollout and update.surges and (pods.volumes or spec.needs):
             yield Premise.NEW_PODS_GET_READY
-        # The place is free only after the uncordon, which waits for the pods of all groups.
+        # The place is free only after the uncordon, which waits for all groups. `drains.py` adds their own proofs.
         if event == DRAIN and not self._does_the_drain_end(start):
             yield Premise.DRAIN_ENDS
         # A pod with a priority does not wait, but evicts others.
@@ -102,6 +102,10 @@ class WayBack:
     def may_wait(self, pods: Pods, event: str) -> bool:
         """Whether the old place may be taken or closed when the new pod comes."""
         return event != ROLLOUT or pods.update.overlaps or bool(self._jobs_near(pods))
+
+    def do_rules_allow_homes(self, pods: Pods) -> bool:
+        """Whether the rules about other pods would let each pod of the dump have its node again."""
+        return pods.ends or all(self._is_allowed_again(pods, n) for n in pods.homes)
 
     def _jobs_near(self, pods: Pods) -> list[Pods]:
         return [each for each in self.load.movable if each.ends and each.may_be_on(pods.nodes)]
@@ -127,7 +131,7 @@ class WayBack:
         return len(keys) <= 1 and not tells_revisions_apart(pods.pod.spec)
 
     def _does_the_drain_end(self, start: Start) -> bool:
-        """Whether each pod for which a drain may wait has room on another node."""
+        """Whether no pod for which a drain may wait lacks room."""
         if start not in self._drains:
             awaited = (self.load.pods[name] for name in self._awaited(start) if name in self.load.pods)
             moving = (each for each in awaited if is_replaced(each, DRAIN))

@@ -6,6 +6,7 @@ The model has the groups whose pods move. No step of that run touches another po
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
+from functools import cached_property
 from itertools import islice
 
 import attrs
@@ -60,6 +61,8 @@ class Witnesses:
                 self._try(group, None, pods, self._suspects.before_any_event(pods), question)
             if not self._is_known(pods, question) and pods.name in self.room.settle([pods.name], question).lacking:
                 self._try(group, question, pods, self._suspects.after(pods, question.start), question)
+            if self.room.is_misplaced(pods):
+                self._try(group, question, pods, self._suspects.as_dumped(pods, question.start), question)
 
     def of(self, group: WorkloadGroup, question: Question) -> list[Failure]:
         """What has been found for the cells of a question."""
@@ -80,9 +83,10 @@ class Witnesses:
             self.found += (each for each in failures if (each.result.key, each.workloads) not in known)
 
     def _played(self, group: WorkloadGroup, event: Question | None, victim: Pods, suspect: Suspect) -> list[Failure]:
-        objects = {name for each in suspect.moving for name in self.plan.objects_of.get(each.name, [each.name])}
+        objects = {name for each in suspect.moving for name in self._objects_of.get(each.name, [each.name])}
         workloads = tuple(name for name in sorted(objects) if is_workload(name))
-        if not all(self.room.load.pods[name].is_exact for name in workloads if name in self.room.load.pods):
+        modelled = [self.room.load.pods[name] for name in workloads if name in self.room.load.pods]
+        if not all(each.is_exact for each in modelled):
             return []
         settings = {ROOM: SHARED, PLACEMENT: str(suspect.placement), AUTOSCALED: self.room.size, "timing": "timed"}
         plan = self.plan.altered(settings)
@@ -98,7 +102,15 @@ class Witnesses:
         if not self._is_faithful(simulation, found, suspect, workloads):
             return []
         failures = failures_among(model, simulation, found)
+        if any(each.is_resized for each in modelled):  # only the victim's shortage was confirmed at the real sizes
+            return [each for each in failures if each.workloads == (victim.name,)]
         return [each for each in failures if not self.plan.whole.stand_ins.issuperset(each.workloads)]
+
+    @cached_property
+    def _objects_of(self) -> dict[str, Collection[str]]:
+        """The objects of each workload's group."""
+        groups = reversed(self.plan.all_groups)
+        return {name: each.objects or self.plan.whole.names for each in groups for name in each.workloads}
 
     def _is_faithful(
         self,
@@ -118,8 +130,8 @@ class Witnesses:
             own = (pod for p, pod in c.pods.items() if pods.name in owners[f"Pod/{p}"])
             if pods.pod.spec.preemption_policy == NEVER or all(pod.node for pod in own):
                 continue
-            lower = [each.priority for each in self.plan.whole.dumped.staying if each.node in pods.nodes]
-            lower += (each.pod.spec.priority for each in outside if each.may_be_on(pods.nodes))
+            lower = [each.priority for each in self.plan.whole.dumped.staying if each.node in pods.allowed]
+            lower += (each.pod.spec.priority for each in outside if each.may_be_on(pods.allowed))
             if any(each < pods.pod.spec.priority for each in lower):
                 return False
         return True
