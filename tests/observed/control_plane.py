@@ -92,8 +92,8 @@ class ControlPlane(RealServer):
             assert written.ok, written.text
         return f"{path}/{metadata['name']}"
 
-    def start(self) -> None:
-        """Start everything and wait until the API server answers.
+    def start(self, *options: str) -> None:
+        """Start everything and wait until the API server answers. options: more for the controller manager.
 
         The settings are the defaults, except for what one machine without a network needs, and for the limits of
         requests per second: many scenarios share one cluster, and must not slow one another down.
@@ -101,7 +101,8 @@ class ControlPlane(RealServer):
         self.start_api_server()
         common = (f"--kubeconfig={self.kubeconfig}", "--secure-port=0", "--leader-elect=false",
                   "--kube-api-qps=500", "--kube-api-burst=1000")  # fmt: skip
-        self.run("kube-controller-manager", *common, f"--service-account-private-key-file={self.folder}/accounts.key")
+        key = f"--service-account-private-key-file={self.folder}/accounts.key"
+        self.run("kube-controller-manager", *common, key, *options)
         self.run("kube-scheduler", *common)
 
     def pause(self, seconds: float) -> None:

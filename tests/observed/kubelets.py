@@ -7,14 +7,16 @@ does not reach the API server. On a Pod, `played/listens: never` keeps its conta
 
 from __future__ import annotations
 
+import copy
 import heapq
 import itertools
+import multiprocessing
 import queue
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
 from typing import Any
 
@@ -276,3 +278,19 @@ class Kubelets:
         }  # fmt: skip
         path = f"/api/v1/namespaces/{pod['metadata']['namespace']}/pods/{pod['metadata']['name']}/status"
         self._send("PATCH", path, {"metadata": {"uid": pod["metadata"]["uid"]}, "status": status}, STRATEGIC)
+
+
+def _play(session: requests.Session, server: str) -> None:
+    Kubelets(lambda: copy.deepcopy(session), server).run()
+
+
+@contextmanager
+def played_kubelets(session: requests.Session, server: str) -> Iterator[None]:
+    """Play the kubelets for a while. They get a process of their own, because their threads never end."""
+    process = multiprocessing.get_context("spawn").Process(target=_play, args=(session, server), daemon=True)
+    process.start()
+    try:
+        yield
+    finally:
+        process.kill()
+        process.join()

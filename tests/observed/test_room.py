@@ -1,0 +1,117 @@
+"""`check --live` predicts whether tight clusters on a real control plane survive the loss or the drain of a node.
+
+The clusters come in pairs of a flawed and a mended one. No outcome depends on the order in which pods are scheduled.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from attrs import evolve, frozen
+from observed.control_plane import ControlPlane, missing_programs
+from observed.kubelets import played_kubelets
+from observed.tight_clusters import ELSEWHERE, NAMESPACE, URGENT, App, Object, TightCluster
+
+from clusterproof.checker.cli import main
+
+pytestmark = pytest.mark.slow
+
+
+@frozen
+class Case:
+    """A cluster of three workers, each with 4 cores and 8 GiB. The first worker is the hardest to do without."""
+
+    event: str
+    apps: tuple[App, ...]
+    lacking: tuple[str, ...] = ()
+    """The Deployments that do not recover."""
+    cordoned: tuple[int, ...] = ()
+
+
+# Two workers would hold the 6 cores, but the large pod needs 2.2 of them on one.
+LARGE = App("reports", (1,), {"cpu": "2200m"})
+API, CART = App("api", (2, 3), {"cpu": "1200m"}), App("cart", (2, 3), {"cpu": "700m"})
+
+# The second pod of web may leave only when the replacement of the first one is ready.
+WEB = App("web", (1, 1), {"memory": "3Gi"}, has_budget=True)
+CACHE = App("cache", (2, 3), {"memory": "6Gi"})
+
+# The second worker has one gap. The pod of the other namespace gets it, if necessary by preemption.
+NEIGHBOURS = (
+    App("web", (1,), {"cpu": "2"}),
+    App("agent", (1, 2), {"cpu": "2"}, ELSEWHERE, pod={"priorityClassName": URGENT}),
+)
+
+CASES = {
+    "no-gap": Case("worker-lost", (LARGE, API, CART), lacking=("reports",)),
+    "one-gap": Case("worker-lost", (LARGE, evolve(API, workers=(2, 2)), evolve(CART, workers=(3, 3)))),
+    "budget-waits": Case("upgrade", (WEB, CACHE), lacking=("web",)),
+    "exact-fit": Case("upgrade", (WEB, evolve(CACHE, requests={"memory": "5Gi"}))),
+    "cordoned-spare": Case("worker-lost", NEIGHBOURS, lacking=("web",), cordoned=(3,)),
+    "open-spare": Case("worker-lost", NEIGHBOURS),
+}
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlane]:
+    """Return a whole control plane with played kubelets, and let kubectl use it."""
+    if missing_programs() or not all(map(shutil.which, ("kube-controller-manager", "kube-scheduler"))):
+        pytest.skip("needs etcd, kube-apiserver, kube-controller-manager, kube-scheduler and kubectl on the PATH")
+    started = ControlPlane(tmp_path_factory.mktemp("room") / "data")
+    try:
+        started.start("--node-monitor-period=500ms", "--node-eviction-rate=10")
+        for namespace in (NAMESPACE, ELSEWHERE):
+            started.kubectl("create", "namespace", namespace)
+        started.kubectl("create", "priorityclass", URGENT, "--value=1000")
+        with played_kubelets(started.new_session(), started.server), pytest.MonkeyPatch.context() as patch:
+            patch.setenv("KUBECONFIG", str(started.kubeconfig))
+            patch.setenv("KUBECACHEDIR", str(started.folder / "cache"))
+            yield started
+    finally:
+        started.session.close()
+        started.stop()
+
+
+@pytest.fixture(params=CASES)
+def cluster(server: ControlPlane, request: pytest.FixtureRequest) -> Iterator[TightCluster]:
+    """Return the running cluster of a case."""
+    built = TightCluster(server, request.param, CASES[request.param].apps)
+    try:
+        built.build(CASES[request.param].cordoned)
+        yield built
+    finally:
+        built.remove()
+
+
+def check(event: str, folder: Path) -> Object:
+    """Return the JSON of a check of the running cluster."""
+    options = f"--event={event}", "--cores=1", "--try-fixes=off", f"--out={folder}", f"--json={folder}/check.json"
+    main(["check", "--live", "-n", NAMESPACE, *options])
+    return json.loads((folder / "check.json").read_text())
+
+
+def struck_node(result: Object) -> str | None:
+    """Return the node that the first counterexample loses or drains; None if none does."""
+    traces = (each["trace"] for each in result["properties"] if each["verdict"] == "REFUTED")
+    steps = (state["#meta"] for trace in traces for state in trace["states"][1:])
+    return next((each["args"][0] for each in steps if each["action"] in ("crash-node", "drain")), None)
+
+
+def test_the_cells_predict_what_recovers(cluster: TightCluster, tmp_path: Path) -> None:
+    """Just the refuted Deployments lack pods after the event, and all are proved if none does."""
+    case = CASES[cluster.name]
+    result = check(case.event, tmp_path)
+    verdicts = {each["workload"].rpartition("/")[2]: each["verdict"] for each in result["cells"]}
+    node = struck_node(result) if "REFUTED" in verdicts.values() else cluster.node(1)
+    assert node, "no counterexample takes a node away"
+
+    lacking = cluster.upgrade(node) if case.event == "upgrade" else cluster.lose(node)
+
+    assert lacking == set(case.lacking)
+    assert verdicts.keys() == {each.name for each in case.apps if each.namespace == NAMESPACE}
+    assert {name for name, verdict in verdicts.items() if verdict == "REFUTED"} == lacking
+    assert lacking or set(verdicts.values()) == {"PROVED"}
