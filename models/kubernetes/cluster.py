@@ -226,11 +226,8 @@ def _deployed_states(
     initial, found = states_after_apply(start, deployed, find, first_only=at_once)
     if not scope.as_in_first_release:
         initial = [counted_as_reachable(c) for c in initial]
-    if (
-        (scope.start == "sampled" or scope.reductions)
-        and found is not None
-        and not (first_only or searches.has_only_these)
-    ):
+    stand_for_others = scope.start == "sampled" or (scope.reductions and not searches.has_only_these)
+    if stand_for_others and found is not None and not first_only:
         draw = partial(any_state_after_apply, start, deployed, without_faults)
         initial = Representatives(initial, draw, run=searches.at_random)
     return initial, found

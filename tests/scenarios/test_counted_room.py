@@ -70,7 +70,7 @@ def test_a_pod_on_another_node_still_needs_a_place() -> None:
 
 
 def test_strict_searches_the_other_placements() -> None:
-    """Counting does not see that the neighbours keep to one node. The search of the whole cluster does."""
+    """Only the search of the whole cluster sees that the neighbours keep to one node."""
     together = {"affinity": {"podAffinity": apart("api")["affinity"]["podAntiAffinity"]}}
     pods = [running("web", "1500m", "node-1"), running("api", "600m", "node-2"), running("mail", "600m", "node-2")]
 
@@ -84,7 +84,7 @@ def test_strict_searches_the_other_placements() -> None:
 
 
 def test_a_first_deployment_is_a_limit_or_a_finding() -> None:
-    """The large pod finds no gap if it comes last. That is a finding if the manifests have this order."""
+    """The large pod finds no gap if it comes last, which is a finding if the manifests have this order."""
     small, large = [asking("api", 1), asking("mail", 1)], asking("web", 2)
 
     assert cell_of(checked([large, *small], nodes(2), CRASH)) == ("PROVED, but", ["first-deployment"])
@@ -93,7 +93,7 @@ def test_a_first_deployment_is_a_limit_or_a_finding() -> None:
 
 
 def test_what_nothing_settles_is_undetermined(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The advice is to give a dump. A small cluster gets the verdict of its whole search instead."""
+    """The advice is to give a dump, unless the cluster is small enough to be searched whole."""
     together = {"affinity": {"podAffinity": apart("api")["affinity"]["podAntiAffinity"]}}
     objects = [asking("web", "1500m"), asking("api", "600m"), asking("mail", "600m", pod=together)]
     assert cell_of(checked(objects, nodes(3), "--workload=web")) == ("PROVED", [])
@@ -123,7 +123,9 @@ def test_a_shortage_replays_and_can_be_pinned(pytester: pytest.Pytester) -> None
 
     assert main(["replay", str(trace)]) == 0
     assert main(["pin", str(trace), "pinned"]) == 0
-    pytester.runpytest_inprocess("pinned").assert_outcomes(failed=1)
+    failed = pytester.runpytest_inprocess("pinned")
+    failed.assert_outcomes(failed=1)
+    failed.stdout.fnmatch_lines(["*Insufficient cpu*"])
     Path("nodes.yaml").write_text(as_text(*nodes(4)))
     pytester.runpytest_inprocess("pinned").assert_outcomes(passed=1)
 
@@ -147,7 +149,7 @@ def test_explore_finds_a_shortage(most: int, monkeypatch: pytest.MonkeyPatch) ->
 
 
 def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]) -> None:
-    """Users meet the setting in pinned tests. With events, it would let one placement pass for all."""
+    """Users meet the setting in pinned tests, and with events it would let one placement pass for all."""
     Path("app.yaml").write_text(as_text(asking("web"), *nodes(2)))
 
     assert main(["check", "-f", "app.yaml", "--event=upgrade", "--set=placement=dump"]) == 2

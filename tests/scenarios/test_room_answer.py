@@ -139,9 +139,9 @@ def test_an_interrupted_check_says_no_yes(monkeypatch: pytest.MonkeyPatch) -> No
     """After Ctrl-C, the cells that were not searched leave the question open."""
     simulated = proving._simulated
 
-    def interrupted(*arguments, **options):
-        options["interrupted"].append(True)
-        return simulated(*arguments, **options)
+    def interrupted(plan, check, limit, progress, interrupted):
+        interrupted.append(True)
+        return simulated(plan, check, limit, progress, interrupted)
 
     monkeypatch.setattr(proving, "_simulated", interrupted)
 

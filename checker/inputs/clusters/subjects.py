@@ -304,8 +304,9 @@ class CheckedCluster:
             real = attrs.evolve(placement, further={}).nodes(dumped)
             given = partial(given_placement, placement.nodes(dumped), real)
             # An invented placement proves nothing, so a proof that has one begins in all placements of its group.
-            every = SIMULATED.every if placement.further else given
-            return Searches(every=every, sampled=given, has_only_these=True)
+            if placement.further:
+                return attrs.evolve(SIMULATED, sampled=given)
+            return attrs.evolve(SIMULATED, every=given, sampled=given, has_only_these=True)
         return SIMULATED if self.request.release >= Release.V0_4 and not preparation.on_rows else None
 
     def _excused(self, system: System[Any]) -> Iterator[str]:

@@ -65,7 +65,7 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
 
 COUNTED_ROOM = (
     "room: the pods of other groups are counted, and not searched. An event begins while all pods run, "
-    "a DaemonSet gets its nodes first, and a Job that has a node ends"
+    "and a Job that has a node ends"
 )
 
 

@@ -243,6 +243,9 @@ def _unknown_pods(whole: WholeCluster) -> Iterator[str]:
     status = whole.inputs.applied[0].status
     if status.inventory.lacks_pods:
         yield "share the nodes only with the pods that could be listed. Allow listing all pods"
+    damaged = (*status.damaged, *whole.inputs.topology.status.damaged)
+    if place := next((source for source, field, _ in damaged if "spec." in field), None):
+        yield f"share the nodes only with what could be read of their pods, unlike {place}"
     running = {each.workload for each in (*status.pods, *whole.inputs.topology.status.pods)}
     unread = (each for each in sorted(status.unread_workloads - running) if each[0] != "Pod")
     if others := dict.fromkeys(namespace for _, namespace, _ in unread):

@@ -215,7 +215,7 @@ class Searches:
     at_random: RandomRun[Cluster] | None = None
     """See `Representatives`."""
     has_only_these: bool = False
-    """Whether the states stand for no others, so that an audit must begin in them, too."""
+    """Whether the states of `every` stand for no others, so that an audit must begin in them, too."""
 
 
 def _is_scheduling(instance: Instance) -> bool:
