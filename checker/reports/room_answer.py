@@ -11,6 +11,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.shortages.text import pool_text, resource_name
 from clusterproof.checker.reports.findings import Finding, findings
@@ -155,7 +156,7 @@ def _shortage_words(finding: Finding) -> str:
     assert shortage is not None
     pods = counted(len(shortage.waiting), "pod")
     # From any placement but that of a dump, the run is one of those that the scheduler may choose.
-    is_present = str(trace.run.get("request", {}).get("settings", {}).get("placement", "")).startswith("dump")
+    is_present = trace.run.get("request", {}).get("settings", {}).get(PLACEMENT) == DUMP
     if not trace.events:
         lack = f"even before a worker is lost, {pods} {'will' if is_present else 'may'} find no node"
         return f"{lack}: {_remedy(trace, pool_text(shortage))}"
@@ -234,7 +235,7 @@ def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bo
     if has_limits:
         yield "the proof has the limits below the table"
     if outcome.subject.omitted:
-        yield "a part of the manifests was skipped"
+        yield "a part of the input has no cells"
 
 
 def _other_failures(outcome: ReportData) -> Iterator[str]:

@@ -11,15 +11,13 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, as_other_pods
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.inputs.targets.request import PLACEMENT, Request
+from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT, Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import OtherPod
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
-
-DUMP = "dump"
 
 
 @frozen(kw_only=True)

@@ -6,8 +6,7 @@ from collections.abc import Sequence
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.placement import DUMP
-from clusterproof.checker.inputs.targets.request import AUTOSCALED, PLACEMENT, SHARED
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, DUMP, PLACEMENT, SHARED
 from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.running.events.planning import planned_group, with_its_guards
 from clusterproof.checker.running.events.questions import DRAIN, Question
