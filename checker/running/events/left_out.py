@@ -7,19 +7,17 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.autoscaled import at_fixed_size
-from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
 from clusterproof.checker.inputs.clusters.facts.scalers import scaled_to_zero
-from clusterproof.checker.inputs.clusters.inputs import reads_dumped_state
 from clusterproof.checker.inputs.clusters.noticed_nodes import noticed_keys, notices_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
-from clusterproof.checker.inputs.clusters.stand_ins import as_placed
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import OWN, OWN_NODES, ROOM, SPARE_WORKERS, Request
+from clusterproof.checker.running.events.beside_the_dump import records_of_the_dump
 from clusterproof.checker.running.events.plan import WorkloadGroup
 from clusterproof.checker.running.events.questions import (
     DRAIN,
@@ -30,18 +28,13 @@ from clusterproof.checker.running.events.questions import (
     asks_for_convergence,
 )
 from clusterproof.checker.running.events.simplifications import SIMULATED_SIZES, Cover, Simplification
-from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.status import NOT_READY, PodStatus
-from clusterproof.models.kubernetes.decisions.node_lifecycle import ZoneState, compute_zone_state, zone_key
-from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
 from clusterproof.models.kubernetes.setup.initial.groups import restricted
-from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of
 from clusterproof.models.kubernetes.state.user_actions import UserActions
 from clusterproof.wording import counted, listed, series
@@ -64,7 +57,7 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
     yield from _other_nodes(whole, request, group)
     yield from _nodes_under_load(whole, group)
     yield from _spare_workers(whole, request, group)
-    yield from _beside_the_dump(whole, group)
+    yield from records_of_the_dump(whole, group)
     if asks_for_convergence(request):
         guesses = whole.facts.guessed_waits
         yield from (each for name in in_the_model if name in guesses for each in _guess(guesses[name], group))
@@ -195,69 +188,6 @@ def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) 
 def _topology_with(whole: WholeCluster, request: Request, off: str) -> api.Topology:
     """The nodes of a group if a setting is off."""
     return whole.inputs_for(attrs.evolve(request, settings={**request.settings, off: "off"})).topology
-
-
-# ---------------------------------------------------------------- dumps
-
-
-def _beside_the_dump(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simplification]:
-    """In the search, all nodes work, and the pods of other namespaces and of operators only take room."""
-    if not (whole.request.nodes and reads_dumped_state(whole.request)):
-        return
-    topology, dumped = whole.inputs.topology, whole.dumped
-    unhealthy = [each for each in topology.nodes if each.name in unhealthy_nodes(topology)]
-    others = [*dumped.staying, *(each.pods[0] for each in dumped.stand_ins.values())]
-    for pool in (each for each in pod_pools(group.constants) if each.templates and each.name not in whole.stand_ins):
-        pod, details = pool.templates[0], []
-        if tolerated := [each.name for each in unhealthy if may_run_on(pod.spec, each)]:
-            details.append(f"run on the unhealthy {listed(tolerated)}, whose taint it tolerates")
-        if near := dict.fromkeys(each.workload[2] for each in others if is_constrained_by(pod, as_placed(each))):
-            details.append(f"be placed as if the pods of {listed(near)} were not there, although rules relate them")
-        if any(_has_fewer_nodes(each, pod.spec, topology) for each in dumped.of_workload.get(pool.name, ())[:1]):
-            details.append("run on all nodes that its template allows, although its running pods may not")
-        for detail in (*details, *_unknown_pods(whole)):
-            limit = Limit(LimitKind.UNMODELLED_PROGRAM, pool.name, detail)
-            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([pool.name])))
-    if _may_stop_evictions(topology):
-        detail = (
-            "be evicted from a lost worker, although Kubernetes slows or stops that with so many dead nodes in a zone"
-        )
-        limits = {row: Limit(LimitKind.UNMODELLED_PROGRAM, row, detail) for row in group.workloads}
-        yield from (
-            Simplification(cover=Cover.NOTHING, limit=e, rows=(row,), starts=(LOSS,)) for row, e in limits.items()
-        )
-
-
-def _has_fewer_nodes(pod: PodStatus, template: api.PodSpec, topology: api.Topology) -> bool:
-    """Whether admission has added a selector to a pod. That of a DaemonSet is always tied to its node."""
-    if pod.workload[0] == "DaemonSet":
-        return False
-    real = attrs.evolve(
-        template, node_selector=pod.spec.node_selector, required_node_affinity=pod.spec.required_node_affinity
-    )
-    return real != template and any(may_run_on(template, e) and not may_run_on(real, e) for e in topology.nodes)
-
-
-def _unknown_pods(whole: WholeCluster) -> Iterator[str]:
-    """What is assumed about the pods that take room, but that nothing describes."""
-    status = whole.inputs.applied[0].status
-    if status.inventory.lacks_pods:
-        yield "share the nodes only with the pods that could be listed. Allow listing all pods"
-    damaged = (*status.damaged, *whole.inputs.topology.status.damaged)
-    if place := next((source for source, field, _ in damaged if "spec." in field), None):
-        yield f"share the nodes only with what could be read of their pods, unlike {place}"
-    running = {each.workload for each in (*status.pods, *whole.inputs.topology.status.pods)}
-    unread = (each for each in sorted(status.unread_workloads - running) if each[0] != "Pod")
-    if others := dict.fromkeys(namespace for _, namespace, _ in unread):
-        yield f"share the nodes with no workload of {listed(others)}, which -n leaves out"
-
-
-def _may_stop_evictions(topology: api.Topology) -> bool:
-    """Whether one more lost worker may put a zone into partial disruption."""
-    dead = {name for name, each in topology.status.nodes.items() if NOT_READY in each.problems}
-    zones = grouped((zone_key(e.labels), "Unknown" if e.name in dead else "True") for e in topology.nodes)
-    after = (["Unknown", *sorted(each)[1:]] for each in zones.values())  # `True` sorts first
-    return any(compute_zone_state(each) is ZoneState.PARTIAL_DISRUPTION for each in after)
 
 
 # ---------------------------------------------------------------- guessed waits

@@ -58,12 +58,14 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import constants_of
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
 from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
 from clusterproof.models.kubernetes.setup.initial.groups import Group
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import needed_workloads
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds
@@ -119,7 +121,7 @@ def _whole_plan(
         return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
 
     plan = plan.only(is_asked)
-    return plan if room is None else attrs.evolve(plan, all_groups=plan.groups), cluster, groups
+    return attrs.evolve(plan, all_groups=() if room is None else plan.groups), cluster, groups
 
 
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
@@ -261,15 +263,9 @@ def planned_group(
     own = tuple(each for each in questions if not each.workload or each.workload in workloads)
     asked = with_questions(request, own)
     inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
-    try:
-        constants, exceeds = (
-            constants_of(inputs.applied, inputs.topology, scope),
-            len(inputs.topology.nodes) > MAX_NODES,
-        )
-    except ManifestError:
-        if not (whole.request.nodes and whole.dumped.of_workload) and (not request.group or len(workloads) == 1):
-            raise
-        constants, exceeds = constants_of(inputs.applied, inputs.topology, scope, for_check=False), True
+    # The user can check fewer objects at a time, but cannot leave out the pods of a dump.
+    may_exceed = bool(whole.dumped.of_workload) or (bool(request.group) and len(workloads) > 1)
+    constants, exceeds = _model_of(inputs, scope, may_exceed=may_exceed)
     group = WorkloadGroup(
         workloads=tuple(rows),
         judged_elsewhere=frozenset(workloads).difference(rows),
@@ -293,6 +289,16 @@ def planned_group(
         group = with_settled_room(room, group)
     is_plain = not (request.properties or request.faults or request.actions)
     return attrs.evolve(group, is_idle=is_plain and _has_only_harmless_jobs(group, whole))
+
+
+def _model_of(inputs: Inputs, scope: Scope, *, may_exceed: bool) -> tuple[ClusterScope, bool]:
+    """The constants of a group, and whether it is too large for a system. Raises ManifestError unless it may be."""
+    try:
+        return constants_of(inputs.applied, inputs.topology, scope), len(inputs.topology.nodes) > MAX_NODES
+    except ManifestError:
+        if not may_exceed:
+            raise
+        return constants_of(inputs.applied, inputs.topology, scope, for_check=False), True
 
 
 def _has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
