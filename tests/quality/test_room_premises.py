@@ -7,13 +7,14 @@ from functools import partial
 import attrs
 import pytest
 from support.kubernetes import builder
+from support.kubernetes.aimed_dumps import AIMED_AT_DUMPS
 from support.kubernetes.aimed_inputs import AIMED, API, HIGH, IS_HIGH, NO_SURGE, ONLY_SURGE, TWO, Aimed
 from support.kubernetes.builder import HOSTNAME, ZONE
 from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker
 
 from clusterproof.checker.inputs.clusters import dumped_pods, own_nodes
 from clusterproof.checker.running.events import planning
-from clusterproof.checker.running.events.room import bound, counting, pods, settling
+from clusterproof.checker.running.events.room import bound, counting, drains, pods, settling
 from clusterproof.checker.running.events.room.load import Load
 from clusterproof.checker.running.events.room.way_back import Premise, WayBack
 
@@ -23,7 +24,7 @@ SPREADS_THE_FRONT = builder.spread(key=ZONE, labelSelector={"matchLabels": FRONT
 ZONE_AND_POOL = [{"topologyKey": key, "labelSelector": {"matchLabels": {"app": "web"}}} for key in (ZONE, "pool")]
 APART_TWICE = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": ZONE_AND_POOL}}}
 
-INPUTS = AIMED | {
+FURTHER_INPUTS = {
     "home-is-cordoned": Aimed(
         "The pod runs on a cordoned node, and the other one is full.",
         Asked(
@@ -70,6 +71,7 @@ INPUTS = AIMED | {
         Asked("upgrade", [sized("web", 600, pod=in_pool("a")), sized("api", 600, pod=IS_HIGH), HIGH], POOLS),
     ),
 }
+INPUTS = AIMED | AIMED_AT_DUMPS | FURTHER_INPUTS
 
 
 # ---------------------------------------------------------------- the way back
@@ -77,6 +79,7 @@ INPUTS = AIMED | {
 NEEDED_BY = {
     Premise.HAS_OLD_PLACE: "sidecar",
     Premise.NOBODY_WAITS: "pending-pod-takes-the-place",
+    Premise.JOBS_END: "job-waits-for-web",
     Premise.HOME_IS_OPEN: "home-is-cordoned",
     Premise.SUCCESSORS_FIT: "successor-is-larger",
     Premise.RULES_ALLOW_HOME: "skewed-now",
@@ -87,6 +90,18 @@ NEEDED_BY = {
     Premise.DRAIN_ENDS: "scratch-disk",
     Premise.PREEMPTS_NOBODY: "evicted-by-a-drained-pod",
 }
+WITHOUT_AN_INPUT = {Premise.NEW_PODS_GET_READY}
+"""In each cluster that was tried for it, the group also fails alone. Nobody has shown that this is always so."""
+
+
+def test_each_premise_is_planted():
+    """A new premise of the way back needs an input here."""
+    assert {*NEEDED_BY, *WITHOUT_AN_INPUT} == {*Premise}
+
+
+def other_drains_end(patch):
+    """Take for granted that no other group holds up the drain."""
+    patch.setattr(drains, "_may_hold_a_drain", lambda *_: False)
 
 
 def without_premise(premise, patch):
@@ -151,6 +166,7 @@ def always_fewer_nodes(patch):
 
 PLANTED = {
     **{each.name: (partial(without_premise, each), name) for each, name in NEEDED_BY.items()},
+    "other groups let the drain end": (other_drains_end, "budget-of-another-group"),
     "cordoned nodes": (cordons_count_as_room, "cordoned-spare"),
     "nodes that are not ready": (dead_nodes_count_as_room, "dead-spare"),
     "foreign pods move": (foreign_pods_stay, "operator-pod-moves"),
@@ -173,10 +189,10 @@ def test_a_planted_mistake_gives_a_false_proof(tmp_path, monkeypatch, name):
 
     plant(monkeypatch)
 
-    assert INPUTS[failing].verdict(tmp_path) == "PROVED"
+    assert INPUTS[failing].cell(tmp_path)["verdict"] == "PROVED"
 
 
-@pytest.mark.parametrize("name", sorted(INPUTS.keys() - AIMED.keys()))
+@pytest.mark.parametrize("name", FURTHER_INPUTS)
 def test_the_further_inputs_fail(tmp_path, name):
     """With all premises, each input that only this file has is refuted."""
-    assert INPUTS[name].verdict(tmp_path) == "REFUTED", INPUTS[name].reason
+    assert INPUTS[name].cell(tmp_path)["verdict"] == "REFUTED", INPUTS[name].reason

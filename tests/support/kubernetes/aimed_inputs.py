@@ -9,7 +9,7 @@ from pathlib import Path
 
 from attrs import frozen
 from support.kubernetes import builder
-from support.kubernetes.builder import ZONE, apart, budget, quota, spread, thing, with_metadata
+from support.kubernetes.builder import ZONE, Object, apart, budget, quota, spread, thing, with_metadata
 from support.kubernetes.tight_clusters import (
     PENDING,
     Asked,
@@ -38,12 +38,14 @@ class Aimed:
     workload: str = "Deployment/web"
     recovers: bool = False
     needs_verdict: bool = True
-    """Whether a release has decided the cell rightly, so that UNDETERMINED would be a loss."""
+    """Whether the cell has been decided rightly, so that UNDETERMINED would be a loss."""
+    limit: str = ""
+    """The limit that names the cause of a failure which no model has. A proof with it is right."""
 
-    def verdict(self, folder: Path) -> str:
-        """Return the verdict of the cell. The check ends at its first counterexample, if there should be one."""
+    def cell(self, folder: Path) -> Object:
+        """Return the cell. The check ends at its first counterexample, if there should be one."""
         options = [f"--workload={self.workload}", *([] if self.recovers else ["--stop-at-first"])]
-        return self.asked.cells(folder, *options)[self.workload]["verdict"]
+        return self.asked.cells(folder, *options)[self.workload]
 
 
 LOST, CRASH, ROLLOUT, UPGRADE = "worker-lost", "container-crash", "rollout", "upgrade"

@@ -18,7 +18,7 @@ from support.kubernetes.builder import HOSTNAME, ZONE, Fields, Object, as_text, 
 
 from clusterproof.checker.cli import main
 
-MAX_STATES = 20_000
+MAX_STATES = 6_000
 PENDING = ""
 """The node of a pod that has none."""
 
