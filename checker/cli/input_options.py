@@ -73,9 +73,8 @@ def input_fields(options: argparse.Namespace) -> dict[str, Any]:
     described = options.nodes or options.cluster
     if settings and not described:
         settings["control_plane"] = "managed"
-    with_nodes = (
-        not described and not settings and parse_settings(options.set).get(DUMPED_NODES) not in ("off", "false")
-    )
+    given = parse_settings(getattr(options, "set", []))  # `needs` has no --set
+    with_nodes = not described and not settings and given.get(DUMPED_NODES) not in ("off", "false")
     texts = piped_texts(manifests)
     for name in live:
         texts[name] = read_cluster(name, options.namespace, with_nodes=with_nodes)

@@ -156,3 +156,26 @@ def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]
     assert "only a trace names one; leave it out" in capsys.readouterr().err
     assert main(["check", "-f", "app.yaml", "--set=placement=web"]) == 2
     assert "'web' names no node; write dump, or a workload with its nodes" in capsys.readouterr().err
+
+
+def test_a_group_alone_keeps_the_sizes_of_the_nodes() -> None:
+    """A small new pod may go to the other node, and wait there for the disk. A large one fits only beside the old."""
+    pods = {"pod": {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}}
+    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data"}}
+    claim["spec"] = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    workers = [*nodes(1, "large", cpu=4), *nodes(1, "small", cpu=1)]
+
+    found = [checked([asking("web", cpu, **pods), claim], workers, "--event=rollout") for cpu in ("1", "2")]
+
+    assert [each.exit_code for each in found] == [1, 0]
+
+
+def test_a_lowered_request_neither_proves_nor_refutes() -> None:
+    """The successor of api may take the only gap of web, which the running pod of api would not fit."""
+    workers = [*nodes(1, "large", cpu=4), *nodes(1, "small", cpu=1)]
+    pods = [running("web", "800m", "large-1"), running("api", "2", "large-1")]
+    pods[1]["spec"]["containers"][0]["name"] = asking("api")["spec"]["template"]["spec"]["containers"][0]["name"]
+
+    found = [checked([asking("web", "800m"), asking("api", cpu)], [*workers, *pods]) for cpu in ("2", "600m")]
+
+    assert [cell_of(each)[0] for each in found] == ["PROVED, but", "UNDETERMINED"]

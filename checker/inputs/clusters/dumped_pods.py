@@ -46,6 +46,8 @@ class DumpedPods:
     stand_ins: Mapping[str, StandIn] = attrs.Factory(dict)
     staying: Sequence[PodStatus] = ()
     """The others, which belong to their nodes."""
+    of_unclear_size: frozenset[str] = frozenset()
+    """The workloads whose next pod may be smaller than their largest one."""
 
 
 def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, list[PodStatus]]:
@@ -68,7 +70,7 @@ def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
     """The pods among the manifests and in the file of the nodes. One on a node that is not described has no place."""
     nodes = {each.name: each for each in topology.nodes}
     listed = {(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}
-    pods = [each for each in listed.values() if _takes_room(each)]
+    pods = [*_taking_room([*listed.values()], manifests)]
     if not pods:
         return DumpedPods()
     with_pods = attrs.evolve(manifests, status=attrs.evolve(manifests.status, pods=tuple(pods)))
@@ -83,12 +85,37 @@ def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
         of_workload={name: [e for e in some if e.node in nodes or not e.node] for name, some in by_workload.items()},
         stand_ins=stand_ins,
         staying=tuple(staying),
+        of_unclear_size=frozenset(
+            full_name(each)
+            for each in workloads_of(manifests)
+            if _may_shrink(each, own.get(full_name(each), ()), manifests)
+        ),
     )
 
 
-def _takes_room(pod: PodStatus) -> bool:
-    """These kinds replace a terminating pod only when it is gone, so it stands for its successor."""
-    return pod.is_active or (not pod.has_ended and pod.workload[0] in ("StatefulSet", "DaemonSet"))
+def _taking_room(pods: Sequence[PodStatus], manifests: api.Manifests) -> Iterator[PodStatus]:
+    """StatefulSets and DaemonSets replace a terminating pod only when it is gone, so it stands for its successor."""
+    replicas = {identity_of(each): each.replicas for each in manifests.stateful_sets}
+    active = grouped((each.workload, each.node) for each in pods if each.is_active)
+
+    def has_a_successor(pod: PodStatus) -> bool:
+        nodes = active.get(pod.workload, [])
+        if pod.workload[0] == "StatefulSet":
+            return pod.workload not in replicas or len(nodes) < replicas[pod.workload]
+        return pod.workload[0] == "DaemonSet" and pod.node not in nodes
+
+    return (each for each in pods if each.is_active or (not each.has_ended and has_a_successor(each)))
+
+
+def _may_shrink(workload: Workload, pods: Sequence[PodStatus], manifests: api.Manifests) -> bool:
+    """Whether its pods differ, or a manifest lowers a request, which a vertical autoscaler may raise again."""
+    if any(each.requests != pods[0].requests for each in pods):
+        return True
+    if not pods or identity_of(workload) in manifests.status.workloads:
+        return False
+    running = pods[0].resources
+    containers = (each for each in template_of(workload).spec.containers if each.name in running)
+    return any(own < running[e.name].requests.get(name, 0) for e in containers for name, own in e.requests.items())
 
 
 def _stays(pod: PodStatus) -> bool:
@@ -112,7 +139,8 @@ def as_dumped(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
         if more := largest - Counter(pod_requests(spec)):
             workload = with_pod_spec(workload, overhead=dict(Counter(spec.overhead) + more))
         is_unknown = not spec.priority and spec.priority_class_name not in classes
-        if is_unknown and (real := next((each.spec for each in pods if each.priority), None)):
+        alike = (each.spec for each in pods if spec.priority_class_name in ("", each.spec.priority_class_name))
+        if is_unknown and (real := next((each for each in alike if each.priority), None)):
             workload = with_pod_spec(workload, priority=real.priority, preemption_policy=real.preemption_policy)
         if isinstance(workload, api.DaemonSet | api.Pod) or identity_of(workload) in manifests.status.workloads:
             return workload

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from math import gcd
 from typing import NamedTuple
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.assumed_capacity import MANY_DEVICES, UNLIMITED_UNLESS_STATED
+from clusterproof.checker.inputs.clusters.dumped_pods import as_described
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.node_lifecycle import is_node_excluded_from_disruption_checks
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.volume_zone import TOPOLOGY_LABELS
@@ -35,25 +39,29 @@ class _Pods(NamedTuple):
     is_on_each_node: bool = False
 
 
-def own_nodes(topology: api.Topology, manifests: api.Manifests, *, keeps_all: bool) -> api.Topology:
+def own_nodes(topology: api.Topology, manifests: api.Manifests, *, keeps_all: bool, has_sizes: bool) -> api.Topology:
     """The nodes as the pods of a group tell them apart, and unless `keeps_all`, as many of each kind as they can use.
 
-    A label stays if the group may read it. A node has enough of each resource that it has at all.
+    A label stays if the group may read it. A resource is limited if the group alone can use it up.
+
+    has_sizes: whether the sizes of its pods are certain. Otherwise no counterexample may rest on them.
     """
     pods = [*_pods_at_once(manifests)]
     has_claims = bool(manifests.stateful_sets) or any(each.spec.claims for each in pods)
     storage = (manifests.persistent_volumes, manifests.storage_classes) if has_claims else ()
     text = repr([[each.spec for each in pods], storage, topology.port_mappings])
     read = {HOSTNAME, *TOPOLOGY_LABELS} if has_claims else {HOSTNAME}
-    devices = {name for each in pods for name in pod_requests(each.spec)}.difference(UNLIMITED_UNLESS_STATED)
+    requests = [({**pod_requests(each.spec), "pods": 1}, each.number) for each in pods]
+    if any(each.spec.priority > 0 for each in pods):  # it may preempt the pods that stay on the nodes
+        topology = as_described(topology)
 
     def is_read(key: str, value: str) -> bool:
         return key in read or repr(key) in text or is_node_excluded_from_disruption_checks({key: value})
 
     def bare(node: api.NodeSpec) -> api.NodeSpec:
         labels = {key: value for key, value in node.labels.items() if is_read(key, value)}
-        size = dict.fromkeys(sorted(devices & node.resources), MANY_DEVICES)
-        return attrs.evolve(node, labels=labels, allocatable=size, other_pods=())
+        size = _size_for(requests, node, is_limited=has_sizes)
+        return attrs.evolve(node, labels=labels, allocatable=size, simplified_from=node)
 
     nodes = [*map(bare, topology.nodes)]
     if keeps_all or _counts_nodes(manifests, nodes):
@@ -77,6 +85,24 @@ def _pods_at_once(manifests: api.Manifests) -> Iterator[_Pods]:
     yield from (_Pods(each.template.spec, 2 * each.parallelism) for each in admitted.jobs)
     for job in (each.job for each in admitted.cron_jobs):
         yield _Pods(job.template.spec, 2 * CRON_JOB_RUNS * job.parallelism)
+
+
+def _size_for(
+    requests: Sequence[tuple[Mapping[str, int], int]], node: api.NodeSpec, *, is_limited: bool
+) -> dict[str, int]:
+    """A size that holds the same sets of these pods. Machines of one type differ by a few bytes, and are then equal."""
+    total: Counter[str] = Counter()
+    for each, number in requests:
+        total.update({name: amount * number for name, amount in each.items()})
+    size, capacity = dict[str, int](), capacity_of(node)
+    for name in sorted(node.resources.intersection(+total)):
+        if is_limited and total[name] > capacity.get(name, total[name]):
+            unusable = capacity[name] % gcd(*(each.get(name, 0) for each, _ in requests))
+            # A node with too few of a device keeps one, because a node without any is an excuse: see `excuses.py`.
+            size[name] = max(node.allocatable[name] - unusable, 1)
+        elif name not in UNLIMITED_UNLESS_STATED:
+            size[name] = MANY_DEVICES
+    return size
 
 
 def _counts_nodes(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> bool:

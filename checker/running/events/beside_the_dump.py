@@ -54,6 +54,17 @@ def _about_its_nodes(whole: WholeCluster, pool: PodPool) -> Iterator[str]:
         yield f"be placed as if the pods of {listed(near)} were not there, although rules relate them"
     if any(_has_fewer_nodes(each, pod.spec, topology) for each in dumped.of_workload.get(pool.name, ())[:1]):
         yield "run on all nodes that its template allows, although its running pods may not"
+    if _may_lose_its_priority(whole, pool):
+        yield "have the priority of its running pods, although its template names no class"
+
+
+def _may_lose_its_priority(whole: WholeCluster, pool: PodPool) -> bool:
+    """Whether a manifest may have removed the class of the running pods. It may also be an unknown default class."""
+    manifests = whole.inputs.applied[0]
+    if pool.templates[0].spec.priority_class_name or any(each.global_default for each in manifests.priority_classes):
+        return False
+    running = (each for each in whole.dumped.of_workload.get(pool.name, ()) if each.spec.priority_class_name)
+    return any(each.workload not in manifests.status.workloads for each in running)
 
 
 def _has_fewer_nodes(pod: PodStatus, template: api.PodSpec, topology: api.Topology) -> bool:

@@ -90,7 +90,7 @@ def _filled(c: Cluster, n: NodeId, pods: Sequence[PodId], resources: Sequence[st
     devices = {name: 0 for name in resources if name not in (*STANDARD_RESOURCES, PODS)}  # these are never unlimited
     return FilledNode(
         name=n,
-        size=_only(devices | size_with(node, node.other_pods), resources),
+        size=_only(devices | size_with(node.for_reports, node.other_pods), resources),
         pods=(
             *(Demand(pod="", workload=name, requests=_only(requests, resources)) for name, requests in others),
             *(_demand(c, p, resources) for p in pods),

@@ -63,6 +63,13 @@ class NodeSpec:
     """The allocatable memory without what pods outside the manifests use; None if there are no such pods."""
     other_pods: tuple[OtherPod, ...] = field(default=(), repr=False, eq=False)
     """The pods whose requests have been taken from `allocatable`."""
+    simplified_from: NodeSpec | None = field(default=None, repr=False, eq=False)
+    """The node with all its labels and its exact size, if a search has left out what it need not know."""
+
+    @property
+    def for_reports(self) -> NodeSpec:
+        """The node as the user knows it."""
+        return self.simplified_from or self
 
     @property
     def resources(self) -> set[str]:

@@ -58,7 +58,7 @@ class Pods:
     count: int
     """The most at rest. For a DaemonSet, this is the number on each node."""
     nodes: frozenset[str]
-    """The open nodes that its rules about nodes allow, and that are large enough for it."""
+    """The open nodes that its rules about nodes allow, and that may be large enough for it."""
     parts: tuple[tuple[str, ...], ...]
     """These and the smaller ones, in sets. The other filters refuse a whole set, or a single node that has a rival."""
     related: tuple[str, ...]
@@ -77,8 +77,10 @@ class Pods:
     """Whether its pods run to completion."""
     has_init_containers: bool
     is_stand_in: bool
+    is_certain: bool
+    """Whether the places, the number and the next size of its pods are known."""
     is_exact: bool
-    """Whether a simulation may move its pods, because their places, number, next size and rules are all known."""
+    """Whether their rules are known, too, so that a simulation may move them."""
 
     @property
     def pod(self) -> PlacedPod:
@@ -173,13 +175,15 @@ class PodsReader:
         is_each_alone = is_daemon_set or (stand_in is not None and not stand_in.has_all_rules)
         # The claim of a stand-in may keep it in its zone. If it is local, its pod waits only for its own old place.
         is_zonal = stand_in is not None and stand_in.has_claims
-        is_uniform = all(own == placed[0][1] for _, own in placed) and (is_daemon_set or len(dumped) <= _count(owner))
+        has_its_number = is_daemon_set or len(dumped) <= _count(owner)
+        may_shrink = pool.name in self.dumped.of_unclear_size
+        is_certain = has_its_number and not stranded and not may_shrink
         return Pods(
             name=pool.name,
             pool=pool,
             requests=requests,
             count=1 if is_daemon_set else max(_count(owner), len(dumped)),
-            nodes=frozenset(n for n in nodes if not node_resources_fit(pod, NodeInfo(spec=self.scope.nodes[n]), ())),
+            nodes=frozenset(n for n in nodes if may_shrink or self._is_large_enough(n, pod)),
             parts=tuple((n,) for n in nodes) if is_each_alone else self._parts(pod, nodes, related, volumes, is_zonal),
             related=tuple(each.name for each in related),
             rivals=tuple(each.name for each in rivals),
@@ -191,8 +195,12 @@ class PodsReader:
             ends=ends or (stand_in is not None and stand_in.ends),
             has_init_containers=any(each.init_containers for each in (pod.spec, *(one.spec for one in dumped))),
             is_stand_in=stand_in is not None,
-            is_exact=is_uniform and not stranded and (stand_in is None or stand_in.is_exact),
+            is_certain=is_certain,
+            is_exact=is_certain and (stand_in is None or stand_in.is_exact),
         )
+
+    def _is_large_enough(self, n: NodeId, pod: PlacedPod) -> bool:
+        return not node_resources_fit(pod, NodeInfo(spec=self.scope.nodes[n]), ())
 
     def _nodes(self, pool: PodPool, owner: Owner, volumes: Sequence[VolumeScope]) -> list[NodeId]:
         """The nodes that its group's search, which knows no sizes, may choose."""

@@ -12,6 +12,7 @@ from clusterproof.checker.running.events.room.bound import STRIKING, Start, has_
 from clusterproof.checker.running.events.room.settling import Room, Settlement, gets_new_pods
 from clusterproof.checker.running.events.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.wording import counted, listed
 
 _WHOLE_CLUSTER = (object(),)
@@ -77,6 +78,8 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
     elif found.start is Start.THE_DUMP:
         yield one_placement_only(group, question)
     others = [name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends]
+    staying = (pod for node in room.load.scope.nodes.values() for pod in node.other_pods if not pod.is_static)
+    others += (each.workload for each in staying if Ref.named(each.workload).kind == "Pod")
     if question.start == DRAIN and others and (found.may_wait or found.lacking):  # no model has their budgets
         limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=listed(others))
         yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads, questions=(question,))

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
-from clusterproof.checker.results.cell import joined_cell
+from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import owners_in, repeats, workloads_behind
@@ -17,7 +17,7 @@ from clusterproof.checker.running.events.questions import Question
 from clusterproof.checker.running.events.room.records import one_placement_only
 from clusterproof.checker.running.events.room.whole_cluster import WholeSearch
 from clusterproof.checker.running.events.room.witnesses import Witnesses
-from clusterproof.checker.running.events.simplifications import Cover
+from clusterproof.checker.running.events.simplifications import Cover, Simplification
 from clusterproof.groups import grouped
 from clusterproof.limits import LimitKind
 from clusterproof.properties.workloads import CONVERGE
@@ -57,20 +57,19 @@ def with_whole_searches(searches: Sequence[EventSearch], simulate: Simulate, pro
     """
     changed, further = dict[EventSearch, EventSearch](), list[EventSearch]()
     for own, whole in _whole_searches(_limited_by(searches, LimitKind.NO_ROOM), from_dump=True):
-        answered = own if whole.can_prove else []
         if whole.can_refute:
             further += simulate(whole.plan)
-        elif answered:
-            answered = _proved(own, prove(whole.plan))
-        changed |= {each: _answered(each, only_for_the_dump=whole.is_from_dump) for each in answered}
+            changed |= {each: _answered(each, whole, ()) for each in own if whole.can_prove}
+        elif whole.can_prove:
+            changed |= _proved(own, whole, prove)
     return [*(changed.get(each, each) for each in searches), *further]
 
 
 def in_every_placement(searches: Sequence[EventSearch], prove: Prove) -> list[EventSearch]:
     """Lift the limit to the dump's placement where the whole cluster is proved in all. The others refute nothing."""
     wanted = _whole_searches(_limited_by(searches, LimitKind.ONE_PLACEMENT), from_dump=False)
-    proved = {each for own, whole in wanted if whole.can_prove for each in _proved(own, prove(whole.plan))}
-    return [_answered(each, only_for_the_dump=False) if each in proved else each for each in searches]
+    changed = dict(pair for own, whole in wanted if whole.can_prove for pair in _proved(own, whole, prove))
+    return [changed.get(each, each) for each in searches]
 
 
 def _whole_searches(
@@ -84,11 +83,17 @@ def _whole_searches(
             yield own, whole
 
 
-def _proved(searches: Sequence[EventSearch], found: Sequence[EventResult]) -> list[EventSearch]:
-    """The searches all of whose cells these results prove."""
-    parts = grouped((cell.key, cell) for each in found for cell in each.cells)
-    proved = {key for key, own in parts.items() if joined_cell(key, own).verdict is Verdict.PROVED}
-    return [e for e in searches if proved.issuperset((row, e.question.event) for row in e.group.rows(e.question))]
+def _proved(
+    searches: Sequence[EventSearch], whole: WholeSearch, prove: Prove
+) -> Iterator[tuple[EventSearch, EventSearch]]:
+    """The searches all of whose cells the whole cluster proves, each with its answered form."""
+    parts = grouped((cell.key, cell) for each in prove(whole.plan) for cell in each.cells)
+    cells = {key: joined_cell(key, own) for key, own in parts.items()}
+    proved = {key: cell for key, cell in cells.items() if cell.verdict is Verdict.PROVED}
+    for search in searches:
+        keys = [(row, search.question.event) for row in search.group.rows(search.question)]
+        if all(key in proved for key in keys):
+            yield search, _answered(search, whole, [proved[key] for key in keys])
 
 
 def _open_rows(search: EventSearch) -> list[str]:
@@ -102,9 +107,13 @@ def _limited_by(searches: Sequence[EventSearch], kind: LimitKind) -> list[EventS
     return [e for e in searches if any(each.limit.kind is kind for each in e.unanswered) and _open_rows(e)]
 
 
-def _answered(search: EventSearch, *, only_for_the_dump: bool) -> EventSearch:
-    """A search of the whole cluster in all placements also has all first deployments."""
+def _answered(search: EventSearch, whole: WholeSearch, cells: Sequence[EventCell]) -> EventSearch:
+    """A search of the whole cluster in all placements also has all first deployments.
+
+    cells: those of the whole cluster that are not reported. Their limits still hold.
+    """
     left = [each for each in search.unanswered if each.cover is not Cover.SHARED_SEARCH]
-    if only_for_the_dump:
+    left += (Simplification(cover=Cover.NOTHING, limit=one, rows=(e.workload,)) for e in cells for one in e.limits)
+    if whole.is_from_dump:
         left.append(one_placement_only(search.group, search.question))
     return attrs.evolve(search, unanswered=tuple(left))

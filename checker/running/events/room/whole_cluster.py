@@ -12,7 +12,9 @@ from clusterproof.checker.running.events.planning import planned_group, with_its
 from clusterproof.checker.running.events.questions import DRAIN, Question
 from clusterproof.checker.running.events.room.counting import with_room
 from clusterproof.checker.running.events.room.load import Load
+from clusterproof.checker.running.events.room.packing import Packing
 from clusterproof.checker.running.events.room.records import advice_for
+from clusterproof.checker.running.events.room.settling import Room
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.decisions.preemption import NEVER
@@ -60,7 +62,7 @@ class WholeSearch:
         return cls(
             plan=attrs.evolve(plan, request=request, groups=(group,), room=None, all_groups=()),
             is_from_dump=is_from_dump,
-            can_prove=_is_complete(load, questions),
+            can_prove=_is_complete(load, questions) and _begins_as_dumped(plan.room, is_from_dump=is_from_dump),
             can_refute=_is_exact(plan) and (is_from_dump or not load.has_dump),
         )
 
@@ -69,8 +71,27 @@ def _is_complete(load: Load, questions: Sequence[Question]) -> bool:
     """No model has the Jobs of a dump, which must then end by themselves, and none drains a node that is cordoned."""
     if any(each.is_stand_in and each.ends and each.has_init_containers for each in load.pods.values()):
         return False
+    if not all(each.is_exact for each in load.preempting):  # in the model, it may have a place without preempting
+        return False
     has_cordoned_pods = any(node.unschedulable and load.on_node[n] for n, node in load.scope.nodes.items())
     return not (has_cordoned_pods and any(each.start == DRAIN for each in questions))
+
+
+def _begins_as_dumped(room: Room, *, is_from_dump: bool) -> bool:
+    """Whether the model has the state of the dump, if there is one.
+
+    Larger pods are no safe stand-in here: one that fits nowhere leaves a gap, which the real pod may take.
+    """
+    load = room.load
+    lasting = [each for each in load.pods.values() if not each.ends]
+    if not all(each.is_certain and not each.is_resized for each in lasting):
+        return False
+    if is_from_dump:  # a Pending pod would get just one of the nodes that it may take
+        now = Packing.of_dump(load)
+        return not any(each.pending and now.with_room_for(each) for each in load.movable)
+    placed = (each for each in load.movable if each.placed)
+    is_reachable = all(each.homes <= each.nodes and room.way_back.do_rules_allow_homes(each) for each in placed)
+    return is_reachable and not (load.has_dump and load.overcommitted)
 
 
 def _is_exact(plan: EventPlan) -> bool:

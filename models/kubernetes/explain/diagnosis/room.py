@@ -86,7 +86,7 @@ def _refusal_at_any_size(pod: PlacedPod, node: NodeInfo, nodes: Sequence[NodeInf
 
 def _preference(node: NodeSpec, resources: Sequence[str]) -> tuple[bool, int, list[int]]:
     """Open nodes without taints come first, and then the largest. So most counterexamples name the same one."""
-    size = size_with(node, node.other_pods)
+    size = size_with(node.for_reports, node.other_pods)
     return node.unschedulable, len(node.taints), [-size.get(each, 0) for each in resources]
 
 
@@ -133,7 +133,7 @@ def _nodes_for(c: Cluster, pods: Sequence[PodId], like: NodeId) -> int:
 
 
 def _pool_name(node: NodeSpec) -> str:
-    labels = node.labels
+    labels = node.for_reports.labels
     return next((value for key, value in labels.items() if key.lower().endswith(POOL_KEYS)), "")
 
 
