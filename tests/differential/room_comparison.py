@@ -114,8 +114,8 @@ class Comparison:
             self.undetermined += len(cells) - len(decided)
             for row, cell in decided.items():
                 found, argument = oracle.verdict(row, *_starts_of(cell)), seen.argument(cell)
-                if "drain-of-others" in limits_of(cell) and oracle.has_seen_a_blocked_drain():
-                    found = None  # the cell assumes that there is none
+                if found is Verdict.REFUTED and _may_be_limited(cluster, cell, oracle):
+                    found = None
                 if _claims_a_first_place(cluster, cell) and row in oracle.waiting_at_first():
                     wrong[row] = f"{cell['shown']} without the limit first-deployment"
                 elif found not in (Verdict.PROVED, Verdict.REFUTED):
@@ -133,6 +133,16 @@ class Comparison:
             code, text = command("replay", str(file))
             assert code == 0, text
             self.replayed += 1
+
+
+def _may_be_limited(cluster: TightCluster, cell: Object, oracle: Oracle) -> bool:
+    """Whether a limit of a proof names something that this cluster has: a held drain, or a foreign pod's rule."""
+    if cell["verdict"] != "PROVED":
+        return False
+    if "drain-of-others" in limits_of(cell) and oracle.has_seen_a_blocked_drain():
+        return True
+    foreign = (each for each in cluster.apps if each.owner is not Owner.USER)
+    return "unmodelled-program" in limits_of(cell) and any(each.avoids for each in foreign)
 
 
 def _claims_a_first_place(cluster: TightCluster, cell: Object) -> bool:
