@@ -159,7 +159,7 @@ def test_a_wrong_placement_says_what_to_write(capsys: pytest.CaptureFixture[str]
 
 
 def test_a_group_alone_keeps_the_sizes_of_the_nodes() -> None:
-    """A small new pod may go to the other node, and wait there for the disk. A large one fits only beside the old."""
+    """A small new pod may wait for the disk on the other node, but a large one fits only beside the old pod."""
     pods = {"pod": {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}}
     claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data"}}
     claim["spec"] = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
@@ -179,3 +179,12 @@ def test_a_lowered_request_neither_proves_nor_refutes() -> None:
     found = [checked([asking("web", "800m"), asking("api", cpu)], [*workers, *pods]) for cpu in ("2", "600m")]
 
     assert [cell_of(each)[0] for each in found] == ["PROVED, but", "UNDETERMINED"]
+
+
+def test_a_pinned_pod_needs_the_drain_of_others_to_end() -> None:
+    """A selector makes web wait for the uncordon on empty nodes, and nobody knows the budget of the other pod."""
+    workers = [*nodes(1, "a"), *nodes(2, "b"), running("other", "100m", "a-1")]
+
+    found = [checked([asking("web", "100m", pool=pool)], workers, "--event=upgrade") for pool in ("a", "b")]
+
+    assert [cell_of(each) for each in found] == [("PROVED, but", ["drain-of-others"]), ("PROVED", [])]

@@ -10,11 +10,12 @@ from typing import NamedTuple
 import attrs
 
 from clusterproof.checker.inputs.clusters.assumed_capacity import MANY_DEVICES, UNLIMITED_UNLESS_STATED
-from clusterproof.checker.inputs.clusters.dumped_pods import as_described
+from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, as_described, unhealthy_nodes
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.node_lifecycle import is_node_excluded_from_disruption_checks
+from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -39,12 +40,10 @@ class _Pods(NamedTuple):
     is_on_each_node: bool = False
 
 
-def own_nodes(topology: api.Topology, manifests: api.Manifests, *, keeps_all: bool, has_sizes: bool) -> api.Topology:
+def own_nodes(topology: api.Topology, manifests: api.Manifests, dumped: DumpedPods, *, keeps_all: bool) -> api.Topology:
     """The nodes as the pods of a group tell them apart, and unless `keeps_all`, as many of each kind as they can use.
 
     A label stays if the group may read it. A resource is limited if the group alone can use it up.
-
-    has_sizes: whether the sizes of its pods are certain. Otherwise no counterexample may rest on them.
     """
     pods = [*_pods_at_once(manifests)]
     has_claims = bool(manifests.stateful_sets) or any(each.spec.claims for each in pods)
@@ -55,12 +54,14 @@ def own_nodes(topology: api.Topology, manifests: api.Manifests, *, keeps_all: bo
     if any(each.spec.priority > 0 for each in pods):  # it may preempt the pods that stay on the nodes
         topology = as_described(topology)
 
+    limited = _limited_nodes(topology, manifests, dumped, [each for each, _ in requests])
+
     def is_read(key: str, value: str) -> bool:
         return key in read or repr(key) in text or is_node_excluded_from_disruption_checks({key: value})
 
     def bare(node: api.NodeSpec) -> api.NodeSpec:
         labels = {key: value for key, value in node.labels.items() if is_read(key, value)}
-        size = _size_for(requests, node, is_limited=has_sizes)
+        size = _size_for(requests, node, is_limited=node.name in limited)
         return attrs.evolve(node, labels=labels, allocatable=size, simplified_from=node)
 
     nodes = [*map(bare, topology.nodes)]
@@ -85,6 +86,25 @@ def _pods_at_once(manifests: api.Manifests) -> Iterator[_Pods]:
     yield from (_Pods(each.template.spec, 2 * each.parallelism) for each in admitted.jobs)
     for job in (each.job for each in admitted.cron_jobs):
         yield _Pods(job.template.spec, 2 * CRON_JOB_RUNS * job.parallelism)
+
+
+def _limited_nodes(
+    topology: api.Topology, manifests: api.Manifests, dumped: DumpedPods, requests: Sequence[Mapping[str, int]]
+) -> set[str]:
+    """The nodes that keep their size. A proof holds with any choice, so this one only avoids false alarms.
+
+    Without sizes, a search has placements that cannot happen. With sizes, it finds shortages in placements that a dump
+    rules out. So beside a dump, a size stays only where it acts like a rule, and keeps two equal pods apart.
+    """
+    names = [*map(full_name, workloads_of(manifests))]
+    homes = {each.node for name in names for each in dumped.of_workload.get(name, ()) if each.node}
+    if not homes:
+        return {each.name for each in topology.nodes}
+    closed = {*unhealthy_nodes(topology), *(each.name for each in topology.nodes if each.unschedulable)}
+    if not (homes.isdisjoint(closed) and dumped.of_unclear_size.isdisjoint(names)):
+        return set()
+    pairs = [{name: 2 * amount for name, amount in each.items()} for each in requests]
+    return {node.name for node in topology.nodes if not all(fits(each, capacity_of(node)) for each in pairs)}
 
 
 def _size_for(

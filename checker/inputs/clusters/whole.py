@@ -158,8 +158,7 @@ class WholeCluster:
         if request.choice(ROOM, SHARED, OWN) == OWN:
             inputs = _restricted(self.inputs_for(plain), request.group or self.names)
             keeps_all = not request.is_on(OWN_NODES, default=True)
-            has_sizes = self.dumped.of_unclear_size.isdisjoint(request.group or self.names)
-            topology = own_nodes(inputs.topology, inputs.applied[0], keeps_all=keeps_all, has_sizes=has_sizes)
+            topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=keeps_all)
             return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
         if PLACEMENT in request.settings and request.group:
             inputs, whole = self.inputs_for(plain), self.inputs_for(attrs.evolve(plain, group=()))

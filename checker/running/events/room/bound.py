@@ -81,6 +81,12 @@ def has_first_places(load: Load, daemon_set: Pods) -> bool:
     return True
 
 
+def may_need_its_node(load: Load, pods: Pods) -> bool:
+    """Whether its rules may allow a new pod only the node that a drain has closed, whatever the room."""
+    closed = sum(load.pods[name].at_rest for name in pods.rivals if name in load.pods) - (pods.name in pods.rivals)
+    return is_replaced(pods, DRAIN) and any(len(part) - closed <= 1 for part in pods.parts)
+
+
 def _anywhere(load: Load, pods: Pods, event: str) -> _Situation:
     loose = Counter({each: each.count for each in load.movable})
     return _Situation(load.empty, loose, _ANY_WORKER if event in STRIKING else "", pods.parts)

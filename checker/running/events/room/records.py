@@ -8,7 +8,7 @@ import attrs
 
 from clusterproof.checker.running.events.plan import WorkloadGroup
 from clusterproof.checker.running.events.questions import DRAIN, ROLLOUT, Question
-from clusterproof.checker.running.events.room.bound import STRIKING, Start, has_room
+from clusterproof.checker.running.events.room.bound import STRIKING, Start, has_room, may_need_its_node
 from clusterproof.checker.running.events.room.settling import Room, Settlement, gets_new_pods
 from clusterproof.checker.running.events.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
@@ -80,7 +80,9 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
     others = [name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends]
     staying = (pod for node in room.load.scope.nodes.values() for pod in node.other_pods if not pod.is_static)
     others += (each.workload for each in staying if Ref.named(each.workload).kind == "Pod")
-    if question.start == DRAIN and others and (found.may_wait or found.lacking):  # no model has their budgets
+    own = (room.load.pods[name] for name in group.workloads if name in room.load.pods)
+    may_wait = found.may_wait or found.lacking or any(may_need_its_node(room.load, each) for each in own)
+    if question.start == DRAIN and others and may_wait:  # no model has their budgets
         limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=listed(others))
         yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads, questions=(question,))
 
