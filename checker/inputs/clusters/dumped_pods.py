@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.api.topology import OtherPod
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import CONTROL_PLANE_REQUESTS
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
-from clusterproof.models.kubernetes.explain.catalogue.more_nodes import size_with
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import room_taken_by, size_with
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
@@ -66,18 +66,30 @@ def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) ->
     return found
 
 
+def listed_pods(manifests: api.Manifests, topology: api.Topology) -> list[PodStatus]:
+    """The pods among the manifests and in the file of the nodes, each once."""
+    return [*{(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}.values()]
+
+
+def own_and_other_pods(
+    manifests: api.Manifests, pods: Sequence[PodStatus], *, only_active: bool = False
+) -> tuple[dict[str, list[PodStatus]], list[PodStatus]]:
+    """Some pods by the workloads of the manifests, and the rest. only_active: whether only replicas are their own."""
+    status = attrs.evolve(manifests.status, pods=tuple(each for each in pods if each.is_active or not only_active))
+    own = pods_by_workload([*workloads_of(manifests)], attrs.evolve(manifests, status=status))
+    known = {(each.namespace, each.name) for some in own.values() for each in some}
+    return own, [each for each in pods if (each.namespace, each.name) not in known]
+
+
 def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
-    """The pods among the manifests and in the file of the nodes. One on a node that is not described has no place."""
+    """The listed pods that take room. One on a node that is not described has no place."""
     nodes = {each.name: each for each in topology.nodes}
-    listed = {(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}
-    pods = [*_taking_room([*listed.values()], manifests)]
+    pods = [*_taking_room(listed_pods(manifests, topology), manifests)]
     if not pods:
         return DumpedPods()
-    with_pods = attrs.evolve(manifests, status=attrs.evolve(manifests.status, pods=tuple(pods)))
-    own = pods_by_workload([*workloads_of(manifests)], with_pods)
-    known = {(each.namespace, each.name) for some in own.values() for each in some}
+    own, rest = own_and_other_pods(manifests, pods)
     jobs = {("Job", each.metadata.namespace, each.metadata.name) for each in manifests.jobs}
-    others = [each for each in pods if (each.namespace, each.name) not in known and each.workload not in jobs]
+    others = [each for each in rest if each.workload not in jobs]
     stand_ins = stand_ins_for([each for each in others if not _stays(each)], map(full_name, workloads_of(manifests)))
     staying = (each for each in others if _stays(each) and each.node in nodes)
     by_workload = {**own, **{name: each.pods for name, each in stand_ins.items()}}
@@ -195,10 +207,6 @@ def as_described(topology: api.Topology) -> api.Topology:
     return attrs.evolve(topology, nodes=tuple(nodes))
 
 
-def _requests_of(pods: Sequence[OtherPod]) -> Counter[str]:
-    return sum((Counter(each.requests) for each in pods), Counter(pods=len(pods)))
-
-
 def as_other_pods(pods: Iterable[PodStatus], workload: str = "") -> Iterator[tuple[str, OtherPod]]:
     """Each pod with its node. workload: their name in the model, if they have one."""
     for pod in pods:
@@ -213,7 +221,7 @@ def with_other_pods(topology: api.Topology, pods: Iterable[tuple[str, OtherPod]]
 
     def smaller(node: api.NodeSpec) -> api.NodeSpec:
         there = on_node.get(node.name, [])
-        taken = _requests_of(there)
+        taken = room_taken_by(there)
         left = {name: max(amount - taken[name], 0) for name, amount in node.allocatable.items()}
         return attrs.evolve(node, allocatable=left, other_pods=(*node.other_pods, *there))
 

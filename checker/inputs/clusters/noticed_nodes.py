@@ -18,6 +18,12 @@ def notices_nodes(group: Inputs, whole: api.Topology) -> bool:
     return any(_domains(whole, key) > _domains(group.topology, key) for key in noticed_keys(group, whole))
 
 
+def has_daemon_set_under_quota(manifests: api.Manifests) -> bool:
+    """Whether each further node adds a pod that a quota counts."""
+    limited = {each.metadata.namespace for each in manifests.resource_quotas if each.hard or each.other_resources}
+    return any(each.metadata.namespace in limited for each in manifests.daemon_sets)
+
+
 def noticed_keys(group: Inputs, whole: api.Topology) -> set[str]:
     """The labels of nodes whose number of values matters to a group.
 
@@ -25,8 +31,7 @@ def noticed_keys(group: Inputs, whole: api.Topology) -> set[str]:
     """
     manifests = group.applied[0]
     keys = {key for spec, _ in pod_counts(manifests) for key in topology_keys_of(spec)} - {HOSTNAME}
-    limited = {each.metadata.namespace for each in manifests.resource_quotas if each.hard or each.other_resources}
-    if any(each.metadata.namespace in limited for each in manifests.daemon_sets):
+    if has_daemon_set_under_quota(manifests):
         keys.add(HOSTNAME)
     if any(has_zonal_volume(each, manifests, whole) for each in workloads_of(manifests)):
         keys.add(ZONE)

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator, Sequence
 import attrs
 
 from clusterproof.assumption_kinds import DetailLine, SpecificAssumption
-from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
+from clusterproof.checker.inputs.clusters.dumped_pods import listed_pods, own_and_other_pods
 from clusterproof.checker.inputs.clusters.facts.injections import injectors_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.quota_reach import STORED_PODS, CountedPods, unreachable_quotas
@@ -29,7 +29,6 @@ from clusterproof.models.kubernetes.decisions.admission.surroundings import Surr
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins, with_pod_specs
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import is_about_claims
-from clusterproof.models.kubernetes.setup.workloads import workloads_of
 from clusterproof.wording import counted, listed
 
 _COUNTS = frozenset({"pods", STORED_PODS, *COUNTED_KINDS.values()})
@@ -87,12 +86,9 @@ def _unenforced(quota: ResourceQuota) -> ResourceQuota:
 def _counted_pods(inputs: Inputs, namespaces: Collection[str]) -> CountedPods:
     """The file of the nodes may have pods, too."""
     manifests = inputs.applied[0]
-    by_name = {(each.namespace, each.name): each for each in (*inputs.topology.status.pods, *manifests.status.pods)}
-    pods = [each for each in by_name.values() if each.namespace in namespaces]
-    status = attrs.evolve(manifests.status, pods=tuple(each for each in pods if each.is_active))
-    own = pods_by_workload([*workloads_of(manifests)], attrs.evolve(manifests, status=status))
-    known = {(each.namespace, each.name) for some in own.values() for each in some}
-    return CountedPods(of_workload=own, others=[each for each in pods if (each.namespace, each.name) not in known])
+    pods = [each for each in listed_pods(manifests, inputs.topology) if each.namespace in namespaces]
+    own, others = own_and_other_pods(manifests, pods, only_active=True)
+    return CountedPods(of_workload=own, others=others)
 
 
 def _with_dumped_sizes(inputs: Inputs, dumped: CountedPods) -> Inputs:

@@ -28,11 +28,17 @@ def added_nodes(changes: Iterable[str]) -> list[MoreNodes]:
     return [fix.nodes for each in changes for fix in SuggestedChange.of(each).fixes if fix.nodes]
 
 
-def size_with(node: NodeSpec, pods: Iterable[OtherPod]) -> dict[str, int]:
-    """What a node can allocate, with the room that has been set aside for some of its `other_pods`."""
+def room_taken_by(pods: Iterable[OtherPod]) -> Counter[str]:
+    """The requests of some pods together, with their number under `pods`."""
     taken = Counter[str]()
     for pod in pods:
         taken.update({**pod.requests, "pods": 1})
+    return taken
+
+
+def size_with(node: NodeSpec, pods: Iterable[OtherPod]) -> dict[str, int]:
+    """What a node can allocate, with the room that has been set aside for some of its `other_pods`."""
+    taken = room_taken_by(pods)
     return {resource: amount + taken[resource] for resource, amount in node.allocatable.items()}
 
 
