@@ -142,6 +142,28 @@ def test_growth_is_measured(load: Any) -> None:
     assert row.peak_mib > 10
 
 
+def test_the_drawn_workloads_are_no_copies(load: Any) -> None:
+    """Apart from their names, the applications of the platform differ, and each is the same in every run."""
+    draw = load("varied_platform").varied_application
+    shapes = {repr(draw(number)).replace(f"app{number}", "app") for number in range(120)}
+
+    assert len(shapes) == 120
+    assert draw(7) == draw(7)
+
+
+@pytest.mark.slow
+def test_two_builds_check_a_platform(checkout: Checkout) -> None:
+    """A row of the platforms names the options of both builds, proves the drawn workloads, and gives a ratio."""
+    before = str(Path(sys.executable).with_name("clusterproof"))
+    words = ["--rows", "workloads", "--workloads", "2", "--before", before]
+    program = str(checkout.root / "benchmarks" / "platforms.py")
+    done = subprocess.run([sys.executable, program, *words], capture_output=True, text=True, check=True, timeout=600)
+
+    assert done.stdout.count("check -f 2-workloads --event all --cores 1\n    exit code 0") == 2
+    assert done.stdout.count("MiB; 10 PROVED\n") == 2
+    assert done.stdout.count("CPU time, beside the other build: ") == 2
+
+
 def test_page_shows_the_kept_numbers(checkout: Checkout, load: Any) -> None:
     """The tables in benchmarks/README.md show the numbers in benchmarks/results."""
     page, text = load("page"), (checkout.root / "benchmarks" / "README.md").read_text()
