@@ -125,15 +125,19 @@ class Trials:
             return "the check was interrupted"
         if self.subject.elsewhere:
             return "this is only a part of the check"
-        if stops & {StoppedBy.SECONDS, StoppedBy.MEMORY}:
+        if StoppedBy.MEMORY in stops or (StoppedBy.SECONDS in stops and not self._has_much_time()):
             return "the check has no time or memory left"
         if self.is_short and len(self.results) >= MAX_CHECKS:
             return "the fixes for other findings came first; --try-fixes on tries all"
         return ""
 
+    def _has_much_time(self) -> bool:
+        """A search that has refuted something is not repeated, so it may stop at its share long before the bound."""
+        return work_clock.now() - self.progress.started < (self.subject.max_seconds or math.inf) / 2
+
     def _own_bound(self) -> int | None:
         """The bound on the states of a short trial; None if only that of the check applies."""
-        is_by_chance = StoppedBy.REFUTATION in _stops(self.first)  # then the count depends on the machine's speed
+        is_by_chance = _stops(self.first) & {StoppedBy.REFUTATION, StoppedBy.SECONDS}  # a faster machine counts more
         states = MIN_STATES + (0 if is_by_chance else self.first.states // SHARE_OF_STATES)
         return states if self.is_short and states < (self.subject.system.bounds.states or math.inf) else None
 

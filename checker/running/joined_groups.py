@@ -23,7 +23,7 @@ from clusterproof.checker.results.stop_reason import (
     with_bound,
 )
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.joined_properties import joined
+from clusterproof.checker.running.joined_properties import joined, with_time_limit
 from clusterproof.checker.running.one_check import without_proofs
 from clusterproof.data_classes import frozen
 
@@ -77,6 +77,10 @@ class GroupResult:
             reasons += (one.reason for one in self.result.properties)
             reasons.append(self.result.audit.cut if self.result.audit else None)
         return any(stopped_by(reason) is what for reason in reasons)
+
+    def with_time_limit(self, limit: StopReason) -> Self:
+        """Let the reasons name this limit instead of a bound on seconds."""
+        return attrs.evolve(self, result=with_time_limit(self.result, limit))
 
 
 def stopped(found: GroupResult, reason: StopReason) -> GroupResult:

@@ -43,18 +43,23 @@ def with_whole_bound(result: CheckResult, seconds: float | None) -> CheckResult:
 
 def with_time_limit(result: CheckResult, limit: StopReason) -> CheckResult:
     """Let the reasons name this limit instead of a bound on seconds."""
-
-    def whole(reason: str) -> str:
-        return joined_reasons(with_bound(part, limit) for part in parts_of(reason))
-
-    def in_cell(cell: EventCell) -> EventCell:
-        return attrs.evolve(cell, reason=whole(cell.reason), parts=tuple(map(in_cell, cell.parts)))
-
     return attrs.evolve(
         result,
-        properties=tuple(attrs.evolve(one, reason=whole(one.reason)) for one in result.properties),
-        cells=tuple(map(in_cell, result.cells)),
+        properties=tuple(attrs.evolve(one, reason=_naming(limit, one.reason)) for one in result.properties),
+        cells=cells_with_time_limit(result.cells, limit),
         explorations=tuple(
             attrs.evolve(one, cut=one.cut and one.cut.with_time_limit(limit)) for one in result.explorations
         ),
     )
+
+
+def cells_with_time_limit(cells: Sequence[EventCell], limit: StopReason) -> tuple[EventCell, ...]:
+    """The same for some cells."""
+    return tuple(
+        attrs.evolve(each, reason=_naming(limit, each.reason), parts=cells_with_time_limit(each.parts, limit))
+        for each in cells
+    )
+
+
+def _naming(limit: StopReason, reason: str) -> str:
+    return joined_reasons(with_bound(part, limit) for part in parts_of(reason))

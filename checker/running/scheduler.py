@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+import math
+from collections import Counter
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Protocol, Self, TypeVar
 
 import attrs
 
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, StopReason
 from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.batches import Allowance
 from clusterproof.checker.search.shared.machines import Machines, Share, ShowProgress
 from clusterproof.checker.search.shared.parallel import ParallelSearches
-from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
@@ -44,24 +47,44 @@ class Scheduler:
     progress: ShowProgress
     machines: Machines | None = None
 
-    def run(self, searches: Sequence[Search[Result]], on_found: Callable[[int, Result], object]) -> list[Result]:
+    def run(
+        self,
+        searches: Sequence[Search[Result]],
+        on_found: Callable[[int, Result], object],
+        groups: Sequence[GroupTime] | None = None,
+    ) -> list[Result]:
         """Give each search a share of the time. Repeat those that ran out of it, if far more is left.
 
         on_found: gets the number and the result of each search as soon as it ends.
+        groups: the time of each search's group. Without it, a refutation shortens no other search.
         """
+        groups = groups or [GroupTime() for _ in searches]
         found: dict[int, Result] = {}
         todo = [*range(len(searches))]
         while todo:
-            parallel = self._parallel(searches, todo, on_found)
-            results = parallel.run()
+            parallel = self._parallel(searches, groups, todo, on_found)
+            results, late = parallel.run(), dict[int, Allowance]()
             for place, number in enumerate(todo):
-                known = results.get(place) or found.get(number)
-                found[number] = known or searches[number].skipped(parallel.reason(place))
-            if parallel.interrupted or len(results) < len(todo):
+                if place in results:
+                    allowance = parallel.allowances[place]
+                    found[number] = _with_true_limit(results[place], allowance, groups[number])
+                    if self._needs_more_time(results[place]):
+                        late[number] = allowance
+                elif number not in found:
+                    found[number] = searches[number].skipped(parallel.reason(place))
+            if parallel.interrupted or parallel.reason(len(todo) - 1) is FIRST_REFUTATION:
                 break
-            late = [place for place, each in results.items() if self._needs_more_time(each)]
-            todo = [todo[n] for n in late if (self.limit.left() or 0) / len(late) > 2 * parallel.seconds_given[n]]
+            todo = self._worth_repeating(late, groups)
         return [*found.values()]
+
+    def _worth_repeating(self, late: dict[int, Allowance], groups: Sequence[GroupTime]) -> list[int]:
+        """Those of the searches that ran out of time which can now get more than twice as much."""
+        left, in_group = self.limit.left(), Counter(groups[number] for number in late)
+
+        def seconds_for(group: GroupTime) -> float:
+            return min(math.inf if left is None else left / len(late), group.left / in_group[group])
+
+        return [number for number, had in late.items() if seconds_for(groups[number]) > 2 * had.seconds]
 
     def _needs_more_time(self, found: GroupResult) -> bool:
         if self.check.checkpoints is not None:  # a repeated search would find its own checkpoint
@@ -69,11 +92,15 @@ class Scheduler:
         return found.is_stopped_by(StoppedBy.SECONDS) and (self.check.expects_findings or not found.refuted)
 
     def _parallel(
-        self, searches: Sequence[Search[Result]], numbers: Sequence[int], on_found: Callable[[int, Result], object]
+        self,
+        searches: Sequence[Search[Result]],
+        groups: Sequence[GroupTime],
+        numbers: Sequence[int],
+        on_found: Callable[[int, Result], object],
     ) -> ParallelSearches[Result]:
         parallel = ParallelSearches[Result](
             search=partial(_run, searches, numbers, self.check),
-            count=len(numbers),
+            groups=[groups[number] for number in numbers],
             bounds=self.bounds,
             limit=self.limit,
             stop_at_first=self.check.stop_at_first,
@@ -85,6 +112,11 @@ class Scheduler:
         if self.machines is not None:
             parallel.run_on(self.machines, partial(_run, [each.portable() for each in searches], numbers, self.check))
         return parallel
+
+
+def _with_true_limit(found: Result, allowance: Allowance, group: GroupTime) -> Result:
+    """A search knows only its bound on seconds. The check names its own limit later, where no other is named."""
+    return found.with_time_limit(group.share_over()) if allowance.of_group < allowance.of_check else found
 
 
 def _run(

@@ -17,7 +17,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin, with_relative_paths
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, share_of
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.confirming import NOT_CONFIRMED, with_confirmation
 from clusterproof.checker.running.joined_groups import (
@@ -57,13 +57,13 @@ def check_groups(
     """
     check = attrs.evolve(check, audit=bool(subject.elsewhere))
     bounds = subject.system.bounds
-    limit = TimeLeft(bounds.seconds, check.more_seconds(subject.request))
+    limit = TimeLeft(bounds.seconds)  # a group is one search, which itself ends soon after a refutation
     on_refuted = None if subject.is_crowded else progress.on_refuted  # it may not be confirmed
     scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
     searches = [*map(GroupSearch, subject.groups)]
     results = scheduler.run(searches, lambda _, found: report_refuted(found.result.properties, on_refuted))
     result, subject = joined_groups(results, subject)
-    result = with_time_limit(result, limit.share_over())
+    result = with_time_limit(result, share_of(limit.over()))
     if subject.is_crowded:
         result = _in_crowded_cluster(result, subject, check, limit, progress)
     result = _with_groups_together(

@@ -165,7 +165,7 @@ def test_a_broken_placement_blames_no_event(run, monkeypatch):
 
 @pytest.mark.parametrize(
     ("objects", "limit"),
-    [([edge(0)], "the bound of 600 seconds"), ([edge(1)], "the 60 seconds after the first refutation")],
+    [([edge(0)], "the bound of 600 seconds"), ([edge(1)], "the 60 seconds after the first refutation in its group")],
 )
 def test_a_search_names_its_share_of_the_time(run, monkeypatch, objects, limit):
     """A check that ends long before its limit does not claim to have reached it."""

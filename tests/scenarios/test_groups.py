@@ -96,20 +96,19 @@ def test_stopping_at_the_first(capsys: pytest.CaptureFixture[str]) -> None:
     assert words["Deployment/web"] == ("UNDETERMINED", "stopped at the first refutation")
 
 
-def test_a_time_limit_is_used_up_after_a_refutation(
+def test_a_refutation_shortens_only_its_own_group(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """After a refutation in one group, the others are checked soon or never, unless the user says how long."""
+    """Without any time after a refutation, the next group is still proved."""
     monkeypatch.setattr(request, "MORE_SECONDS", 0.0)
     write(CANNOT, workload("web"))
-    check = ("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--cores", "1")
-    verdicts = [
-        {one["object"]: one["verdict"] for one in run_of(*check, *bound)[1]["properties"]}
-        for bound in ((), ("--bound", "seconds=600"), ("--bound", "seconds=unbounded"))
-    ]
+    _, data = run_of("-f", "k8s.yaml", *QUIET, "--property", "replicas-converge", "--cores", "1")
     capsys.readouterr()
 
-    assert [each["Deployment/web"] for each in verdicts] == ["UNDETERMINED", "PROVED", "PROVED"]
+    assert [(one["object"], one["verdict"]) for one in data["properties"]] == [
+        ("Deployment/cannot", "REFUTED"),
+        ("Deployment/web", "PROVED"),
+    ]
 
 
 def test_a_limit_for_the_memory_of_all_processes(

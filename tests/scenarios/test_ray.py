@@ -103,13 +103,14 @@ def test_groups(nodes, groups, local):
     assert (there, written_traces()) == local
 
 
-def test_events(nodes, groups):
-    """Each search of an event is a task, and the table is that of one machine."""
-    words = [*groups, "--event=container-crash", "--try-fixes=off", "--bound=seconds=600"]
+def test_events(nodes):
+    """Groups with several searches have the table of one machine."""
+    words = ["-f", "k8s.yaml", "--event=container-crash", "--event=control-plane-away"]
+    Path("k8s.yaml").write_text("---\n".join(workload(f"w{n}") for n in range(3)))
 
     there, said = ended(start(nodes, *words, "--ray=auto"))
 
-    assert "3 tasks ran on the cluster" in said, said
+    assert re.search("[456] tasks ran on the cluster", said), said  # a slow task leaves its second search to another
     assert there["cells"] == ended(start(nodes, *words))[0]["cells"]
 
 

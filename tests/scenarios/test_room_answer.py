@@ -137,13 +137,13 @@ def test_a_random_search_says_no_yes() -> None:
 
 def test_an_interrupted_check_says_no_yes(monkeypatch: pytest.MonkeyPatch) -> None:
     """After Ctrl-C, the cells that were not searched leave the question open."""
-    simulated = proving._simulated
+    simulated = proving._Simulations.of
 
-    def interrupted(plan, check, limit, progress, interrupted):
-        interrupted.append(True)
-        return simulated(plan, check, limit, progress, interrupted)
+    def interrupted(simulations, plan):
+        simulations.interrupted.append(True)
+        return simulated(simulations, plan)
 
-    monkeypatch.setattr(proving, "_simulated", interrupted)
+    monkeypatch.setattr(proving._Simulations, "of", interrupted)
 
     assert checked([WEB], nodes(2)).screen.startswith(UNKNOWN)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 from collections.abc import Iterator, Sequence
+from typing import Self
 
 import attrs
 
@@ -31,7 +32,7 @@ from clusterproof.checker.running.events.room.records import no_room
 from clusterproof.checker.running.events.room.whole_cluster import WholeSearch
 from clusterproof.checker.running.events.simplifications import SEARCHED_SIZES, Simplification, limited_cells
 from clusterproof.checker.running.joined_groups import GroupResult
-from clusterproof.checker.running.joined_properties import joined
+from clusterproof.checker.running.joined_properties import cells_with_time_limit, joined
 from clusterproof.checker.running.one_check import CONTRADICTED, OneCheck, with_time_left, without_proofs
 from clusterproof.checker.running.separate_groups import check_groups
 from clusterproof.checker.search.engines.searches import CONTRADICTION
@@ -61,6 +62,10 @@ class EventResult(GroupResult):
     """Why its system was not built, although that could have decided something."""
     lifted: frozenset[Limit] = frozenset()
     """As in `EventSearch`."""
+
+    def with_time_limit(self, limit: StopReason) -> Self:
+        """See `GroupResult`."""
+        return attrs.evolve(GroupResult.with_time_limit(self, limit), cells=cells_with_time_limit(self.cells, limit))
 
 
 @frozen(kw_only=True, eq=False)

@@ -160,7 +160,7 @@ class Guarantees:
     def _run(self, search: _ServerSearch) -> _ServerResult:
         check = attrs.evolve(self.scheduler.check, checkpoints=None, stop_at_first=True, audit=False)
         left = self.scheduler.limit.left()
-        limit = TimeLeft(left and SHARE_OF_SECONDS * left, more_seconds=0.0)
+        limit = TimeLeft(left and SHARE_OF_SECONDS * left)
         (found,) = attrs.evolve(self.scheduler, check=check, limit=limit).run([search], lambda *_: None)
         self.is_interrupted = found.is_interrupted
         return found

@@ -71,6 +71,7 @@ class Processes(Generic[Task, Result]):
     def run(self, tasks: Iterable[Task]) -> Iterator[tuple[Task, Result]]:
         """Yield each task with its result as soon as it is done. `tasks` is consumed only as processes become free.
 
+        `tasks` is asked again after each result, even if it had no task before.
         An exception of a task is raised here. If a process dies, for example because memory has run out, this process
         runs the remaining tasks. After Ctrl-C, running tasks can return partial results; a second one kills them.
         """

@@ -12,13 +12,12 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from multiprocessing.connection import Connection
 
-import attrs
 from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.search.processes.children import ignore_ctrl_c
 from clusterproof.checker.search.ray.messages import EVERY_SECONDS, Connected, Done, Failed, Reply, Running, Stop, Task
-from clusterproof.checker.search.shared.machines import Result, Share, ShowProgress
+from clusterproof.checker.search.shared.machines import Result, ShowProgress, Work
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
@@ -108,26 +107,26 @@ class RayCluster:
 
     def run(
         self,
-        search: Callable[[Share, ShowProgress], Result],
-        shares: Iterator[Share],
+        run: Callable[[Work, ShowProgress], Result],
+        tasks: Iterator[Work],
         max_running: int,
         limit: TimeLeft,
-        progress: Callable[[int, Progress], None],
-    ) -> Generator[tuple[Share, Result]]:
+        progress: Callable[[Work, Progress], None],
+    ) -> Generator[tuple[Work, Result]]:
         """See `Machines`."""
-        running: dict[int, Share] = {}
+        running: dict[int, Work] = {}
         try:
             with deferred_interrupts() as interrupts:
                 while self.cores:
-                    for share in () if interrupts else itertools.islice(shares, max_running - len(running)):
-                        running[self._start(search, share, limit)] = share
+                    for task in () if interrupts else itertools.islice(tasks, max_running - len(running)):
+                        running[self._start(partial(run, task), task.workers)] = task
                     if not running:
                         break
                     match self._wait(limit, interrupts):
                         case Running(reported):
                             for number, latest in reported.items():
                                 if number in running and latest is not None:
-                                    progress(running[number].number, latest)
+                                    progress(running[number], latest)
                         case Done(number, result) if number in running:
                             self.done += 1
                             yield running.pop(number), pickle.loads(result)  # noqa: S301  (from the user's own cluster)
@@ -140,10 +139,9 @@ class RayCluster:
             self.interrupted = self.interrupted or bool(interrupts)
             self._send(Stop.CANCEL)
 
-    def _start(self, search: Callable[[Share, ShowProgress], Result], share: Share, limit: TimeLeft) -> int:
-        """Send a search, and return the number of its task."""
-        timed = partial(_in_time, search, share, limit)
-        task = Task(number=next(self._numbers), search=pickle.dumps(timed), cores=share.workers)
+    def _start(self, search: Callable[[ShowProgress], object], cores: int) -> int:
+        """Send a task, and return its number."""
+        task = Task(number=next(self._numbers), search=pickle.dumps(search), cores=cores)
         self._send(task)
         return task.number
 
@@ -167,13 +165,3 @@ class RayCluster:
     def _report_failure(self, why: str) -> None:
         if not self.interrupted:
             self._warn(why)
-
-
-def _in_time(
-    search: Callable[[Share, ShowProgress], Result], share: Share, limit: TimeLeft, progress: ShowProgress
-) -> Result:
-    """Run a search on a node, within the time that is left. It may have waited for a core, or be a retry."""
-    left = limit.left()
-    if left is not None and left < (share.bounds.seconds or 0.0):
-        share = attrs.evolve(share, bounds=attrs.evolve(share.bounds, seconds=left))
-    return search(share, progress)

@@ -10,8 +10,6 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
-Result = TypeVar("Result")
-
 ShowProgress = Callable[[Progress], None]
 
 
@@ -26,6 +24,18 @@ class Share:
     """The number of threads."""
 
 
+class RemoteTask(Protocol):
+    """A task for another machine."""
+
+    @property
+    def workers(self) -> int:
+        """The number of cores that it needs."""
+
+
+Work = TypeVar("Work", bound=RemoteTask)
+Result = TypeVar("Result")
+
+
 class Machines(Protocol):
     """Remote machines that run searches."""
 
@@ -36,16 +46,17 @@ class Machines(Protocol):
 
     def run(
         self,
-        search: Callable[[Share, ShowProgress], Result],
-        shares: Iterator[Share],
+        run: Callable[[Work, ShowProgress], Result],
+        tasks: Iterator[Work],
         max_running: int,
         limit: TimeLeft,
-        progress: Callable[[int, Progress], None],
-    ) -> Generator[tuple[Share, Result]]:
-        """Yield each share with its result as soon as it is done, and skip failed ones. Closing cancels the rest.
+        progress: Callable[[Work, Progress], None],
+    ) -> Generator[tuple[Work, Result]]:
+        """Yield each task with its result as soon as it is done, and skip failed ones. Closing cancels the rest.
 
-        search: a picklable function.
-        max_running: the maximum number of searches at a time.
-        limit: the time limit of all searches together.
-        progress: a callback that gets the number of a share and its progress.
+        run: a picklable function.
+        tasks: is asked again after each result, even if it had no task before.
+        max_running: the maximum number of tasks at a time.
+        limit: the time limit of all tasks together.
+        progress: a callback that gets a task and its progress.
         """

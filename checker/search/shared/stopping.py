@@ -126,6 +126,14 @@ class Watchdog:
             raise Cut(no_memory(), by_chance=True)
 
 
+_deferred: list[bool] = []
+
+
+def deferred_so_far() -> int:
+    """How often this process has deferred Ctrl-C. A search that gets it at its very end shows no sign of it."""
+    return len(_deferred)
+
+
 @contextmanager
 def deferred_interrupts() -> Iterator[list[bool]]:
     """Record the first Ctrl-C in the list, so that the search stops between two states. The second one interrupts."""
@@ -137,6 +145,7 @@ def deferred_interrupts() -> Iterator[list[bool]]:
 
     def note(_number: int, _frame: Any) -> None:
         received.append(True)
+        _deferred.append(True)
         signal.signal(signal.SIGINT, before)
 
     signal.signal(signal.SIGINT, note)

@@ -1,4 +1,4 @@
-"""The remaining time of a check: until its time limit, or until some time after the first counterexample."""
+"""The remaining time of a check: until its time limit, or until some time after a counterexample."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class TimeLeft:
 
     seconds: float | None
     """The limit; None if there is none."""
-    more_seconds: float
+    more_seconds: float = math.inf
     """The time for which the searches continue after the first counterexample."""
     share: float = 1.0
     """The fraction of both limits that may be used now."""
@@ -59,12 +59,33 @@ class TimeLeft:
             return seconds_bound(self.seconds or 0.0)
         return more_seconds_over(self.more_seconds)
 
+
+@define(eq=False)
+class GroupTime:
+    """The time that a group has after its first refutation. It passes only while the group itself is worked on."""
+
+    more_seconds: float = math.inf
+    left: float = field(init=False, default=math.inf)
+    """The seconds that are left; infinite until a refutation."""
+
+    def note_refutation(self) -> None:
+        """Let the time begin, unless it has begun."""
+        self.left = min(self.left, self.more_seconds)
+
+    def spend(self, seconds: float, *, began_with: float) -> None:
+        """Record some work. began_with: what was left when it began, so that work in parallel counts once."""
+        self.left = max(min(self.left, began_with - seconds), 0.0)
+
+    def over(self) -> StopReason:
+        """The reason if no time is left."""
+        return StopReason(f"stopped {self._text()}", StoppedBy.REFUTATION)
+
     def share_over(self) -> StopReason:
-        """The reason if one of several searches has used up its part of the time."""
-        limit = self.over()
-        if limit.by is StoppedBy.REFUTATION:
-            limit = StopReason(f"the {self.more_seconds:g} seconds after the first refutation", limit.by)
-        return share_of(limit)
+        """The reason if one of the group's searches has used up its part of the time."""
+        return share_of(StopReason(f"the {self._text()}", StoppedBy.REFUTATION))
+
+    def _text(self) -> str:
+        return f"{self.more_seconds:g} seconds after the first refutation in its group"
 
 
 def _shifted(fields: dict[str, Any], seconds: float) -> dict[str, Any]:

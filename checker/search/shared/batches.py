@@ -1,0 +1,193 @@
+"""Divides a list of searches into batches. The searches of a group share their work if one process runs them."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable, Sequence
+from typing import Generic, Protocol, TypeVar
+
+import attrs
+from attrs import field
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.results.stop_reason import StoppedBy
+from clusterproof.checker.search.shared.machines import Share, ShowProgress
+from clusterproof.checker.search.shared.memory import collect_garbage
+from clusterproof.checker.search.shared.search_options import Progress
+from clusterproof.checker.search.shared.stopping import deferred_so_far
+from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
+from clusterproof.data_classes import define, frozen
+from clusterproof.groups import grouped
+from clusterproof.system import Bounds
+
+MIN_SECONDS = 4.0
+"""Among hundreds of searches, an equal share of the time would end before a system is built."""
+BATCH_SECONDS = 5.0
+"""After this time a batch returns what it has. So a process that dies loses little, and idle ones can help."""
+
+
+class SearchResult(Protocol):
+    """The result of a search."""
+
+    @property
+    def refuted(self) -> bool:
+        """Whether it refuted a property."""
+
+    @property
+    def resumed(self) -> bool:
+        """Whether its result was read from a checkpoint."""
+
+    def is_stopped_by(self, what: StoppedBy) -> bool:
+        """Whether the search stopped for this reason."""
+
+
+Result = TypeVar("Result", bound=SearchResult)
+
+
+@frozen(kw_only=True)
+class Allowance:
+    """The time that a search may take, as its part of each limit. A limit that does not apply is infinite."""
+
+    of_check: float
+    of_group: float
+
+    @property
+    def seconds(self) -> float:
+        """The smaller part."""
+        return min(self.of_check, self.of_group)
+
+
+@frozen(kw_only=True)
+class BatchResult(Generic[Result]):
+    """What the first searches of a batch have found. The others have not begun."""
+
+    found: Sequence[tuple[Result, Allowance]]
+    seconds: float
+    is_interrupted: bool
+
+
+@frozen(kw_only=True, eq=False)
+class Batch:
+    """Searches of one group that one process runs in their order, on any machine."""
+
+    numbers: tuple[int, ...]
+    bounds: Bounds
+    workers: int
+    """The number of threads."""
+    limit: TimeLeft
+    """The time of the check."""
+    waiting: int
+    """The number of searches that share this time, with its own."""
+    processes: int
+    """The number of processes among which these are divided."""
+    group_seconds: float
+    """What is left of its `GroupTime`."""
+    group_turns: float
+    """The number of searches that have to follow each other in this time."""
+
+    def run(self, search: Callable[[Share, ShowProgress], Result], progress: ShowProgress) -> BatchResult[Result]:
+        """Run the searches. A refutation ends the batch, so that the check can show it at once."""
+        found: list[tuple[Result, Allowance]] = []
+        started, deferred, counted = work_clock.now(), deferred_so_far(), _Sum(progress)
+        try:
+            for place, number in enumerate(self.numbers):
+                elapsed = work_clock.now() - started
+                allowance = self._allowance(place, elapsed)
+                if found and (allowance.seconds == 0 or elapsed > BATCH_SECONDS):
+                    break
+                collect_garbage(self.bounds.memory_bytes)
+                seconds = allowance.seconds if allowance.seconds < math.inf else None
+                share = Share(number=number, bounds=attrs.evolve(self.bounds, seconds=seconds), workers=self.workers)
+                result = search(share, counted.for_next_search())
+                found.append((result, allowance))
+                if result.refuted or result.is_stopped_by(StoppedBy.USER) or deferred_so_far() > deferred:
+                    break
+        except KeyboardInterrupt:  # before or after a search, which itself stops between two states
+            return BatchResult(found=found, seconds=work_clock.now() - started, is_interrupted=True)
+        is_interrupted = deferred_so_far() > deferred or found[-1][0].is_stopped_by(StoppedBy.USER)
+        return BatchResult(found=found, seconds=work_clock.now() - started, is_interrupted=is_interrupted)
+
+    def _allowance(self, place: int, elapsed: float) -> Allowance:
+        """It follows from the time that is left when the search begins, because a batch may wait for a core."""
+        left = self.limit.left()
+        return Allowance(
+            of_check=math.inf if left is None else _part(left, (self.waiting - place) / self.processes),
+            of_group=_part(max(self.group_seconds - elapsed, 0.0), self.group_turns - place),
+        )
+
+
+def _part(seconds: float, turns: float) -> float:
+    """The time for the first of some searches that follow each other."""
+    return max(seconds / max(turns, 1.0), min(seconds / 2, MIN_SECONDS))
+
+
+@define(eq=False)
+class _Sum:
+    """Reports the states of all searches of a batch together."""
+
+    progress: ShowProgress
+    _states: int = 0
+
+    def for_next_search(self) -> ShowProgress:
+        earlier = self._states
+
+        def note(progress: Progress) -> None:
+            self._states = earlier + progress.states
+            self.progress(attrs.evolve(progress, states=self._states))
+
+        return note
+
+
+@define(eq=False, kw_only=True)
+class Batches:
+    """The searches that wait, as an iterator. It may have further batches after `put_back`, even if it had none."""
+
+    groups: Sequence[GroupTime]
+    """The group of each search, by number."""
+    bounds: Bounds
+    limit: TimeLeft
+    processes: int
+    threads: int
+    late: int = field(init=False, default=0)
+    """The number of searches that may be repeated later. Refuted groups leave time for them."""
+    _waiting: dict[GroupTime, list[int]] = field(init=False, factory=dict)
+
+    def add(self, numbers: Iterable[int]) -> None:
+        """Groups that are refuted already come last, because the others have the answers that nobody knows yet."""
+        in_order = sorted(numbers, key=lambda number: self.groups[number].left < math.inf)
+        self._waiting |= grouped((self.groups[number], number) for number in in_order)
+
+    def put_back(self, numbers: Sequence[int]) -> None:
+        """The rest of a batch comes next, and so usually goes to the process that has just become free."""
+        if numbers:
+            group = self.groups[numbers[0]]
+            own = [*numbers, *self._waiting.pop(group, ())]
+            self._waiting = {group: own, **self._waiting}
+
+    def drop_after(self, last: int) -> None:
+        """Forget the searches with higher numbers."""
+        self._waiting = {group: [n for n in own if n <= last] for group, own in self._waiting.items()}
+
+    def __iter__(self) -> Batches:
+        return self
+
+    def __next__(self) -> Batch:
+        """A whole group if there is one for each process. Otherwise one search, so that no process stays idle."""
+        self._waiting = {group: own for group, own in self._waiting.items() if own and group.left > 0}
+        if not self._waiting or self.limit.left() == 0:
+            raise StopIteration
+        group, own = next(iter(self._waiting.items()))
+        waiting = sum(map(len, self._waiting.values())) + (self.late if group.left < math.inf else 0)
+        is_whole = len(self._waiting) >= self.processes
+        size = len(own) if is_whole else 1
+        self._waiting[group] = own[size:]
+        return Batch(
+            numbers=tuple(own[:size]),
+            bounds=self.bounds,
+            workers=self.threads,
+            limit=self.limit,
+            waiting=waiting,
+            processes=self.processes,
+            group_seconds=group.left,
+            group_turns=len(own) if is_whole else len(own) / self.processes,
+        )
