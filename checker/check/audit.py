@@ -12,6 +12,7 @@ from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import instances_of, out_of_scope, result_for, selected, with_traces
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import NO_TIME, StoppedBy
@@ -22,7 +23,7 @@ from clusterproof.checker.search.shared.answers import Counterexample, EngineAns
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.shared.options import Options
-from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import fair_suffix, liveness_violations
 from clusterproof.checker.search.walks.shrink import shrunk

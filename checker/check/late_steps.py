@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 import attrs
 
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import has_clock
@@ -49,8 +50,9 @@ def with_late_steps(result: CheckResult, compiled: Compiled, instances: Sequence
     safety = [each for each in instances if each.prop.kind in ("always", "step") and each.prop is not NO_DEADLOCK]
     runs = _Runs(Compiled(compiled.system, ticks_at_first=compiled.ticks), [e for e in safety if e.key in proved])
     try:
-        runs.search()
-    except KeyboardInterrupt:  # the proofs stand, as after an interrupted audit
+        with immediate_interrupts():
+            runs.search()
+    except KeyboardInterrupt:  # the proofs stand, because these runs refute nothing
         warning = "Ctrl-C ended the test of late steps, so a proof may hold only if steps take no time"
         result = attrs.evolve(result, warnings=(*result.warnings, warning))
     limits = {instance.key: [runs.limit(delays)] for instance, delays in runs.broken.items()}

@@ -14,6 +14,7 @@ from clusterproof.checker.check.conditions import constant_conditions
 from clusterproof.checker.check.finer_clocks import has_early_steps
 from clusterproof.checker.check.kernel_runs import refuted_by
 from clusterproof.checker.check.mistakes import STOPPED_CLOCK
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.kernel.graph import Graph, Move, Node, Obligation, text_of
 from clusterproof.checker.kernel.steps import Call, Semantics
 from clusterproof.checker.kernel.verdicts import Verdicts, Violation
@@ -27,7 +28,7 @@ from clusterproof.checker.search.replay.replay import replay_steps, start_of, st
 from clusterproof.checker.search.shared.fixed_claims import fixed_claims_of
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK
 from clusterproof.checker.search.shared.options import Options
-from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.errors import SpecError, TimeIsRead, UserCodeError
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.runtime.compiled import Compiled

@@ -5,11 +5,12 @@ from __future__ import annotations
 import argparse
 import re
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from importlib.util import find_spec
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.wording import counted
 
 if TYPE_CHECKING:
@@ -59,7 +60,9 @@ def machines_at(address: str | None, say: Callable[[str], None]) -> Iterator[Mac
             say(f"--ray {address}: {why}; this machine searches what is left")
 
     try:
-        with connected(address, warn) as cluster:
+        with ExitStack() as stack:
+            with immediate_interrupts():
+                cluster = stack.enter_context(connected(address, warn))
             yield cluster
         if cluster.done:
             say(f"--ray {address}: {counted(cluster.done, 'task')} ran on the cluster")

@@ -12,6 +12,7 @@ from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.report.drain_data import acceptable_answers
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.reports.acceptance import with_accepted
 
 
@@ -35,9 +36,10 @@ def drains_asked_about(facts: Facts, player: Player, runner: Runner) -> list[Dra
         return []
     one_by_one = [[name] for name in sorted(present.only_nodes - present.dead_nodes)]
     try:
-        if present.named_nodes:
-            return [drain_of(present.named_nodes, facts, player)]
-        return [drain_of(nodes, facts, player) for nodes in one_by_one]
+        with immediate_interrupts():
+            if present.named_nodes:
+                return [drain_of(present.named_nodes, facts, player)]
+            return [drain_of(nodes, facts, player) for nodes in one_by_one]
     except KeyboardInterrupt:
         runner.interrupted = True
         return []

@@ -5,6 +5,7 @@ import os
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import reduce
 from pathlib import Path
 from typing import Any
@@ -26,6 +27,7 @@ from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE, render
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
@@ -139,10 +141,15 @@ def _written(result: DrillResult, groups: Sequence[_Group]) -> Iterator[str]:
 
 def _tried(result: DrillResult, groups: Sequence[_Group], workers: int) -> Iterator[str]:
     """Render the manifests with the files, drill them, and say whether they have the promised outcomes."""
+    after = None
     try:
-        after = planned_drill(_fixed(result, groups)).run(Runner(cores=workers))
+        with suppress(KeyboardInterrupt), immediate_interrupts():
+            after = planned_drill(_fixed(result, groups)).run(Runner(cores=workers))
     except (UsageError, ManifestError) as error:
         yield f"The files were not tried: {error}"
+        return
+    if after is None or after.is_interrupted:
+        yield "The files were not tried, because the drill was interrupted."
         return
     known = {(each.kind, each.name) for each in result.coverage.omitted}
     if new := [each for each in after.coverage.omitted if (each.kind, each.name) not in known]:

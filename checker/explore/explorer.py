@@ -19,10 +19,10 @@ from clusterproof.checker.explore.profiles import Profile, profile_named
 from clusterproof.checker.explore.scopes import ScopeChoice
 from clusterproof.checker.explore.shrinking import shrink_findings
 from clusterproof.checker.explore.stop import StopConditions, StopExploration
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.search.shared.search_options import Progress
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.system import Bounds, System
 
 

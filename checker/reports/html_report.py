@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache, partial
 
 import attrs
@@ -12,6 +12,7 @@ from clusterproof.assumption_kinds import BudgetAssumption
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.interrupts import was_interrupted
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Snippet, Story, Table
 from clusterproof.checker.render.html.page import page
@@ -36,11 +37,13 @@ from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
-from clusterproof.wording import listed
+from clusterproof.wording import counted, listed
 
 MAX_OBJECTS = 4
 MAX_STORIES = 6
 """The limit for one finding."""
+STORIES_AFTER_CTRL_C = 2
+"""The limit for the whole page then, because each story may need a system of its own."""
 REBUILD_BOUNDS = Bounds(states=3_000, seconds=20.0)
 """Limits the search for the initial states of another scope, or of a group."""
 
@@ -85,9 +88,9 @@ def check_document(outcome: ReportData) -> Document:
 
     found = findings(outcome.result.properties)
     found += (Finding(trace.property_name, trace.says, (), (trace,)) for trace in outcome.result.error_traces)
-    stories = {id(trace): story_of(trace) for finding in found for trace in _shown_traces(finding)}
     of_cells = _traces_of_cells(outcome)
-    stories |= {id(trace): story_of(trace) for trace in of_cells.values() if id(trace) not in stories}
+    traces = (*(trace for finding in found for trace in _shown_traces(finding)), *of_cells.values())
+    stories, untold = _stories(traces, story_of)
     has_table = outcome.has_table
     by_answers = has_table or any(each.fails for each in outcome.judgement.mistakes)
     worst = combined(outcome.judgement.verdicts) if by_answers else outcome.result.verdict
@@ -107,8 +110,18 @@ def check_document(outcome: ReportData) -> Document:
             *(_card(finding, stories, outcome.subject) for finding in found),
             *_mistake_cards(outcome, failing=False),
         ),
-        facts=tuple((heading, lines) for heading, lines in _facts(outcome) if lines),
+        facts=tuple((heading, lines) for heading, lines in (*_facts(outcome), ("Not shown", untold)) if lines),
     )
+
+
+def _stories(traces: Sequence[Trace], story_of: Callable[[Trace], Story]) -> tuple[dict[int, Story], tuple[str, ...]]:
+    """The stories by the `id` of their traces, and a line about those that Ctrl-C has left no time for."""
+    wanted, stories = {id(each): each for each in traces}, dict[int, Story]()
+    for key, trace in wanted.items():
+        if len(stories) >= STORIES_AFTER_CTRL_C and was_interrupted():
+            return stories, (f"the steps of {counted(len(wanted) - len(stories), 'counterexample')}, after Ctrl-C",)
+        stories[key] = story_of(trace)
+    return stories, ()
 
 
 def _shown_traces(finding: Finding) -> Sequence[Trace]:
@@ -141,7 +154,7 @@ def _event_table(outcome: ReportData, traces: Mapping[CellKey, Trace], stories: 
 
     def cell_of(key: CellKey, word: str) -> Cell:
         grade = _CELL_GRADES.get(word, "accepted" if word.startswith(Verdict.REFUTED.value) else "")
-        return Cell(text=word, grade=grade, story=stories[id(traces[key])] if key in traces else None)
+        return Cell(text=word, grade=grade, story=stories.get(id(traces[key])) if key in traces else None)
 
     events, rows = table_rows(outcome)
     undecided = (each for each in outcome.result.cells if each.word in ("UNDETERMINED", "ERROR"))
@@ -219,7 +232,7 @@ def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> C
         title=" · ".join(filter(None, [finding.property_name, listed(finding.objects, MAX_OBJECTS)])),
         facts=facts,
         code=tuple(code),
-        stories=tuple(stories[id(trace)] for trace in _shown_traces(finding)),
+        stories=tuple(stories[id(trace)] for trace in _shown_traces(finding) if id(trace) in stories),
     )
 
 

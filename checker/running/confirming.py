@@ -13,6 +13,7 @@ from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -68,7 +69,7 @@ def _confirmed_traces(system: System[Any], traces: Sequence[Trace], until: float
     confirmed: set[int] = set()
     if not traces:
         return confirmed
-    with suppress(Overdue, KeyboardInterrupt):
+    with suppress(Overdue, KeyboardInterrupt), immediate_interrupts():
         whole = _WholeCluster(system, until)
         for attempt in range(ATTEMPTS):
             left = [each for each in traces if id(each) not in confirmed]

@@ -16,6 +16,7 @@ from attrs import Factory
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.findings import findings
 from clusterproof.checker.reports.progress import ProgressLine
@@ -31,7 +32,6 @@ from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.preparing import preparation_for
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.data_classes import define
 from clusterproof.limits import LimitKind
 from clusterproof.suggested_changes import SuggestedChange
@@ -110,12 +110,16 @@ class Trials:
             if why := self._obstacle():
                 raise NotTried(why)
             try:
-                self.results[key] = self._check(changes, cells)
+                with immediate_interrupts():
+                    self.results[key] = self._check(changes, cells)
             except KeyboardInterrupt:
                 self.is_interrupted = True
-                raise NotTried(self._obstacle()) from None
             except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
                 raise NotTried(message_and_code(error)[0]) from None
+            if self.is_interrupted or StoppedBy.USER in _stops(self.results[key]):
+                self.is_interrupted = True
+                self.results.pop(key, None)  # what the check has not reached may speak against the fix
+                raise NotTried(self._obstacle())
         return self.results[key]
 
     def _obstacle(self) -> str:
@@ -148,8 +152,7 @@ class Trials:
         seconds = subject.max_seconds and max(subject.max_seconds - (now - self.progress.started), 0.0)
         bounds = attrs.evolve(bounds, states=self._own_bound() or bounds.states, seconds=seconds)
         preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, now)
-        with deferred_interrupts() as preparation.interrupted:
-            changed = subject.prepare_changed(changes, preparation)
+        changed = subject.prepare_changed(changes, preparation)
         if cells:
             from clusterproof.checker.running.events.selection import with_only_cells  # loads the model
 

@@ -19,7 +19,6 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.running.one_check import decided, play_first, with_first_runs
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.shared.search_options import Progress
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds
 
@@ -74,10 +73,7 @@ class OneSearch:
         preparation = Preparation(
             bounds=Bounds(seconds=seconds / SHARE_OF_SECONDS), for_walks=True, play_first=play_first
         )
-        with deferred_interrupts() as preparation.interrupted:
-            part = prepare(preparation)
-        if preparation.interrupted:
-            raise KeyboardInterrupt
+        part = prepare(preparation)
         drawn = {"start": "sampled"} if part.is_sampled else {}
         scope = ScopeChoice(make=lambda: part.system, settings=drawn)
         return self.until(now + self.seconds).result(attrs.evolve(part, request=request, named=()), focus, [scope])

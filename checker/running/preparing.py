@@ -11,10 +11,10 @@ import attrs
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.running.errors import UnbuiltSystemError
 from clusterproof.checker.running.one_check import play_first, with_time_left
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.deadlines import Overdue, deadline
 from clusterproof.system import Bounds
 
@@ -34,12 +34,12 @@ def preparation_for(asked: Request, request: Request, bounds: Bounds, started: f
 
 def prepared(asked: Request, request: Request, preparation: Preparation) -> Subject:
     """The subject of a request. Ctrl-C and the bounds end the search for its initial states."""
-    with deferred_interrupts() as preparation.interrupted:
-        if request.events:
-            from clusterproof.checker.running.events.mistakes import with_mistakes  # these load the model
-            from clusterproof.checker.running.events.planning import events_subject
+    if request.events:  # half a plan gives no report, so Ctrl-C is not deferred
+        from clusterproof.checker.running.events.mistakes import with_mistakes  # these load the model
+        from clusterproof.checker.running.events.planning import events_subject
 
-            return attrs.evolve(with_mistakes(events_subject(asked.target, request, preparation)), asked=asked)
+        return attrs.evolve(with_mistakes(events_subject(asked.target, request, preparation)), asked=asked)
+    with deferred_interrupts() as preparation.interrupted:
         return attrs.evolve(resolve(request, preparation, title=asked.target), asked=asked)
 
 

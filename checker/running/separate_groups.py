@@ -13,6 +13,7 @@ from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin, with_relative_paths
 from clusterproof.checker.results.reductions import Reduction
@@ -32,7 +33,6 @@ from clusterproof.checker.running.one_check import OneCheck, play_first, with_ti
 from clusterproof.checker.running.scheduler import Scheduler
 from clusterproof.checker.running.unexplored import unexplored
 from clusterproof.checker.search.shared.machines import Machines, ShowProgress
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import frozen
 from clusterproof.system import Bounds

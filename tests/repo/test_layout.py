@@ -87,7 +87,7 @@ LAYERS = {
         confirming examples
     """,
     "checker": """
-        atomic_files kernel results signals stages work_clock
+        atomic_files interrupts kernel results signals stages work_clock
         render
         search
         check

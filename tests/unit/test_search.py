@@ -8,9 +8,9 @@ import pytest
 from support.systems.small import box, count, divide, make, numbers, shop
 
 from clusterproof import Bounds
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.search.shared.breadth_first import Search
 from clusterproof.checker.search.shared.options import Options
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.runtime.compiled import Compiled
 
 

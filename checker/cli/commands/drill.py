@@ -41,6 +41,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.omissions import unit_rows
 from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DrillChoice, Request, is_number, parse_settings
 from clusterproof.checker.inputs.targets.resolving import expanded
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.maps.mermaid import map_markdown
 from clusterproof.checker.reports.baseline import Baseline, read_baseline
@@ -98,6 +99,7 @@ def _needs_plan(options: argparse.Namespace, request: Request) -> bool:
     return not drilled_names(request).isdisjoint(options.explain)
 
 
+@deferred_interrupts()
 def _drill(
     request: Request, plan: DrillPlan, options: argparse.Namespace, baseline: Baseline | None, progress: ProgressLine
 ) -> int:
@@ -116,6 +118,7 @@ def _drill(
     return _write_fixes(result, options, code)
 
 
+@deferred_interrupts()
 def _compare(request: Request, planned: ReviewPlan, options: argparse.Namespace, progress: ProgressLine) -> int:
     """Answer --from, and return the exit code. --explain and --write-fixes are about the default environment."""
     explained = _explained_rows(planned.first.new, options)

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 import attrs
 
 from clusterproof.checker.drill.model.outcome import WITH_SIZES, Origin, Outcome, Placement, ServiceResult, Source
-from clusterproof.checker.drill.outcomes.merging import Merging
+from clusterproof.checker.drill.outcomes.merging import INTERRUPTED, Merging
 from clusterproof.checker.drill.outcomes.player import Assignment, Player, earlier_events
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.parallel import Runner
@@ -13,6 +13,7 @@ from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Event, Kind
 from clusterproof.checker.inputs.clusters.invented import Invented
 from clusterproof.checker.inputs.clusters.present import Eviction
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.data_classes import frozen
 
 MAX_DRAWN = 20
@@ -56,7 +57,8 @@ class Drill:
         if player.ignores_sizes and not (first or cluster.present.is_only_placement):  # random ones have the sizes
             chosen.append(WITH_SIZES)
         drawn = [Placement(Source.RANDOM, self.seed * SEED_STRIDE + number) for number in range(max_drawn)]
-        player.prepare(chosen[0])
+        with immediate_interrupts():
+            player.prepare(chosen[0])
         self._play(player, [*chosen, *drawn[:first]], played)
         if self.runner.interrupted and not played.found:
             raise KeyboardInterrupt
@@ -80,7 +82,8 @@ class Drill:
     def rows(self, cluster: DrilledCluster) -> Mapping[str, ServiceResult] | None:
         """The rows of a variant of the cluster; None after Ctrl-C, which the result then reports."""
         try:
-            rows = None if self.runner.interrupted else self.run(Player(cluster)).rows
+            with immediate_interrupts():
+                rows = None if self.runner.interrupted else self.run(Player(cluster)).rows
         except KeyboardInterrupt:
             self.runner.interrupted = True
         return None if self.runner.interrupted else rows
@@ -149,8 +152,13 @@ def with_feared(cluster: DrilledCluster, rows: Mapping[str, ServiceResult], dril
     found = dict(rows)
     affected = tuple(one for one in cluster.applications if any(map(cluster.invented.of, one.workloads)))
     worst = attrs.evolve(drill, placements=drill.placements or 0)  # random ones would only tell how often
-    likely = worst.rows(attrs.evolve(cluster, applications=affected, invented=Invented())) if affected else None
-    for name, other in (likely or {}).items():
+    likely = worst.rows(attrs.evolve(cluster, applications=affected, invented=Invented())) if affected else {}
+    if likely is None:  # after Ctrl-C; the likely value may cause an outage in any of these cells
+        for name in (row.name for row in all_subjects(affected)):
+            outcomes = {event: each if each.is_outage else INTERRUPTED for event, each in rows[name].outcomes.items()}
+            found[name] = attrs.evolve(rows[name], outcomes=outcomes)
+        return found
+    for name, other in likely.items():
         outcomes = {event: _compared(each, other.outcomes[event]) for event, each in rows[name].outcomes.items()}
         found[name] = attrs.evolve(rows[name], outcomes=outcomes)
     return found

@@ -9,6 +9,7 @@ from clusterproof.checker.drill.outcomes.player import SPARE_NAMES, Player
 from clusterproof.checker.drill.simulate.obstacles import why_not_ready, why_pending
 from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.world import World
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.search.simulator import LimitError, OutOfIdsError
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
@@ -18,7 +19,8 @@ def failing_replacements(player: Player, runner: Runner) -> dict[str, Reason]:
     """The workloads whose replacement would fail, with the reason. A trial that reaches a limit gives no answer."""
     for spare_names in SPARE_NAMES if player.cluster.present.has_placement and not runner.interrupted else ():
         try:
-            return dict(_replace_one_of_each(player.deployed(Placement(Source.REAL), spare_names=spare_names)))
+            with immediate_interrupts():
+                return dict(_replace_one_of_each(player.deployed(Placement(Source.REAL), spare_names=spare_names)))
         except OutOfIdsError:
             continue
         except (LimitError, KeyboardInterrupt) as error:

@@ -12,6 +12,7 @@ from clusterproof.checker.explore.minimal import minimal_failure
 from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.coverage import PROVES_NOTHING
@@ -46,7 +47,6 @@ from clusterproof.checker.running.random_trials import NO_TIME
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
 from clusterproof.checker.search.shared.answers import Counterexample
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref

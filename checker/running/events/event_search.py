@@ -37,7 +37,6 @@ from clusterproof.checker.running.one_check import CONTRADICTED, OneCheck, with_
 from clusterproof.checker.running.separate_groups import check_groups
 from clusterproof.checker.search.engines.searches import CONTRADICTION
 from clusterproof.checker.search.shared.machines import ShowProgress
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define, frozen
 from clusterproof.limits import Effect, Limit, LimitKind
@@ -130,10 +129,7 @@ class EventSearch:
         """Search the model of its group once. delays: what its guards may do to it."""
         request = self.request
         preparation = Preparation(bounds=bounds, separate_groups=request.reductions and request.sliced is not False)
-        with deferred_interrupts() as preparation.interrupted:
-            subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
-        if preparation.interrupted:
-            return self.skipped(INTERRUPTED)
+        subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         subject = attrs.evolve(subject, system=with_delays(subject.system, delays))
         check = attrs.evolve(check, audit=False)
         if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search

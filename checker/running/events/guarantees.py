@@ -9,7 +9,7 @@ from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.request import AUTOSCALED
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import owners_in
 from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
@@ -19,7 +19,6 @@ from clusterproof.checker.running.joined_properties import joined
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.scheduler import Scheduler
 from clusterproof.checker.search.shared.machines import ShowProgress
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define, frozen
 from clusterproof.limits import Limit
@@ -72,10 +71,7 @@ class _ServerSearch:
         request = self.plan.request_for(self.server, [self.question] if self.question else [])
         bounds = with_allowance(bounds) if self.is_optional else bounds
         preparation = Preparation(bounds=bounds)
-        with deferred_interrupts() as preparation.interrupted:
-            subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
-        if preparation.interrupted:
-            return self.skipped(INTERRUPTED)
+        subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         system = subject.system if self.has_uncordon else one_way_needs.without_uncordon(subject.system)
         system = one_way_needs.with_delays(system, self.delays | self.server.room_delay(self.question))
         result = joined(check.result(attrs.evolve(subject, system=system), progress))

@@ -10,6 +10,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.result import CheckResult, PropertyResult, limited
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.alone import played_alone, simulation_of
@@ -43,11 +44,12 @@ def with_unasked_events(result: CheckResult, subject: Subject, request: Request)
     refuted = {one.key for one in result.properties if one.verdict is Verdict.REFUTED}
     found, limits = [], dict[str, list[Limit]]()
     try:
-        for event, one, workloads in _unrecovered(subject, request):
-            if one.verdict is Verdict.REFUTED and one.key not in refuted:
-                found.append(one)
-                for name in workloads:
-                    limits.setdefault(name, []).append(Limit(LimitKind.UNSEARCHED_EVENT, name, event))
+        with immediate_interrupts():
+            for event, one, workloads in _unrecovered(subject, request):
+                if one.verdict is Verdict.REFUTED and one.key not in refuted:
+                    found.append(one)
+                    for name in workloads:
+                        limits.setdefault(name, []).append(Limit(LimitKind.UNSEARCHED_EVENT, name, event))
     except (UsageError, ManifestError):
         pass  # with events, the cluster may be too large; the advised `--event all` says so
     except KeyboardInterrupt:

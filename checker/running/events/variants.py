@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import NamedTuple
 
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.alone import played_alone, simulation_of
@@ -55,8 +57,13 @@ class Played:
 
 def played(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> Played:
     """Simulate the questions of a group. Each has its own allowance, so that it ends in the same way without others."""
-    if not may_go_on():
-        return Played()
+    with suppress(KeyboardInterrupt), immediate_interrupts():
+        if may_go_on():
+            return _played(plan, group, may_go_on)
+    return Played()
+
+
+def _played(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> Played:
     if group.scope.timing != "timed":  # the simulator needs a clock, and each of its runs is an untimed one, too
         plan = plan.altered({"timing": "timed"})
     preparation = Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)

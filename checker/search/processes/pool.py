@@ -10,6 +10,7 @@ import threading
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import FIRST_COMPLETED, Future, ProcessPoolExecutor, wait
 from concurrent.futures.process import BrokenProcessPool
+from contextlib import nullcontext
 from itertools import islice
 from multiprocessing.process import BaseProcess
 from typing import Any, Generic
@@ -17,6 +18,7 @@ from typing import Any, Generic
 from attrs import field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import Interrupts, immediate_interrupts, was_interrupted
 from clusterproof.checker.search.processes.children import WATCHER, Result, Task, ignore_ctrl_c
 from clusterproof.data_classes import define
 
@@ -41,6 +43,9 @@ class ProcessPool(Generic[Task, Result]):
 
     def run(self, tasks: Iterator[Task]) -> Iterator[tuple[Task, Result]]:
         """Yield each task with its result. Raises BrokenProcessPool if a process dies."""
+        if was_interrupted():  # a child that is still starting would miss the signal
+            self.interrupted = True
+            return
         others = set(multiprocessing.active_children())
         pool = ProcessPoolExecutor(
             self.max_processes,
@@ -69,8 +74,9 @@ class ProcessPool(Generic[Task, Result]):
     def _finished(self, running: Iterable[Future[Any]], others: set[BaseProcess]) -> set[Future[Any]]:
         """Wait briefly, and return the finished futures. The first Ctrl-C is passed on to the children."""
         try:
-            self.while_waiting()
-            return wait(running, POLL_SECONDS, FIRST_COMPLETED).done
+            with nullcontext() if self.interrupted else immediate_interrupts():
+                self.while_waiting()
+                return wait(running, POLL_SECONDS, FIRST_COMPLETED).done
         except KeyboardInterrupt:
             if self.interrupted:
                 raise
@@ -102,6 +108,7 @@ def _initialize(work: Callable[[Any], Any], clock: object) -> None:
     _work = work
     work_clock.follow(clock)
     ignore_ctrl_c()
+    signal.signal(signal.SIGINT, Interrupts())  # if the parent passes it on between two tasks, it ends the next one
     threading.Thread(target=_end_with, args=(multiprocessing.parent_process(),), name=WATCHER, daemon=True).start()
 
 
@@ -113,9 +120,7 @@ def _end_with(parent: BaseProcess) -> None:
 def _run_task(task: Any) -> list[Any]:
     """Run a task. Returns [result], or [] if it raised an exception, because not every exception can be pickled."""
     try:
-        signal.signal(signal.SIGINT, signal.default_int_handler)
-        return [_work(task)]
+        with immediate_interrupts():
+            return [_work(task)]
     except (Exception, KeyboardInterrupt):  # noqa: BLE001  (it is raised again where the task is repeated)
         return []
-    finally:
-        signal.signal(signal.SIGINT, signal.SIG_IGN)

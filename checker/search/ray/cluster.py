@@ -15,11 +15,11 @@ from multiprocessing.connection import Connection
 from attrs import field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.search.processes.children import ignore_ctrl_c
 from clusterproof.checker.search.ray.messages import EVERY_SECONDS, Connected, Done, Failed, Reply, Running, Stop, Task
 from clusterproof.checker.search.shared.machines import Result, ShowProgress, Work
 from clusterproof.checker.search.shared.search_options import Progress
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define
 

@@ -8,6 +8,7 @@ from typing import Any
 
 from attrs import evolve, field
 
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, Raised, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.reductions import Reduction
@@ -158,9 +159,10 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
                 skipped = "the bound on seconds left no time to look for endless runs"
             else:
                 try:
-                    if (found := find_loop(finding)) is not None:
-                        stem = search.path(found.stem_state)
-                        loops = [lasso_of(search.compiled, finding.instance, stem, found, partial(_row_of, search))]
+                    with immediate_interrupts():
+                        if (found := find_loop(finding)) is not None:
+                            stem = search.path(found.stem_state)
+                            loops = [lasso_of(search.compiled, finding.instance, stem, found, partial(_row_of, search))]
                 except KeyboardInterrupt:
                     skipped = INTERRUPTED
         answer = _answer(search, finding, loops, growing)

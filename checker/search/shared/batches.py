@@ -10,11 +10,11 @@ import attrs
 from attrs import field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import deferred_interrupts, immediate_interrupts, was_interrupted
 from clusterproof.checker.results.stop_reason import StoppedBy
 from clusterproof.checker.search.shared.machines import Share, ShowProgress
 from clusterproof.checker.search.shared.memory import collect_garbage
 from clusterproof.checker.search.shared.search_options import Progress
-from clusterproof.checker.search.shared.stopping import deferred_so_far
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
@@ -85,26 +85,28 @@ class Batch:
     group_turns: float
     """The number of searches that have to follow each other in this time."""
 
+    @deferred_interrupts()
     def run(self, search: Callable[[Share, ShowProgress], Result], progress: ShowProgress) -> BatchResult[Result]:
         """Run the searches. A refutation ends the batch, so that the check can show it at once."""
         found: list[tuple[Result, Allowance]] = []
-        started, deferred, counted = work_clock.now(), deferred_so_far(), _Sum(progress)
+        started, counted = work_clock.now(), _Sum(progress)
         try:
             for place, number in enumerate(self.numbers):
                 elapsed = work_clock.now() - started
                 allowance = self._allowance(place, elapsed)
                 if found and (allowance.seconds == 0 or elapsed > BATCH_SECONDS):
                     break
-                collect_garbage(self.bounds.memory_bytes)
                 seconds = allowance.seconds if allowance.seconds < math.inf else None
                 share = Share(number=number, bounds=attrs.evolve(self.bounds, seconds=seconds), workers=self.workers)
-                result = search(share, counted.for_next_search())
+                with immediate_interrupts():
+                    collect_garbage(self.bounds.memory_bytes)
+                    result = search(share, counted.for_next_search())
                 found.append((result, allowance))
-                if result.refuted or result.is_stopped_by(StoppedBy.USER) or deferred_so_far() > deferred:
+                if result.refuted or result.is_stopped_by(StoppedBy.USER):
                     break
         except KeyboardInterrupt:  # before or after a search, which itself stops between two states
             return BatchResult(found=found, seconds=work_clock.now() - started, is_interrupted=True)
-        is_interrupted = deferred_so_far() > deferred or found[-1][0].is_stopped_by(StoppedBy.USER)
+        is_interrupted = was_interrupted() or found[-1][0].is_stopped_by(StoppedBy.USER)
         return BatchResult(found=found, seconds=work_clock.now() - started, is_interrupted=is_interrupted)
 
     def _allowance(self, place: int, elapsed: float) -> Allowance:

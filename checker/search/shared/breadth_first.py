@@ -13,6 +13,7 @@ from typing import Protocol
 from attrs import Factory, field
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.stop_reason import (
     ALL_DECIDED,
     FIRST_REFUTATION,
@@ -25,7 +26,7 @@ from clusterproof.checker.results.stop_reason import (
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.shared.memory import no_memory
 from clusterproof.checker.search.shared.search_options import SearchOptions
-from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-import signal
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
 
 from attrs import Factory
 
@@ -124,32 +121,3 @@ class Watchdog:
             self._spare_bytes = int(SPARE_SHARE * (free + resident_bytes()))
         if more_bytes + max(LARGE_BYTES, self._spare_bytes) > free:
             raise Cut(no_memory(), by_chance=True)
-
-
-_deferred: list[bool] = []
-
-
-def deferred_so_far() -> int:
-    """How often this process has deferred Ctrl-C. A search that gets it at its very end shows no sign of it."""
-    return len(_deferred)
-
-
-@contextmanager
-def deferred_interrupts() -> Iterator[list[bool]]:
-    """Record the first Ctrl-C in the list, so that the search stops between two states. The second one interrupts."""
-    received: list[bool] = []
-    if threading.current_thread() is not threading.main_thread():
-        yield received
-        return
-    before: Any = signal.getsignal(signal.SIGINT)
-
-    def note(_number: int, _frame: Any) -> None:
-        received.append(True)
-        _deferred.append(True)
-        signal.signal(signal.SIGINT, before)
-
-    signal.signal(signal.SIGINT, note)
-    try:
-        yield received
-    finally:
-        signal.signal(signal.SIGINT, before)

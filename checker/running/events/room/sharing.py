@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
+from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
@@ -34,7 +36,8 @@ def with_shortages(
     """The searches with the shortages that a simulation of the whole cluster finds in their cells."""
     for search in searches:
         known = len(witnesses.found)
-        witnesses.look_for(search.group, search.question, _open_rows(search))
+        with suppress(KeyboardInterrupt), immediate_interrupts():
+            witnesses.look_for(search.group, search.question, _open_rows(search))
         for failure in witnesses.found[known:]:
             on_refuted(failure.result)
 
@@ -79,7 +82,10 @@ def _whole_searches(
     for own in grouped((each.question.event, each) for each in searches).values():
         questions: list[Question] = [*dict.fromkeys(each.question for each in own)]
         rows = [*dict.fromkeys(name for each in own for name in each.group.workloads)]
-        if whole := WholeSearch.of(own[0].plan, rows, questions, from_dump=from_dump):
+        whole = None
+        with suppress(KeyboardInterrupt), immediate_interrupts():
+            whole = WholeSearch.of(own[0].plan, rows, questions, from_dump=from_dump)
+        if whole:
             yield own, whole
 
 

@@ -10,6 +10,7 @@ from attrs import field
 from numpy.typing import NDArray
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.stop_reason import INTERRUPTED, USER_ERROR, calls_bound, seconds_bound, states_bound
 from clusterproof.checker.search.engines.learned.loops import kernel_orbits, kernel_table
 from clusterproof.checker.search.engines.learned.search.constraint import within
@@ -18,7 +19,7 @@ from clusterproof.checker.search.engines.learned.search.level_expansion import L
 from clusterproof.checker.search.engines.learned.search.overflow import Overflow, using_files
 from clusterproof.checker.search.engines.learned.search.search_data import SearchData
 from clusterproof.checker.search.shared.breadth_first import LevelCounts
-from clusterproof.checker.search.shared.stopping import Cut, Watchdog, deferred_interrupts
+from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
 

@@ -1,0 +1,199 @@
+"""Ctrl-C ends each stage of a command: little work follows, the report has its findings, and nothing else passes."""
+
+from __future__ import annotations
+
+import json
+import pkgutil
+import signal
+from pathlib import Path
+
+import pytest
+from support.kubernetes import drills
+from support.kubernetes.builder import (
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    mounts,
+    node,
+    requests,
+    service,
+    webhook,
+    workload,
+)
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.reports import html_report
+from clusterproof.checker.running import fix_trials
+from clusterproof.checker.search.simulator import Simulator
+
+pytestmark = pytest.mark.slow
+
+BLOCKED = (workload("a"), workload("b"), budget("b", {"app": "b"}, minAvailable=1))
+"""Two groups, of which the second blocks a drain."""
+FULL = (
+    workload("a", container=requests(cpu=3)),
+    workload("b", container=requests(cpu=3)),
+    *(node(name, size={"cpu": "4", "memory": "8Gi", "pods": "110"}) for name in ("n1", "n2")),
+)
+"""Neither workload has room for a second pod."""
+GUARDED = (workload("guard", replicas=2), service("guard"), webhook("guard"), workload("a"))
+SCALED = (workload(container=requests(cpu=1), replicas=2), autoscaler(2, 4))
+
+
+@pytest.fixture
+def press(monkeypatch):
+    """Return a function that sends Ctrl-C when another is first called. It gives the list of later simulated steps."""
+
+    def pressing(name: str) -> list[object]:
+        original, attempt = pkgutil.resolve_name(f"clusterproof.checker.{name}"), Simulator._attempt
+        steps: list[object] = []
+
+        def with_signal(*given, **more):
+            monkeypatch.setattr(f"clusterproof.checker.{name}", original)
+            monkeypatch.setattr(Simulator, "_attempt", lambda *each: steps.append(each) or attempt(*each))
+            signal.raise_signal(signal.SIGINT)
+            return original(*given, **more)
+
+        monkeypatch.setattr(f"clusterproof.checker.{name}", with_signal)
+        return steps
+
+    return pressing
+
+
+@pytest.fixture
+def check(tmp_path, monkeypatch):
+    """Return a function that checks some objects, and gives the JSON, or None without a report."""
+    monkeypatch.chdir(tmp_path)
+
+    def checking(options: str, *objects):
+        Path("app.yaml").write_text(as_text(*(each for each in objects if each["kind"] != "Node")))
+        Path("nodes.yaml").write_text(nodes := as_text(*(each for each in objects if each["kind"] == "Node")))
+        described = ["--nodes=nodes.yaml"] if nodes.strip() else []
+        main(["check", "-f", "app.yaml", "--cores=1", "--json=out.json", *described, *options.split()])
+        return json.loads(Path("out.json").read_text()) if Path("out.json").exists() else None
+
+    return checking
+
+
+def verdicts(found) -> list[str]:
+    return [each["verdict"] for each in found["cells"]]
+
+
+def test_planning_ends_without_a_check(check, press, capsys):
+    """Ctrl-C after the last group was planned is not lost."""
+    steps = press("running.events.planning.excused_lines")
+
+    assert (check("--event upgrade", *BLOCKED), steps) == (None, [])
+    assert capsys.readouterr().err == "clusterproof: interrupted\n"
+
+
+@pytest.mark.parametrize(
+    ("stage", "objects"),
+    [
+        ("running.events.guards.Guards.divided_plan", GUARDED),
+        ("running.events.guarantees.with_audit", GUARDED),
+        ("running.simulation.Simulation.broken_by", BLOCKED),
+        ("running.events.variants.played_alone", SCALED),
+        ("running.events.room.witnesses.Witnesses._played", FULL),
+        ("running.events.event_search.EventSearch.searched", SCALED),
+    ],
+)
+def test_a_stage_ends_at_once(check, press, stage, objects):
+    """No step is simulated after Ctrl-C, and what has not ended proves nothing."""
+    steps = press(stage)
+    found = check("--event upgrade --event rollout", *objects)
+
+    assert (found["interrupted"], found["exit_code"], steps) == (True, 3, [])
+    assert set(verdicts(found)) == {"UNDETERMINED"}
+
+
+@pytest.mark.parametrize(
+    ("audit", "options"),
+    [("search.engines.termination.engine.RandomRuns", "--event upgrade"), ("check.audit._Runs", "")],
+)
+def test_a_proof_needs_its_audit(check, press, audit, options):
+    """The random runs that are missing could refute it."""
+    press(audit)
+    found = check(f"--property replicas-converge {options}", workload(replicas=2))
+
+    assert (found["interrupted"], {each["verdict"] for each in found["properties"]}) == (True, {"UNDETERMINED"})
+
+
+def test_a_finding_of_a_simulation_is_kept(check, press):
+    """The report has what the screen has already shown, although the group's simulations have not ended."""
+    press("running.events.proving.report_refuted")
+    found = check("--event upgrade", *BLOCKED)
+
+    assert (found["exit_code"], sorted(verdicts(found))) == (1, ["REFUTED", "UNDETERMINED"])
+
+
+@pytest.mark.parametrize("stage", ["running.events.proving.joined_cells", "cli.commands.check.check_report"])
+def test_a_late_signal_loses_no_report(check, press, stage):
+    """After the last search, Ctrl-C changes no verdict, and the files are written."""
+    press(stage)
+
+    assert sorted(verdicts(check("--event upgrade", *BLOCKED))) == ["PROVED", "REFUTED"]
+
+
+def test_half_a_trial_is_no_trial(check, press, monkeypatch):
+    """The search that is missing could show that the fix does harm."""
+    check_subject = fix_trials.check_subject
+
+    def with_a_signal(*given):
+        press("running.events.event_search.with_audit")
+        return check_subject(*given)
+
+    monkeypatch.setattr(fix_trials, "check_subject", with_a_signal)
+    found = check("--event upgrade --event worker-lost", *BLOCKED[1:])
+
+    assert found["exit_code"] == 1
+    assert '"effect": "not tried"' in json.dumps(found)
+
+
+def test_the_page_gets_few_stories(check, press, monkeypatch):
+    """Each story may need a system of its own, so the page says how many it lacks."""
+    monkeypatch.setattr(html_report, "STORIES_AFTER_CTRL_C", 1)
+    press("cli.commands.check.check_report")
+    check("--event upgrade --try-fixes off --html out.html", *BLOCKED, budget("a", {"app": "a"}, minAvailable=1))
+
+    assert "the steps of 2 counterexamples, after Ctrl-C" in Path("out.html").read_text()
+
+
+@pytest.mark.parametrize(
+    "stage",
+    [
+        "drill.run.with_remedies",
+        "drill.run.with_questions",
+        "drill.fixes.trials._Search.fixes",
+        "drill.run.confirmed",
+        "drill.run.cures_of",
+    ],
+)
+def test_a_drill_ends_at_once(press, stage):
+    """In and between its stages, Ctrl-C keeps the outage, and no further drill tries the written files."""
+    steps = press(stage)
+    found = drills.drill("upgrade", app(), options="--write-fixes fixes")
+
+    assert (found.data["interrupted"], found.code, found.outage()[0], steps) == (True, 1, "down", [])
+    assert "changes work" not in found.err
+
+
+def test_written_fixes_are_not_tried_in_part(press):
+    """A drill that was interrupted says nothing about the files."""
+    press("drill.written_fixes.planned_drill")
+    found = drills.drill("worker-lost", app(replicas=2), options="--write-fixes fixes")
+
+    assert "The files were not tried, because the drill was interrupted." in found.err
+    assert "fixes/kustomization.yaml" in found.files
+
+
+def test_a_cell_is_not_ok_before_its_guess_was_tried(press):
+    """A missing claim is invented in its harmless form. The outage of its likely form needs a further drill."""
+    objects = app(pod=mounts("data"))
+    assert drills.drill_cells("rollout", objects).cell()["feared"]
+
+    press("drill.run.with_feared")
+    found = drills.drill_cells("rollout", objects)
+
+    assert (found.code, found.outage()[0]) == (3, "no answer")
