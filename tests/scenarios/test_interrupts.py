@@ -182,7 +182,7 @@ def test_a_drill_ends_at_once(press, stage):
 def test_written_fixes_are_not_tried_in_part(press):
     """A drill that was interrupted says nothing about the files."""
     press("drill.written_fixes.planned_drill")
-    found = drills.drill("worker-lost", app(replicas=2), options="--write-fixes fixes")
+    found = drills.drill("upgrade", app(replicas=2), budget(maxUnavailable=0), options="--write-fixes fixes")
 
     assert "The files were not tried, because the drill was interrupted." in found.err
     assert "fixes/kustomization.yaml" in found.files

@@ -24,7 +24,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import PLACEMENT, RECOVERY, Request
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
-from clusterproof.checker.results.stop_reason import ALL_DECIDED, StoppedBy, quoting, stopped_by
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED, StoppedBy, quoting, stopped_by
 from clusterproof.checker.search.cluster_simulator.given_placement import given_placement
 from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
 from clusterproof.checker.search.shared.memo import remember
@@ -232,6 +232,9 @@ class CheckedCluster:
             return self._started(preparation)
         at_once = attrs.evolve(preparation, bounds=attrs.evolve(preparation.bounds, states=MAX_PLACEMENT_STATES))
         subject = self._started(at_once)
+        if at_once.cut is INTERRUPTED:  # each further attempt would build the system again
+            preparation.cut = INTERRUPTED
+            return subject
         if at_once.cut is not None:
             return self._after_first_runs(self._started, preparation)
         is_large = any(len(c.pods) * len(c.nodes) > MAX_PODS_TIMES_NODES for c in subject.system.initial_states)
