@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import math
-from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Protocol, Self, TypeVar
 
@@ -53,38 +51,29 @@ class Scheduler:
         on_found: Callable[[int, Result], object],
         groups: Sequence[GroupTime] | None = None,
     ) -> list[Result]:
-        """Give each search a share of the time. Repeat those that ran out of it, if far more is left.
+        """Give each search a share of the time. Repeat those that ran out of it, as long as twice as much is left.
 
         on_found: gets the number and the result of each search as soon as it ends.
         groups: the time of each search's group. Without it, a refutation shortens no other search.
         """
         groups = groups or [GroupTime() for _ in searches]
         found: dict[int, Result] = {}
-        todo = [*range(len(searches))]
+        todo = dict.fromkeys(range(len(searches)), 0.0)  # with the seconds that each one needs
         while todo:
             parallel = self._parallel(searches, groups, todo, on_found)
-            results, late = parallel.run(), dict[int, Allowance]()
+            results, late = parallel.run(), dict[int, float]()
             for place, number in enumerate(todo):
                 if place in results:
                     allowance = parallel.allowances[place]
                     found[number] = _with_true_limit(results[place], allowance, groups[number])
                     if self._needs_more_time(results[place]):
-                        late[number] = allowance
+                        late[number] = 2 * allowance.seconds
                 elif number not in found:
                     found[number] = searches[number].skipped(parallel.reason(place))
             if parallel.interrupted or parallel.reason(len(todo) - 1) is FIRST_REFUTATION:
                 break
-            todo = self._worth_repeating(late, groups)
+            todo = late
         return [*found.values()]
-
-    def _worth_repeating(self, late: dict[int, Allowance], groups: Sequence[GroupTime]) -> list[int]:
-        """Those of the searches that ran out of time which can now get more than twice as much."""
-        left, in_group = self.limit.left(), Counter(groups[number] for number in late)
-
-        def seconds_for(group: GroupTime) -> float:
-            return min(math.inf if left is None else left / len(late), group.left / in_group[group])
-
-        return [number for number, had in late.items() if seconds_for(groups[number]) > 2 * had.seconds]
 
     def _needs_more_time(self, found: GroupResult) -> bool:
         if self.check.checkpoints is not None:  # a repeated search would find its own checkpoint
@@ -95,12 +84,14 @@ class Scheduler:
         self,
         searches: Sequence[Search[Result]],
         groups: Sequence[GroupTime],
-        numbers: Sequence[int],
+        needed: Mapping[int, float],
         on_found: Callable[[int, Result], object],
     ) -> ParallelSearches[Result]:
+        numbers = [*needed]
         parallel = ParallelSearches[Result](
             search=partial(_run, searches, numbers, self.check),
             groups=[groups[number] for number in numbers],
+            needed=[*needed.values()],
             bounds=self.bounds,
             limit=self.limit,
             stop_at_first=self.check.stop_at_first,

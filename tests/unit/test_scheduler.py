@@ -14,6 +14,7 @@ import pytest
 from attrs import define, field, frozen
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import seconds_bound
 from clusterproof.checker.results.verdict import Verdict
@@ -21,7 +22,6 @@ from clusterproof.checker.running.joined_groups import GroupResult
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.scheduler import Scheduler
 from clusterproof.checker.search.shared import time_left
-from clusterproof.checker.search.shared.stopping import deferred_interrupts
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.system import Bounds
 
@@ -138,6 +138,15 @@ def test_a_search_is_repeated_within_the_minute():
     """Its share was too short, but the others have left it the rest."""
     assert unproved([Made("a1", 30), Made("a2"), Made("a3"), Made("a4")], refuted="a") == {}
     assert EVENTS.count("a1") == 2
+
+
+@pytest.mark.parametrize("cores", [(), (1,)])
+def test_the_time_is_used_although_not_all_searches_can_be_repeated(cores):
+    """Eighty searches need a second more than their share. The time that is left decides more than half of them."""
+    searches = [*(Made(f"a{n}", 5) for n in range(80)), *small("b") * 50]
+
+    assert len(unproved(searches, machines=Remote(cores))) < 40
+    assert 592 <= NOW[0] <= 600
 
 
 def test_a_search_after_the_minute_says_so():

@@ -230,7 +230,7 @@ class Request:
 
     @property
     def more_seconds(self) -> float:
-        """How long a check continues after its first refutation: a minute, or until the time that was given ends."""
+        """How long a system or a group is checked after its first refutation: a minute, unless a time was given."""
         return math.inf if "seconds" in self.bounds else MORE_SECONDS
 
     def all_bounds(self, own: Bounds = NO_BOUNDS) -> Bounds:

@@ -50,11 +50,13 @@ class Allowance:
 
     of_check: float
     of_group: float
+    needed: float
+    """The time without which the search is not worth beginning."""
 
     @property
     def seconds(self) -> float:
-        """The smaller part."""
-        return min(self.of_check, self.of_group)
+        """The smaller part, or else what it needs."""
+        return max(min(self.of_check, self.of_group), self.needed)
 
 
 @frozen(kw_only=True)
@@ -71,6 +73,8 @@ class Batch:
     """Searches of one group that one process runs in their order, on any machine."""
 
     numbers: tuple[int, ...]
+    needed: tuple[float, ...]
+    """For each search, as in `Allowance`."""
     bounds: Bounds
     workers: int
     """The number of threads."""
@@ -94,7 +98,7 @@ class Batch:
             for place, number in enumerate(self.numbers):
                 elapsed = work_clock.now() - started
                 allowance = self._allowance(place, elapsed)
-                if found and (allowance.seconds == 0 or elapsed > BATCH_SECONDS):
+                if found and (elapsed > BATCH_SECONDS or allowance.needed >= min(self._left(elapsed))):
                     break
                 seconds = allowance.seconds if allowance.seconds < math.inf else None
                 share = Share(number=number, bounds=attrs.evolve(self.bounds, seconds=seconds), workers=self.workers)
@@ -111,11 +115,21 @@ class Batch:
 
     def _allowance(self, place: int, elapsed: float) -> Allowance:
         """It follows from the time that is left when the search begins, because a batch may wait for a core."""
-        left = self.limit.left()
+        of_check, of_group = self._left(elapsed)
         return Allowance(
-            of_check=math.inf if left is None else _part(left, (self.waiting - place) / self.processes),
-            of_group=_part(max(self.group_seconds - elapsed, 0.0), self.group_turns - place),
+            of_check=_part(of_check, (self.waiting - place) / self.processes),
+            of_group=_part(of_group, self.group_turns - place),
+            needed=min(self.needed[place], of_check),
         )
+
+    def _left(self, elapsed: float) -> tuple[float, float]:
+        """The seconds that the check and the group have left."""
+        return _seconds_of(self.limit), max(self.group_seconds - elapsed, 0.0)
+
+
+def _seconds_of(limit: TimeLeft) -> float:
+    left = limit.left()
+    return math.inf if left is None else left
 
 
 def _part(seconds: float, turns: float) -> float:
@@ -146,6 +160,8 @@ class Batches:
 
     groups: Sequence[GroupTime]
     """The group of each search, by number."""
+    needed: Sequence[float]
+    """For each search, as in `Allowance`. It is dropped as soon as no more than that is left."""
     bounds: Bounds
     limit: TimeLeft
     processes: int
@@ -168,15 +184,19 @@ class Batches:
 
     def drop_after(self, last: int) -> None:
         """Forget the searches with higher numbers."""
-        self._waiting = {group: [n for n in own if n <= last] for group, own in self._waiting.items()}
+        self._keep(lambda number: number <= last)
+
+    def _keep(self, is_wanted: Callable[[int], bool]) -> None:
+        self._waiting = grouped((group, n) for group, own in self._waiting.items() for n in own if is_wanted(n))
 
     def __iter__(self) -> Batches:
         return self
 
     def __next__(self) -> Batch:
         """A whole group if there is one for each process. Otherwise one search, so that no process stays idle."""
-        self._waiting = {group: own for group, own in self._waiting.items() if own and group.left > 0}
-        if not self._waiting or self.limit.left() == 0:
+        left = _seconds_of(self.limit)
+        self._keep(lambda number: self.needed[number] < min(left, self.groups[number].left))
+        if not self._waiting:
             raise StopIteration
         group, own = next(iter(self._waiting.items()))
         waiting = sum(map(len, self._waiting.values())) + (self.late if group.left < math.inf else 0)
@@ -185,6 +205,7 @@ class Batches:
         self._waiting[group] = own[size:]
         return Batch(
             numbers=tuple(own[:size]),
+            needed=tuple(self.needed[number] for number in own[:size]),
             bounds=self.bounds,
             workers=self.threads,
             limit=self.limit,
