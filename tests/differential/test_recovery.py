@@ -112,6 +112,22 @@ def test_aimed_clusters_lose_no_resting_state(cluster: SmallCluster, start: str)
     assert (found.mistakes, found.is_complete) == ({}, True)
 
 
+@pytest.mark.parametrize("start", ["drain", REBOOT, "rollout", "crash-node"])
+@pytest.mark.parametrize("workload", ["deployment 2 zone-spread budget", "ordered 2 disk"])
+def test_a_further_equal_worker_in_a_zone_adds_no_future(workload: str, start: str) -> None:
+    """After the event, keys forget how many equal workers a zone has, and the comparison finds nothing lost."""
+
+    def proof_on(workers: int):
+        return proof_of(system_of(small(workload, workers=workers, zones=2, storage_classes="default=zonal"), start))
+
+    equal, unequal = proof_on(4), proof_on(5)
+    found = compared(unequal, 10_000)
+
+    assert found.mistakes == {}
+    assert found.pairs
+    assert len(unequal.seen) - len(equal.seen) <= len(unequal.compiled.initial_rows())
+
+
 @pytest.mark.parametrize("workload", ["deployment 2 budget pause", "ordered 2 pause"])
 def test_delayed_creations_lose_no_resting_state(workload: str) -> None:
     """A creation that a webhook may refuse for a while races with the clock, so there are more resting states."""

@@ -45,11 +45,13 @@ def own_nodes(topology: api.Topology, manifests: api.Manifests, dumped: DumpedPo
     """The nodes as the pods of a group tell them apart, and unless `keeps_all`, as many of each kind as they can use.
 
     A label stays if the group may read it. A resource is limited if the group alone can use it up.
+    keeps_all: also keeps the labels that pods only prefer, which a scheduler with scores would read.
     """
     pods = [*_pods_at_once(manifests)]
     has_claims = bool(manifests.stateful_sets) or any(each.spec.claims for each in pods)
     storage = (manifests.persistent_volumes, manifests.storage_classes) if has_claims else ()
-    text = repr([[each.spec for each in pods], storage, topology.port_mappings])
+    specs = [each.spec if keeps_all else _without_preferences(each.spec) for each in pods]
+    text = repr([specs, storage, topology.port_mappings])
     read = {HOSTNAME, *TOPOLOGY_LABELS} if has_claims else {HOSTNAME}
     requests = [({**pod_requests(each.spec), "pods": 1}, each.number) for each in pods]
     if any(each.spec.priority > 0 for each in pods):  # it may preempt the pods that stay on the nodes
@@ -73,6 +75,17 @@ def own_nodes(topology: api.Topology, manifests: api.Manifests, dumped: DumpedPo
     most = max(moving + FURTHER_NODES, DAEMON_NODES, *domains)
     kept = {node.name for alike in grouped((_kind(e, text), e) for e in nodes).values() for node in alike[:most]}
     return attrs.evolve(topology, nodes=tuple(each for each in nodes if each.name in kept))
+
+
+def _without_preferences(spec: api.PodSpec) -> api.PodSpec:
+    """The pod without the fields that only scores read."""
+    return attrs.evolve(
+        spec,
+        preferred_node_affinity=(),
+        preferred_pod_affinity=(),
+        preferred_pod_anti_affinity=(),
+        topology_spread_constraints=tuple(hard_constraints(spec)),
+    )
 
 
 def _pods_at_once(manifests: api.Manifests) -> Iterator[_Pods]:

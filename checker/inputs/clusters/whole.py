@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
     fixed_size,
     with_replicas,
 )
-from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
+from clusterproof.checker.inputs.clusters.cluster_scope import SCHEDULERS, cluster_scope
 from clusterproof.checker.inputs.clusters.dumped_pods import (
     DumpedPods,
     as_dumped,
@@ -157,7 +157,8 @@ class WholeCluster:
         )
         if request.choice(ROOM, SHARED, OWN) == OWN:
             inputs = _restricted(self.inputs_for(plain), request.group or self.names)
-            keeps_all = not request.is_on(OWN_NODES, default=True)
+            has_scores = request.choice("scheduler", *SCHEDULERS) != "any-feasible-node"
+            keeps_all = has_scores or not request.is_on(OWN_NODES, default=True)
             topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=keeps_all)
             return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
         if PLACEMENT in request.settings and request.group:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.assumed_labels import pod_counts, topology_keys_of
 from clusterproof.checker.inputs.clusters.autoscaled import at_fixed_size
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
@@ -32,6 +33,7 @@ from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
 from clusterproof.models.kubernetes.setup.initial.groups import restricted
@@ -55,6 +57,7 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
     yield from _other_sizes(whole, request, group)
     yield from _needed_at_zero(group)
     yield from _other_nodes(whole, request, group)
+    yield from _other_labels(whole, request, group)
     yield from _nodes_under_load(whole, group)
     yield from _spare_workers(whole, request, group)
     yield from records_of_the_dump(whole, group)
@@ -156,6 +159,25 @@ def _other_nodes(whole: WholeCluster, request: Request, group: WorkloadGroup) ->
         workers = counted(len(workers_of(nodes.nodes)), "worker")
         detail = f"on the {workers} of the whole cluster, {UNFINISHED}. --set {OWN_NODES}=off searches them"
         yield attrs.evolve(unplayed(Cover.WRITTEN_RUN, group.workloads, detail), omitted=tuple(labels))
+
+
+def _other_labels(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
+    """On described nodes, the search lacks labels, such as those that pods only prefer.
+
+    The scheduler's filters answer that if they say the same about each node without these labels.
+    """
+    if request.settings.get(ROOM) != OWN:
+        return
+    kept = {key for node in group.inputs.topology.nodes for key in node.labels}
+    specs = [spec for spec, _ in pod_counts(group.inputs.applied[0])]
+    keys_of_rules = {key for spec in specs for key in topology_keys_of(spec)}
+    for node in whole.inputs.topology.nodes:
+        bare = attrs.evolve(node, labels={key: value for key, value in node.labels.items() if key in kept})
+        lost = node.labels.keys() - kept
+        if lost & keys_of_rules or any(may_run_on(spec, node) != may_run_on(spec, bare) for spec in specs):
+            limit = Limit(LimitKind.UNMODELLED_INPUT, listed(group.workloads), f"labels of Node/{node.name}")
+            yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads)
+            return
 
 
 def _nodes_under_load(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simplification]:

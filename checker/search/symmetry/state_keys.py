@@ -7,11 +7,12 @@ keys, but never different states one key.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Hashable, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from operator import itemgetter
 from typing import Any, NamedTuple
 
 from clusterproof.checker.search.symmetry.renaming import is_one_of
+from clusterproof.groups import grouped
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
 from clusterproof.termination import EqualStates
@@ -83,14 +84,15 @@ class StateKeys:
         """The key of a row."""
         objects = self._signatures(self._objects, row)
         places = self._own_signatures(self._places, row)
+        forgets = forgets_places and self._may_forget
         if self._regions:
-            places = self._with_regions(row, places, objects)
-        names = places if forgets_places and self._may_forget else _distinct_names(places, objects)
+            places = self._with_regions(row, places, objects, forgets=forgets)
+        names = places if forgets else _distinct_names(places, objects)
         placed = [
             self._number((own, *sorted([(kind, names[at]) for kind, at in links]))) if links else own
             for own, links in objects
         ]
-        return self._number("".join(self._rest(row))), *sorted(places.values()), *sorted(placed)
+        return self._number("".join(self._rest(row))), *_counted(places.values(), forgets=forgets), *sorted(placed)
 
     def _type_of(self, hint: Any) -> Any:
         return next((of for of in self._types if is_one_of(hint, of)), None)
@@ -143,11 +145,13 @@ class StateKeys:
         found = owner.known[owner.text(row)] = _Signature(self._number((owner.first, *values)), tuple(links))
         return found
 
-    def _with_regions(self, row: str, places: dict[Any, int], objects: Sequence[_Signature]) -> dict[Any, int]:
+    def _with_regions(
+        self, row: str, places: dict[Any, int], objects: Sequence[_Signature], *, forgets: bool
+    ) -> dict[Any, int]:
         """The signatures of the places, each with the new name and the signature of its region."""
         region_of, held = self._equal.region_of, defaultdict[Any, list[tuple[int, ...]]](list)
-        for at, signature in places.items():
-            held[region_of.get(at)].append((signature,))
+        for region, own in grouped((region_of.get(at), signature) for at, signature in places.items()).items():
+            held[region] += ((signature,) for signature in _counted(own, forgets=forgets))
         for own, links in objects:
             for kind, at in links:
                 held[region_of.get(at)].append((places[at], own, kind))
@@ -155,6 +159,11 @@ class StateKeys:
         order = sorted(regions, key=lambda region: (regions[region], sorted(held[region])))
         names = {region: (number, regions[region]) for number, region in enumerate(order)}
         return {at: self._number(("in", names.get(region_of.get(at)), signature)) for at, signature in places.items()}
+
+
+def _counted(signatures: Iterable[int], *, forgets: bool) -> list[int]:
+    """The signatures of some places. If it is irrelevant which of equal places has an object, so is their number."""
+    return sorted(set(signatures) if forgets else signatures)
 
 
 def _distinct_names(places: dict[Any, int], objects: Sequence[_Signature]) -> dict[Any, int]:

@@ -139,7 +139,7 @@ def _objects(name: str, description: str) -> Iterator[Object]:
 
 
 _SIZES = ([2], [2], [1, 1], [1, 1], [1], [2, 1], [3])
-_NODES = ({}, {"workers": 2}, {"workers": 3}, {"workers": 1}, *({"workers": n, "zones": 2} for n in (2, 3, 4)))
+_NODES = ({}, {"workers": 2}, {"workers": 3}, {"workers": 1}, *({"workers": n, "zones": 2} for n in (2, 3, 4, 5)))
 _LINKS = ("apart", "spread", "zone-spread", "port", "large", "common-disk", "common-budget", "init")
 
 
