@@ -128,6 +128,25 @@ def test_a_further_equal_worker_in_a_zone_adds_no_future(workload: str, start: s
     assert len(unequal.seen) - len(equal.seen) <= len(unequal.compiled.initial_rows())
 
 
+@pytest.mark.parametrize("start", STARTS)
+@pytest.mark.parametrize("workload", ["deployment 2 budget pause", "ordered 2 disk"])
+def test_only_the_struck_worker_changes(workload: str, start: str) -> None:
+    """Keys could not forget the number of equal workers if these took steps of their own."""
+    proof = proof_of(system_of(small(workload, workers=3, zones=2), start))
+    read = [each for each in proof.compiled.schema.slots if each.number not in proof.reduced.unread]
+    workers = proof.compiled.system.initial_states[0].scope.nodes
+    chance, most = random.Random(0), 0
+    for first in [*proof.compiled.initial_rows()] * 5:
+        row, changed = first, set()
+        while steps := proof.reduced.steps(row):
+            row = chance.choice(steps).row
+            paths = [each.path for each in read if row[each.number] != first[each.number]]
+            changed.update(n for n in workers for path in paths if f"[{n}]" in path)
+        most = max(most, len(changed))
+
+    assert most == (1 if start in ("drain", REBOOT, "crash-node") else 0)
+
+
 @pytest.mark.parametrize("workload", ["deployment 2 budget pause", "ordered 2 pause"])
 def test_delayed_creations_lose_no_resting_state(workload: str) -> None:
     """A creation that a webhook may refuse for a while races with the clock, so there are more resting states."""

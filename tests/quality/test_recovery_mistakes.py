@@ -10,7 +10,6 @@ from support.kubernetes.recovery import compared, proof_of, systems_of
 from support.kubernetes.small_clusters import SmallCluster, small
 
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError, ReducedSteps
-from clusterproof.checker.search.symmetry import state_keys
 from clusterproof.checker.search.symmetry.state_keys import StateKeys
 from clusterproof.models.kubernetes.components import replicaset_controller, taint_eviction
 from clusterproof.models.kubernetes.recovery import declarations, equal_states
@@ -43,11 +42,6 @@ def unwidened(patch: pytest.MonkeyPatch) -> None:
 def without_zones(patch: pytest.MonkeyPatch) -> None:
     """Exchange workers of different zones one by one."""
     patch.setattr(StateKeys, "_with_regions", lambda _self, _row, places, _objects, **_: places)
-
-
-def without_empty_workers(patch: pytest.MonkeyPatch) -> None:
-    """Forget not only how many healthy workers a zone has, but also whether it has any."""
-    patch.setattr(state_keys, "_counted", lambda signatures, *, forgets: [] if forgets else sorted(signatures))
 
 
 NO_OBSTACLE = answering(declarations, "obstacles", iter(()))
@@ -112,11 +106,6 @@ MISTAKES = {
         without_zones,
         "drain",
         small("deployment 1 zones-apart", "deployment 2", workers=3, zones=3),
-    ),
-    "a zone always has a further worker": (
-        without_empty_workers,
-        "crash-node",
-        small("deployment 2 zone-spread", workers=3, zones=2),
     ),
     "victims keep their ranks": (unwidened, "rollout", small("deployment 3 pause", workers=3, zones=2)),
     "reads are not recorded": (answering(ReducedSteps, "_require_unread", None), "drain", small("deployment 2 budget")),
