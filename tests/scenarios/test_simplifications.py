@@ -32,9 +32,12 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.running.building import source_of
 from clusterproof.checker.running.events import guarantees, planning, variants
+from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.running.events.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
+from clusterproof.testing import system_from
 
 pytestmark = pytest.mark.slow
 
@@ -248,6 +251,19 @@ def test_the_flawed_version_gets_no_plain_proof(cell, name):
     assert cell(event, *objects, flawed)["shown"] == word
     assert all(main(["replay", str(each)]) == 0 for each in Path("traces").glob("*.json"))
     assert cell(event, *objects, mended)["shown"] == PLAIN
+
+
+def test_zonal_disks_get_all_zones_and_not_all_workers():
+    """Another workload that needs many workers does not multiply the placements of a group with disks."""
+    many = in_other(workload("db", kind="StatefulSet", replicas=6, pod=apart("db")))
+    text = as_text(workload(kind="StatefulSet", volumeClaimTemplates=[disk()]), default_class(), IN_TWO_ZONES, many)
+    source = source_of(system_from(manifests=text, events=["rollout"]))
+    plan = EventPlan.of(source.subject(source.preparation()))
+    own = next(each.inputs.topology.nodes for each in plan.groups if each.workloads == ("StatefulSet/web",))
+    whole = plan.whole.inputs.topology.nodes
+
+    assert {each.labels[ZONE] for each in own} == {each.labels[ZONE] for each in whole} != set()
+    assert len(own) < len(whole)
 
 
 def test_an_accepted_finding_hides_none_at_another_size(cell):

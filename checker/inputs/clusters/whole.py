@@ -31,7 +31,7 @@ from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
 from clusterproof.checker.inputs.clusters.inputs import Inputs, reads_dumped_state
-from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
+from clusterproof.checker.inputs.clusters.noticed_nodes import in_zones_of, notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.own_nodes import own_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
@@ -177,8 +177,12 @@ class WholeCluster:
             first, *later = inputs.applied
             return attrs.evolve(inputs, applied=(with_stand_ins(first, self.dumped), *later))
         if request.is_on(OWN_NODES, default=True):
-            own = self._with_preset(_at_size(_restricted(self.described, request.group), request), request)
-            if request.release < Release.V0_6 or not notices_nodes(own, self._around(request).topology):
+            alone = _at_size(_restricted(self.described, request.group), request)
+            own = self._with_preset(alone, request)
+            if request.release < Release.V0_6 or not notices_nodes(own, whole := self._around(request).topology):
+                return own
+            own = self._with_preset(alone, in_zones_of(whole, request))
+            if not notices_nodes(own, whole):
                 return own
         return _at_size(_restricted(self._around(request), request.group), request)
 
