@@ -10,11 +10,9 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-import attrs
-
 from clusterproof import Action, Component, System, unbounded
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, USER_ACTIONS, Budget, FaultBudget, Scope
+from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, Budget, FaultBudget, Scope
 from clusterproof.models.kubernetes.components import (
     application,
     autoscaler_controller,
@@ -44,31 +42,18 @@ from clusterproof.models.kubernetes.components import (
     ttl_after_finished,
     volume_controllers,
 )
-from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
 from clusterproof.models.kubernetes.explain.assumptions import assumptions, restarted_kubelets
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.limits import ClusterLimits, ObjectLimit
 from clusterproof.models.kubernetes.explain.narration import narration_for
 from clusterproof.models.kubernetes.late_termination import LATE_TERMINATION
+from clusterproof.models.kubernetes.model import ClusterModel, KnownModels
 from clusterproof.models.kubernetes.recovery.declarations import recovery
-from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts, build_scope
-from clusterproof.models.kubernetes.setup.constants.documents import deployed_order, document_count
-from clusterproof.models.kubernetes.setup.constants.domains import domains_of
-from clusterproof.models.kubernetes.setup.constants.traffic import with_traffic
-from clusterproof.models.kubernetes.setup.initial.admitted import without_unused_admission
-from clusterproof.models.kubernetes.setup.initial.applying import (
-    about_to_apply,
-    any_state_after_apply,
-    counted_as_reachable,
-    states_after_apply,
-    without_assumed_needs,
-)
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts
 from clusterproof.models.kubernetes.setup.initial.deployed import (
     Searches,
     StableStates,
-    first_deployed_state,
 )
-from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
 from clusterproof.models.kubernetes.setup.initial.equal_ids import alike_ids
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import reducible_node_classes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import equal_pods
@@ -76,8 +61,6 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in
-from clusterproof.system import Representatives
 
 COMPONENTS: tuple[Component, ...] = (
     kubectl.kubectl,
@@ -123,22 +106,6 @@ COMPONENTS: tuple[Component, ...] = (
 )
 
 
-def constants_of(
-    applied: Sequence[api.Manifests],
-    topology: api.Topology,
-    scope: Scope,
-    custom: CustomParts | None = None,
-    *,
-    for_check: bool = True,
-) -> ClusterScope:
-    """Everything that stays constant in a check or a simulation: see `build_scope`."""
-    custom = custom or CustomParts()
-    built = build_scope(applied, topology, scope.user_actions, custom, scope.scheduler, for_check=for_check)
-    if not scope.keeps_unused_admission:
-        built = without_unused_admission(built)
-    return attrs.evolve(with_traffic(built, scope.traffic), **scope.constants())
-
-
 def cluster_system(
     applied: Sequence[api.Manifests],
     topology: api.Topology,
@@ -155,6 +122,8 @@ def cluster_system(
     limits: Callable[[], Iterable[ObjectLimit]] = tuple,
     targets: Targets = no_targets,
     searches: Searches | None = None,
+    known: KnownModels | None = None,
+    max_states: int | None = None,
 ) -> tuple[System[Cluster], StableStates | None]:
     """The system to check, and how its initial states were found (None if it starts from apply).
 
@@ -165,88 +134,40 @@ def cluster_system(
     custom, components, budgets: the parts that custom controllers add to the cluster.
     limits: finds further limits of proofs.
     targets: what the fixes for counterexamples need to know.
+    known: the models of earlier systems, whose work this one may share.
+    max_states: the bound of `keep_going`. Placements are shared only under one bound, so that it always stops them.
     """
-    further, searches = budgets or {}, searches or Searches()
-    constants = _adjusted_for_check(constants_of(applied, topology, scope, custom), applied, scope, properties)
-    start = empty_cluster(constants)
+    further = budgets or {}
+    model = ClusterModel.of(applied, topology, scope, properties, custom, (*COMPONENTS, *components), tuple(further))
+    if known is not None and scope.reductions:
+        model = known.equal_to(model)
+    constants, searches = model.constants, searches or Searches()
+    initial, found = model.initial(searches, keep_going, remember, first_only=first_only, max_states=max_states)
     kills_processes = scope.fault_budgets()["kill-process"].budget != 0
-    common: dict[str, Any] = {
-        "components": (*COMPONENTS, *components),
-        "domains": domains_of(start),
-        "alike": {} if components else alike_ids(constants, kills_processes=kills_processes),
-        "timing": scope.timing,
-        "last_in_proofs": LATE_TERMINATION,
-        "limits": ClusterLimits(constants, applied, scope, limits),
-        "narration": narration_for(targets),
-        "name": name,
-        "object_names": {f"Deployment/{d}": constants.full_name_of(d) for d in constants.deployments},
-    }
-    found: StableStates | None = None
-    if scope.start == "apply":
-        start = without_assumed_needs(start)
-        initial: Sequence[Cluster] = [about_to_apply(start, document_count(applied[0])) if applied else start]
-    else:
-        never = (*FAULTS.values(), *USER_ACTIONS.values(), kubectl.return_node, *further)
-        without_faults = partial(System, budgets=dict.fromkeys(never, 0), **common)
-        initial, found = _deployed_states(
-            start, applied, scope, without_faults, searches, keep_going, remember, first_only=first_only
-        )
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
     budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=constants.has_needs), **further}
     small = {} if found is None else {"also_small": found.has_small_pools, "few_nodes": found.has_few_nodes}
-    common["assumptions"] = assumptions(constants, applied, scope.start, scope.deployed, **small)
-    if kills_processes:
-        common["assumptions"] += tuple(restarted_kubelets(constants))
-    exchanged = _exchanged(constants, initial, **small) if scope.start == "deployed" and found else {}
-    if scope.asks_for_recovery and scope.start == "deployed" and found and found.complete and not found.endless:
-        common["termination"] = recovery
-    return System(initial, budgets=budgets, properties=properties, exchanged=exchanged, **common), found
-
-
-def _deployed_states(
-    start: Cluster,
-    applied: Sequence[api.Manifests],
-    scope: Scope,
-    without_faults: Callable[[Sequence[Cluster]], System[Cluster]],
-    searches: Searches,
-    keep_going: Callable[[int], bool],
-    remember: Callable[[Compiled], object],
-    *,
-    first_only: bool,
-) -> tuple[Sequence[Cluster], StableStates | None]:
-    """The states in which the first versions of the manifests have settled, and how they were found."""
-    deployed = applied[: scope.deployed]
-    every = searches.every if scope.start == "deployed" else searches.sampled
-    at_once = first_only and scope.start == "deployed"  # the first sample stays the same, so its traces replay
-    search = first_deployed_state if at_once else partial(searches.sampled, samples=1) if first_only else every
-
-    def find(states: Sequence[Cluster]) -> StableStates:
-        return search(without_faults(states), keep_going=keep_going, remember=remember)
-
-    initial, found = states_after_apply(start, deployed, find, first_only=at_once)
-    if not scope.as_in_first_release:
-        initial = [counted_as_reachable(c) for c in initial]
-    stand_for_others = scope.start == "sampled" or (scope.reductions and not searches.has_only_these)
-    if stand_for_others and found is not None and not first_only:
-        draw = partial(any_state_after_apply, start, deployed, without_faults)
-        initial = Representatives(initial, draw, run=searches.at_random)
-    return initial, found
-
-
-def _adjusted_for_check(
-    constants: ClusterScope, applied: Sequence[api.Manifests], scope: Scope, properties: Sequence[Any]
-) -> ClusterScope:
-    """The constants with the symmetry reduction of pods, and the order of documents for the initial states."""
-    why = why_not_scored(len(constants.nodes), constants.kubernetes_version)
-    if scope.scheduler == "highest-score" and why:
-        raise ValueError(f"scheduler: {why}; write any-feasible-node")
-    names_matter = not all(is_built_in(prop.function) for prop in properties)  # a user's may name a certain pod
-    once_for_equal_pods = scope.reductions and not scope.as_in_first_release and not names_matter
-    constants = attrs.evolve(constants, once_for_equal_pods=once_for_equal_pods)
-    if scope.start == "apply":
-        return constants
-    documents = deployed_order(constants.documents, constants.batches, applied)
-    return attrs.evolve(constants, documents=documents, webhooks_come_last=True)
+    assumed = assumptions(constants, applied, scope.start, scope.deployed, **small)
+    placed = found if scope.start == "deployed" else None
+    may_end = scope.asks_for_recovery and placed is not None and placed.complete and not placed.endless
+    system = System(
+        initial,
+        components=model.components,
+        properties=properties,
+        budgets=budgets,
+        domains=model.domains,
+        timing=scope.timing,
+        alike={} if components else alike_ids(constants, kills_processes=kills_processes),
+        exchanged=_exchanged(constants, initial, **small) if placed else {},
+        assumptions=(*assumed, *(restarted_kubelets(constants) if kills_processes else ())),
+        limits=ClusterLimits(constants, applied, scope, limits),
+        last_in_proofs=LATE_TERMINATION,
+        termination=partial(recovery, shared=model.evaluations) if may_end else None,
+        narration=narration_for(targets, scope.container_crashes()),
+        name=name,
+        object_names={f"Deployment/{d}": constants.full_name_of(d) for d in constants.deployments},
+    )
+    return system, found
 
 
 def _exchanged(

@@ -14,6 +14,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.declared_action import DeclaredAction
 from clusterproof.errors import SpecError
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
 
@@ -51,6 +52,14 @@ class DeclaredWrites:
             except SpecError as error:
                 raise SpecError(f"{action}, writes: {error}") from None
         return self._declared[key]
+
+    def refuse_unknown_names(self, action: DeclaredAction | None, arguments: tuple[Any, ...]) -> None:
+        """Raise SpecError for an unknown field or parameter, before the first step.
+
+        A test does this for the built-in actions on their own state. Their steps are checked like all others.
+        """
+        if action is not None and (self.schema.is_own or not is_built_in(action.function)):
+            self.fields(action, arguments)
 
     def recomputed(self, action: DeclaredAction | None, arguments: tuple[Any, ...]) -> frozenset[int]:
         """The slots of the fields that an action recomputes, see Action."""

@@ -96,9 +96,11 @@ def is_built_in(function: Callable[..., Any]) -> bool:
     """Whether a function or class belongs to clusterproof, and is not declared to call user code."""
     module = getattr(function, "__module__", "")
     # `functools.wraps` copies the name of the module, but not its globals.
-    names = getattr(function, "__globals__", {}) if hasattr(function, "__wrapped__") else {}
-    wrapper = names.get("__name__", module)
-    return all(str(each).startswith(BUILT_IN) for each in (module, wrapper)) and not hasattr(function, _CALLS_USER_CODE)
+    if hasattr(function, "__wrapped__"):
+        wrapper = getattr(function, "__globals__", {}).get("__name__", module)
+        if not str(wrapper).startswith(BUILT_IN):
+            return False
+    return str(module).startswith(BUILT_IN) and not hasattr(function, _CALLS_USER_CODE)
 
 
 @cache

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import enum
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import Any
 
@@ -13,6 +13,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Fairness, FairnessGroup, Promise
 from clusterproof.runtime.action_parts import ActionPart
+from clusterproof.runtime.records import identity_of
 
 
 def text_of(value: object) -> str:
@@ -63,6 +64,11 @@ class Instance:
     def _text(self) -> str:
         shown = self.arguments[1:] if self.lane != self.component else self.arguments
         return f"{self.lane}.{self.name}({', '.join(map(text_of, shown))})"
+
+    @cached_property
+    def call(self) -> Hashable:
+        """All that its evaluation depends on, apart from the row. Instances of different systems may agree in it."""
+        return self.action, identity_of(self.arguments), self.budget_slot, self.part
 
     @cached_property
     def info(self) -> StepInfo:

@@ -6,6 +6,7 @@ all slots up to the next such decision. This takes a fraction of the time and me
 
 from __future__ import annotations
 
+import math
 from operator import itemgetter
 from typing import Any
 
@@ -43,6 +44,14 @@ class SharedCache:
     """The evaluations of each instance of an action and of a property."""
     classes: dict[object, Any] = field(factory=dict)
     """The classes of ids that seem interchangeable, by the id types that are known not to be."""
+    room: float = math.inf
+    """The number of further results that it takes."""
+
+    def add(self, key: object, reads: tuple[int, ...], row: str, result: Any, who: str) -> None:
+        """Add the result for a row, if there is room: see `insert`."""
+        if self.room:
+            self.room -= 1
+            self.results.add(key, reads, row, result, who)
 
 
 def find(tree: Tree, row: str) -> Any:

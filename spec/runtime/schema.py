@@ -245,6 +245,23 @@ class Schema:
             return Table(shape.children, present)
         return SetOf(shape.children, [key for key, child in shape.children.items() if self.value_at(row, child.slot)])
 
+    # ---------------------------------------------------------------- other characters
+    def without_values(self) -> Schema:
+        """A schema with the same slots, which numbers its values by itself."""
+        schema = copy.copy(self)
+        schema._forget_values()  # noqa: SLF001  (its own copy)
+        return schema
+
+    def _forget_values(self) -> None:
+        self.decode, self.visible, self.visible_after, self._encode = [], [], [], []
+        self.foreign, self.code = ForeignObjects(), StoredCode()
+        for slot in self.slots:
+            self._add_values(slot.role)
+
+    def recoded(self, row: str, source: Schema) -> str:
+        """Convert a row of another schema with the same slots to a row of this one."""
+        return "".join(self.encode(slot, source.value_at(row, slot)) for slot in range(len(row)))
+
     # ---------------------------------------------------------------- split sets
     def with_split(self, members: Mapping[int, Iterable[Any]]) -> Schema:
         """A copy of the schema in which some frozensets have a slot for each of these members; see `split_sets`."""
@@ -283,12 +300,14 @@ class Schema:
         number = len(self.slots)
         self.slots.append(Slot(number=number, **description))
         self.presence_slots.append(self._presence_slot)
+        self._add_values(self.slots[number].role)
+        return number
+
+    def _add_values(self, role: Role) -> None:
         self.decode.append([])
-        role = self.slots[number].role
         self.visible.append([] if role.endswith("serial") or (role == "timer" and self.is_own) else self.decode[-1])
         self.visible_after.append([] if role == "timer" and self.is_own else self.visible[-1])
         self._encode.append({})
-        return number
 
     def _object(self, cls: Any, value: Any, *, path: str, object_name: str, field_path: str) -> Shape:
         shape = Shape(kind="object", path=path, object_name=object_name, field_path=field_path, cls=cls)

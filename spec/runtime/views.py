@@ -7,6 +7,7 @@ is moved; see `drafts`. A view cannot be kept after the evaluation.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from functools import lru_cache
 from typing import Any, NoReturn, Self
 
 import attrs
@@ -63,10 +64,23 @@ def _is_same(stored: Any, value: Any) -> bool:
 
 
 def _object_view(node: Node) -> Any:
-    shape, reader, cls = node.shape, node.reader, node.shape.cls
+    shape, reader = node.shape, node.reader
+    base, setters = _view_base(shape.cls)
+    members: dict[str, Any] = {"__slots__": (), "_node": node, "_place": shape, "_offset": reader.offset}
+    if not (shape.path and all(child.kind in ("scalar", "object") for child in shape.walk())):
+        members["__hash__"] = _no_hash
+    for name, child in shape.children.items():
+        load = _load(child, reader) if child.kind == "scalar" else _part(node.children, name)
+        members[name] = property(load, setters[name])
+    return object.__new__(type(shape.cls.__name__, (base,), members))
+
+
+@lru_cache(maxsize=1024)
+def _view_base(cls: Any) -> tuple[type, dict[str, Callable[[Any, Any], None]]]:
+    """What all views of a state class share, and the setter of each field. A system has hundreds of views."""
     compared = {each.name: each.eq_key or (lambda value: value) for each in attrs.fields(cls) if each.eq}
     unvalidated = {each.name for each in attrs.fields(cls) if each.validator is None}
-    is_record = bool(shape.path) and all(child.kind in ("scalar", "object") for child in shape.walk())
+    setters = {each.name: _setter(each) for each in attrs.fields(cls)}
 
     def equal(self: Any, other: object) -> bool:
         if self is other:
@@ -79,47 +93,44 @@ def _object_view(node: Node) -> Any:
             return False
         pairs = ((key(getattr(self, name)), key(getattr(other, name))) for name, key in compared.items())
         # As in Python's tuples, a value equals itself, even nan. Otherwise it would matter what was compared.
-        return _compare(shape, reader, other, lambda: all(one is two or one == two for one, two in pairs))
+        return _compare(self._place, self._node.reader, other, lambda: all(a is b or a == b for a, b in pairs))
 
-    def refuse_unknown(_self: Any, name: str, value: Any) -> None:
+    def refuse_unknown(self: Any, name: str, value: Any) -> None:
         if name in unvalidated:
-            node.drafts.assign(node, name, value)
-        elif name in shape.children or isinstance(getattr(cls, name, None), property):
-            object.__setattr__(_self, name, value)
+            self._node.drafts.assign(self._node, name, value)
+        elif name in setters or isinstance(getattr(cls, name, None), property):
+            object.__setattr__(self, name, value)
         else:
-            known = ", ".join(shape.children)
+            known = ", ".join(setters)
             raise SpecError(f"{cls.__name__} has no field {name!r} to assign {value!r} to (it has {known})")
 
     members: dict[str, Any] = {
         "__slots__": (),
-        "_node": node,
-        "_place": shape,
-        "_offset": reader.offset,
         "__class__": property(lambda _self: cls),  # isinstance, match and attrs.evolve see the user's class
         "__new__": lambda _own, **fields: cls(**fields),  # type(self)(...) in a method
         "__setattr__": refuse_unknown,
-        "__hash__": (lambda _self: node.drafts.hashed(node)) if is_record else _no_hash,
+        "__hash__": lambda self: self._node.drafts.hashed(self._node),
         "__reduce_ex__": _no_pickle,
         "__eq__": equal,
         "__ne__": lambda self, other: not equal(self, other),
-        "__repr__": lambda _self: node.text() or cls.__name__,
-        "__copy__": lambda _self: node.drafts.shallow_copy(node),
-        "__deepcopy__": lambda _self, memo: node.value(memo.setdefault(Node, {})),
+        "__repr__": lambda self: self._node.text() or cls.__name__,
+        "__copy__": lambda self: self._node.drafts.shallow_copy(self._node),
+        "__deepcopy__": lambda self, memo: self._node.value(memo.setdefault(Node, {})),
     }
-    for name, child in shape.children.items():
-        members[name] = _field(node, name, child)
-    return object.__new__(type(cls.__name__, (cls, View), members))
+    return type(cls.__name__, (cls, View), members), setters
 
 
-def _field(node: Node, name: str, child: Shape) -> property:
-    attribute, children = getattr(attrs.fields(node.shape.cls), name), node.children
-
+def _setter(attribute: attrs.Attribute[Any]) -> Callable[[Any, Any], None]:
     def store(self: Any, value: Any) -> None:
         if attribute.validator is not None:
             attribute.validator(self, attribute, value)
-        node.drafts.assign(node, name, value)
+        self._node.drafts.assign(self._node, attribute.name, value)
 
-    return property(_load(child, node.reader) if child.kind == "scalar" else lambda _self: children[name], store)
+    return store
+
+
+def _part(children: dict[Any, Any], name: str) -> Callable[[Any], Any]:
+    return lambda _self: children[name]
 
 
 def _load(child: Shape, reader: Reader) -> Callable[[Any], Any]:

@@ -58,6 +58,14 @@ def test_every_action_belongs_to_the_system() -> None:
     assert {*FAULTS.values(), *USER_ACTIONS.values()} <= actions
 
 
+@every_system
+def test_declared_writes_name_known_fields(name: str) -> None:
+    """A check tests this in advance only for the actions of users."""
+    compiled = Compiled(SYSTEMS[name]())
+
+    assert any([compiled.writable(each) for each in compiled.instances])  # noqa: C419  (each may raise SpecError)
+
+
 def test_every_process_can_be_killed() -> None:
     """The fault kill-process can kill each process of each machine, and its supervisor restarts it."""
     compiled, run = explored("every process killed")

@@ -65,7 +65,7 @@ LAYERS = {
         setup
         couplings one_way_needs
         check_scope kubectl late_termination recovery
-        moments explain
+        moments explain model
         cluster
         custom
         builtin examples topology

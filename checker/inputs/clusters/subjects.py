@@ -284,6 +284,8 @@ class CheckedCluster:
             keep_going=preparation.keep_going,
             remember=begin,
             searches=self._searches(preparation),
+            known=preparation.known_models,
+            max_states=preparation.bounds.states,
             name=self.title,
             components=[*dict.fromkeys(action.component for action in self.scope.own)],
             budgets=self.scope.own,

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from clusterproof.checker.results.result import CheckResult
     from clusterproof.checker.results.room import RoomSummary
     from clusterproof.models.kubernetes.api import Topology
+    from clusterproof.models.kubernetes.model import KnownModels
 
 KUBERNETES = "clusterproof.models.kubernetes."
 
@@ -219,6 +220,8 @@ class Preparation:
     """The budget of each action that a test has added to the cluster."""
     play_first: Callable[[Subject, Preparation], CheckResult] | None = None
     """Plays a few runs from one placement, before a long search for the others."""
+    known_models: KnownModels | None = None
+    """The models of earlier searches, whose work this one may share."""
     _after_refutation: tuple[float, float] | None = field(init=False, default=None)
     _looking_since: float = field(init=False, default=0.0)
 

@@ -128,7 +128,8 @@ class EventSearch:
     def searched(self, check: OneCheck, bounds: Bounds, progress: ShowProgress, delays: Delay) -> EventResult:
         """Search the model of its group once. delays: what its guards may do to it."""
         request = self.request
-        preparation = Preparation(bounds=bounds, separate_groups=request.reductions and request.sliced is not False)
+        separate = request.reductions and request.sliced is not False
+        preparation = Preparation(bounds=bounds, separate_groups=separate, known_models=self.plan.known_models)
         subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         subject = attrs.evolve(subject, system=with_delays(subject.system, delays))
         check = attrs.evolve(check, audit=False)

@@ -37,7 +37,7 @@ def shared_control_planes(scope: ClusterScope) -> list[str]:
 def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
     """The excuse of each cell in which a worker may stay away. A DaemonSet misses no pod then, so it does not wait."""
     for group in plan.groups:
-        found = _excuses_in(group.constants) if group.constants.excuses_lost_workers else {}
+        found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
         own = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
         for question in group.questions:
             waiting = dict.fromkeys(group.promises.get(question, Promise()).waiting, Excuse.NEED.value) | own
@@ -63,7 +63,7 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     request = with_questions(plan.request, [*asked])
     if CONVERGE not in map(dashed, request.properties):
         return
-    losing = [each.constants for each in plan.groups if each.constants.excuses_lost_workers]
+    losing = [each.constants for each in plan.groups if each.scope.may_wait_for_a_worker()]
     if LOSS in request.faults and losing:
         yield from _after_a_loss(losing, request)
     workloads = sorted({name for each in plan.groups for name in each.workloads})

@@ -16,7 +16,7 @@ from clusterproof.checker.search.simulator import Simulator
 from clusterproof.checker.search.simulator.tasks import FOLLOWERS, Order, draw
 from clusterproof.checker.search.simulator.traces import Rows
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.cluster import COMPONENTS, Scope, constants_of
+from clusterproof.models.kubernetes.cluster import COMPONENTS, Scope
 from clusterproof.models.kubernetes.components import (
     application,
     daemonset_controller,
@@ -33,6 +33,7 @@ from clusterproof.models.kubernetes.components import (
 )
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.explain.narration import NARRATION
+from clusterproof.models.kubernetes.model import constants_of
 from clusterproof.models.kubernetes.setup.constants.domains import domains_of
 from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
 from clusterproof.models.kubernetes.state import Cluster

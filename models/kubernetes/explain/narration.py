@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.components import (
 )
 from clusterproof.models.kubernetes.components.statefulset_controller import pods_of
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
-from clusterproof.models.kubernetes.explain.catalogue.target import Targets
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets
 from clusterproof.models.kubernetes.explain.changed_fields import tidy
 from clusterproof.models.kubernetes.explain.diagnosis.admission import refused_pods
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import diagnose
@@ -187,6 +187,11 @@ NARRATION = Narration(describe=describe, tidy=tidy, explain=explain, diagnose=di
 """The narration of a cluster, without the fixes of the catalogue."""
 
 
-def narration_for(targets: Targets) -> Narration:
-    """The narration with those fixes."""
-    return attrs.evolve(NARRATION, diagnose=partial(diagnose, targets=targets))
+def narration_for(targets: Targets, container_crashes: int) -> Narration:
+    """The narration with those fixes. container_crashes: see `Target`."""
+    return attrs.evolve(NARRATION, diagnose=partial(diagnose, targets=partial(_target, targets, container_crashes)))
+
+
+def _target(targets: Targets, container_crashes: int, name: str) -> Target | None:
+    target = targets(name)
+    return None if target is None else attrs.evolve(target, container_crashes=container_crashes)

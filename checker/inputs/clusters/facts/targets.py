@@ -51,6 +51,7 @@ def target_of(application: Application, name: str) -> Target:
         budget_names=application.budget_names,
         job_labels=[job.template.labels for job in manifests.jobs if job.metadata.namespace == namespace],
         pods_needed=2,
+        container_crashes=0,
         has_open_count=name in application.open_counts,
         twice=may_run_twice(application, workload),
         scaler=application.scalers.get(name),

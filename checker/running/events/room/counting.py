@@ -20,8 +20,8 @@ from clusterproof.checker.running.events.room.bound import Start
 from clusterproof.checker.running.events.room.load import Load
 from clusterproof.checker.running.events.room.pods import PodsReader
 from clusterproof.checker.running.events.room.settling import Room
-from clusterproof.models.kubernetes.cluster import constants_of
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import can_score
+from clusterproof.models.kubernetes.model import constants_of
 from clusterproof.models.kubernetes.one_way_needs import serving_workloads
 from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
 from clusterproof.properties.excuses import needed_workloads

@@ -80,6 +80,8 @@ class Target:
     """The labels of the pods of the Jobs and CronJobs that these budgets, or its own selector, may select."""
     pods_needed: int
     """The number of pods of which one outlasts the faults."""
+    container_crashes: int
+    """How many containers may crash during another disruption."""
     has_open_count: bool
     """Whether something else may set its replicas, so that no fix can."""
     twice: Evidence

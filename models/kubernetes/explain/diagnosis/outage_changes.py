@@ -114,7 +114,7 @@ def _fixes(c: Cluster, target: Target, own: Sequence[PodId]) -> Iterator[Fix | N
     elif isinstance(manifest, Deployment) and _rollout_gave_up_a_pod(c, manifest):
         yield rollouts.start_first(target)
     elif isinstance(manifest, Deployment | StatefulSet):
-        needed = _pods_needed(c, spec, lost=lost, one_away=drained or not crashed)
+        needed = _pods_needed(c, spec, target.container_crashes, lost=lost, one_away=drained or not crashed)
         if more := replicas.more_pods(attrs.evolve(target, pods_needed=needed)):
             yield more
             target = attrs.evolve(target, workload=attrs.evolve(manifest, replicas=needed))
@@ -145,10 +145,10 @@ def _keeps_apart(spec: PodSpec) -> bool:
     return any(each.topology_key == HOSTNAME for each in spec.required_pod_anti_affinity)
 
 
-def _pods_needed(c: Cluster, spec: PodSpec, *, lost: bool, one_away: bool) -> int:
+def _pods_needed(c: Cluster, spec: PodSpec, crashes: int, *, lost: bool, one_away: bool) -> int:
     """A replica count that leaves one pod answering if containers crash while a worker or a pod is lost."""
     workers = max(workers_for(c, spec), 2)
-    return next(n for n in count(2) if n - (ceil(n / workers) if lost else one_away) > c.scope.container_crashes)
+    return next(n for n in count(2) if n - (ceil(n / workers) if lost else one_away) > crashes)
 
 
 def on_one_lost_node(c: Cluster, pods: Sequence[PodId]) -> bool:

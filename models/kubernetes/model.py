@@ -1,0 +1,205 @@
+"""A cluster apart from its faults and properties: its constants and its placements, which several searches may share.
+
+A model computes everything from its own fields, and two models are equal only if all their fields are. So whatever
+makes a difference to the constants or the placements also keeps two searches apart, and no list says what that is.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from functools import cached_property, partial
+from typing import Any, Self
+
+import attrs
+from attrs import field
+
+from clusterproof import Action, Component, System
+from clusterproof.data_classes import define, frozen
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS, Scope
+from clusterproof.models.kubernetes.components import kubectl
+from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
+from clusterproof.models.kubernetes.setup.constants.cluster_scope import CustomParts, build_scope
+from clusterproof.models.kubernetes.setup.constants.documents import deployed_order, document_count
+from clusterproof.models.kubernetes.setup.constants.domains import domains_of
+from clusterproof.models.kubernetes.setup.constants.traffic import with_traffic
+from clusterproof.models.kubernetes.setup.initial.admitted import without_unused_admission
+from clusterproof.models.kubernetes.setup.initial.applying import (
+    about_to_apply,
+    any_state_after_apply,
+    counted_as_reachable,
+    states_after_apply,
+    without_assumed_needs,
+)
+from clusterproof.models.kubernetes.setup.initial.deployed import Searches, StableStates, first_deployed_state
+from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.shared_evaluations import SharedEvaluations
+from clusterproof.system import Representatives
+
+MAX_KNOWN = 4
+"""A drain has a model of its own and comes between the faults of a group, and each may be searched at two sizes."""
+
+
+def constants_of(
+    applied: Sequence[api.Manifests],
+    topology: api.Topology,
+    scope: Scope,
+    custom: CustomParts | None = None,
+    *,
+    for_check: bool = True,
+) -> ClusterScope:
+    """Everything that stays constant in a check or a simulation: see `build_scope`."""
+    custom = custom or CustomParts()
+    built = build_scope(applied, topology, scope.user_actions, custom, scope.scheduler, for_check=for_check)
+    if not scope.keeps_unused_admission:
+        built = without_unused_admission(built)
+    return attrs.evolve(with_traffic(built, scope.traffic), **scope.constants())
+
+
+Initial = tuple[Sequence[Cluster], StableStates | None]
+"""The states in which a check begins, and how they were found (None if it starts from apply)."""
+
+
+@frozen(kw_only=True)
+class ClusterModel:
+    """What the actions of a cluster can know. Raises ManifestError and ValueError, as `cluster_system` does."""
+
+    # These must be the same objects, because `==` ignores some of their fields.
+    applied: Sequence[api.Manifests] = field(eq=id)
+    topology: api.Topology = field(eq=id)
+    custom: CustomParts | None = field(eq=id)
+    scope: Scope
+    """The scope without its faults."""
+    settings: Mapping[str, Any]
+    """`Scope.constants` of the scope with its faults."""
+    components: tuple[Component, ...]
+    budgeted: tuple[Action[...], ...]
+    """The actions of further components that have a budget."""
+    names_matter: bool
+    """Whether a property may name a certain pod."""
+
+    @classmethod
+    def of(
+        cls,
+        applied: Sequence[api.Manifests],
+        topology: api.Topology,
+        scope: Scope,
+        properties: Sequence[Any],
+        custom: CustomParts | None,
+        components: tuple[Component, ...],
+        budgeted: tuple[Action[...], ...],
+    ) -> Self:
+        """The model behind a system with these faults and properties."""
+        return cls(
+            applied=applied,
+            topology=topology,
+            custom=custom,
+            scope=attrs.evolve(scope, faults={}),
+            settings=scope.constants(),
+            components=components,
+            budgeted=budgeted,
+            names_matter=not all(is_built_in(prop.function) for prop in properties),
+        )
+
+    @cached_property
+    def constants(self) -> ClusterScope:
+        """The constants, with the symmetry reduction of pods, and the order of documents for the initial states."""
+        scope = self.scope
+        constants = constants_of(self.applied, self.topology, scope, self.custom)
+        why = why_not_scored(len(constants.nodes), constants.kubernetes_version)
+        if scope.scheduler == "highest-score" and why:
+            raise ValueError(f"scheduler: {why}; write any-feasible-node")
+        once_for_equal_pods = scope.reductions and not scope.as_in_first_release and not self.names_matter
+        constants = attrs.evolve(constants, once_for_equal_pods=once_for_equal_pods, **self.settings)
+        if scope.start == "apply":
+            return constants
+        documents = deployed_order(constants.documents, constants.batches, self.applied)
+        return attrs.evolve(constants, documents=documents, webhooks_come_last=True)
+
+    @cached_property
+    def evaluations(self) -> SharedEvaluations:
+        """What the proofs of recovery have in common."""
+        return SharedEvaluations()
+
+    @cached_property
+    def domains(self) -> Mapping[Any, Any]:
+        """See `System`."""
+        return domains_of(self._empty)
+
+    @cached_property
+    def _empty(self) -> Cluster:
+        return empty_cluster(self.constants)
+
+    @cached_property
+    def _complete(self) -> dict[object, Initial]:
+        """The placements that nothing has cut short, by the arguments of `initial`."""
+        return {}
+
+    def initial(
+        self,
+        searches: Searches,
+        keep_going: Callable[[int], bool],
+        remember: Callable[[Compiled], object],
+        *,
+        first_only: bool,
+        max_states: int | None,
+    ) -> Initial:
+        """The initial states. The arguments are those of `cluster_system`."""
+        scope = self.scope
+        if scope.start == "apply":
+            start = without_assumed_needs(self._empty)
+            return [about_to_apply(start, document_count(self.applied[0])) if self.applied else start], None
+        key = searches, first_only, max_states
+        states, found = self._complete.get(key) or self._deployed(searches, keep_going, remember, first_only=first_only)
+        if found is not None and found.complete:
+            self._complete[key] = states, found
+        stand_for_others = scope.start == "sampled" or (scope.reductions and not searches.has_only_these)
+        if not stand_for_others or found is None or first_only:
+            return [*states], found
+        draw = partial(any_state_after_apply, self._empty, self.applied[: scope.deployed], self._without_faults)
+        return Representatives(states, draw, run=searches.at_random), found
+
+    def _deployed(
+        self,
+        searches: Searches,
+        keep_going: Callable[[int], bool],
+        remember: Callable[[Compiled], object],
+        *,
+        first_only: bool,
+    ) -> Initial:
+        """The states in which the first versions of the manifests have settled."""
+        scope = self.scope
+        every = searches.every if scope.start == "deployed" else searches.sampled
+        at_once = first_only and scope.start == "deployed"  # the first sample stays the same, so its traces replay
+        search = first_deployed_state if at_once else partial(searches.sampled, samples=1) if first_only else every
+
+        def find(states: Sequence[Cluster]) -> StableStates:
+            return search(self._without_faults(states), keep_going=keep_going, remember=remember)
+
+        states, found = states_after_apply(self._empty, self.applied[: scope.deployed], find, first_only=at_once)
+        return states if scope.as_in_first_release else [counted_as_reachable(c) for c in states], found
+
+    def _without_faults(self, states: Sequence[Cluster]) -> System[Cluster]:
+        never = dict.fromkeys((*FAULTS.values(), *USER_ACTIONS.values(), kubectl.return_node, *self.budgeted), 0)
+        return System(states, components=self.components, budgets=never, domains=self.domains, timing=self.scope.timing)
+
+
+@define(eq=False)
+class KnownModels:
+    """The models of the last searches in this process. The searches of a group follow each other."""
+
+    _models: list[ClusterModel] = field(init=False, factory=list)
+
+    def equal_to(self, model: ClusterModel) -> ClusterModel:
+        """An equal model with all that it has found out, or else this one, which is known from now on."""
+        found = next((each for each in self._models if each == model), model)
+        self._models = [found, *(each for each in self._models if each is not found)][:MAX_KNOWN]
+        return found
+
+    def __reduce__(self) -> tuple[type[Self], tuple[()]]:
+        """Another process begins without models."""
+        return type(self), ()
