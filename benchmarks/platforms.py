@@ -18,6 +18,7 @@ from typing import Any
 
 import yaml
 from attrs import define
+from interrupts import MOMENTS, print_latencies
 from platform_checks import Check, Checked, at_once, by_wall_clock
 from varied_dumps import DUMPS
 from varied_platform import varied_application
@@ -70,6 +71,14 @@ def varied_folder(count: int) -> Path:
     for number in range(count):
         (folder / f"app{number}.yaml").write_text(yaml.safe_dump_all(varied_application(number)))
     return folder
+
+
+def unpacked(dump: Path) -> Path:
+    """The file itself, or its content in the current directory if xz has packed it."""
+    if dump.suffix != ".xz":
+        return dump
+    Path(dump.stem).write_bytes(lzma.decompress(dump.read_bytes()))
+    return Path(dump.stem)
 
 
 def without_nodes(dump: Path) -> Path:
@@ -147,9 +156,7 @@ class Platforms:
 
     def on_its_nodes(self) -> None:
         """Check the dump. The earlier build gets it without the Nodes, so it assumes some."""
-        is_packed = self.dump.suffix == ".xz"
-        dump = Path(self.dump.stem if is_packed else self.dump.name)
-        dump.write_bytes(lzma.decompress(self.dump.read_bytes()) if is_packed else self.dump.read_bytes())
+        dump = unpacked(self.dump)
         done = self.compared(dump, "--bound", "states=20000", target=3, other=without_nodes(dump))
         print(f"  => decided: {done.decided_share:.1%} of the cells (target: 95%)")
         print(f"  => peak memory: {done.peak_mib:.0f} MiB (target: below 1024)")
@@ -188,6 +195,12 @@ class Platforms:
         slowest = max(at_once(Check(PROGRAM, each, ("--bound", "seconds=10")))[0].cpu_seconds for each in folders)
         print(f"  => the last report under a bound of 10 s: after {slowest:.1f} s (target: 15)")
 
+    def ctrl_c(self) -> None:
+        """Interrupt the check and the drill of the dump at several moments."""
+        for program in filter(None, (PROGRAM, self.before)):
+            for words in (("check", "--event", "all"), ("drill",)):
+                print_latencies([str(program), *words, "-f", str(unpacked(self.dump)), "--cores", "1"], MOMENTS)
+
 
 ROWS: dict[str, Callable[[Platforms], object]] = {
     "singly": lambda platforms: platforms.singly,
@@ -199,6 +212,7 @@ ROWS: dict[str, Callable[[Platforms], object]] = {
     "from": Platforms.from_commit,
     "workloads": Platforms.many_workloads,
     "bound": Platforms.bound,
+    "ctrl-c": Platforms.ctrl_c,
 }
 
 
@@ -216,8 +230,8 @@ def parsed_options() -> argparse.Namespace:
     parser.add_argument("--before", type=path, metavar="PROGRAM", help="bin/clusterproof of the build to compare with")
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=ROWS)
     options = parser.parse_args()
-    if not options.charts and set(options.rows) - {"dump", "workloads"}:
-        parser.error("name some charts, or select the rows that need none: --rows dump workloads")
+    if not options.charts and set(options.rows) - {"dump", "workloads", "ctrl-c"}:
+        parser.error("name some charts, or select the rows that need none: --rows dump workloads ctrl-c")
     if "finding" in options.rows and options.flawed is None:
         parser.error("the row finding needs --flawed FILE; add it, or select other rows with --rows")
     if "cores" in options.rows and (os.cpu_count() or 1) < 2:

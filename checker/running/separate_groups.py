@@ -13,7 +13,7 @@ from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
-from clusterproof.checker.interrupts import deferred_interrupts
+from clusterproof.checker.interrupts import deferred_interrupts, was_interrupted
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.shared_traces import with_origin, with_relative_paths
 from clusterproof.checker.results.reductions import Reduction
@@ -113,7 +113,7 @@ def _in_crowded_cluster(
     seconds = limit.left()
     result = with_confirmation(result, subject, math.inf if seconds is None else work_clock.now() + seconds)
     undecided = {one.name for one in result.properties if one.reason in (NOT_CONFIRMED, NOT_INDEPENDENT)}
-    if not undecided or (check.stop_at_first and result.traces):
+    if not undecided or was_interrupted() or (check.stop_at_first and result.traces):
         return result
     bounds = attrs.evolve(subject.system.bounds, seconds=limit.left())
     whole = joined(_checked_together(subject, undecided, check, bounds, progress).result)

@@ -105,6 +105,8 @@ class Schema:
         self.restarts = False
         """Whether the first such read raises TimeIsRead. Otherwise the clock ticks from then on."""
         self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
+        self.collections = tuple(shape for shape in self.root.walk() if shape.key_type is not None)
+        """The shapes that have ids."""
         self._link_references()
         self._keep_order_of_serials()
         self.serial_slots = frozenset(slot.number for slot in self.slots if slot.role in ("serial", "held serial"))
