@@ -25,6 +25,7 @@ from support.kubernetes.builder import (
 from clusterproof.checker.cli import main
 from clusterproof.checker.reports import html_report
 from clusterproof.checker.running import fix_trials
+from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.simulator import Simulator
 
 pytestmark = pytest.mark.slow
@@ -197,3 +198,11 @@ def test_a_cell_is_not_ok_before_its_guess_was_tried(press):
     found = drills.drill_cells("rollout", objects)
 
     assert (found.code, found.outage()[0]) == (3, "no answer")
+
+
+def test_a_large_search_builds_no_graph(press, monkeypatch):
+    """The graph of a search, and the properties of its last level, take seconds for millions of states."""
+    press("search.engines.learned.search.breadth_first.LearnedSearch._next_level")
+    monkeypatch.setattr(CompressedGraph, "of", None)
+
+    assert main(["check", "philosophers", "--engine=learned", "--cores=1"]) == 3

@@ -10,6 +10,7 @@ import attrs
 from attrs import field
 
 from clusterproof.checker.results.reductions import Reduction
+from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.search.engines.learned.explored_graph import ExploredGraph
 from clusterproof.checker.search.engines.learned.family_findings import FamilyResults, share_findings
 from clusterproof.checker.search.engines.learned.full_states import TooManyStatesError
@@ -94,8 +95,8 @@ def explore(
 
 
 def _is_futile(search: LearnedSearch) -> bool:
-    """Whether a search that is needed only for a proof has stopped early, so that its graph is not worth the time."""
-    return search.options.find_ends and search.cut is not None
+    """Whether the graph is not worth its time: after Ctrl-C, or if a search that is only for a proof stopped early."""
+    return search.cut is INTERRUPTED or (search.options.find_ends and search.cut is not None)
 
 
 def _reductions(search: LearnedSearch, classes: Classes | None, answer: EngineAnswer) -> list[Reduction]:

@@ -11,6 +11,7 @@ from functools import partial
 
 from attrs import evolve
 
+from clusterproof.checker.results.stop_reason import INTERRUPTED
 from clusterproof.checker.search.engines.reference.abstract_promises import broken_promise
 from clusterproof.checker.search.engines.reference.diagnostics import livelock_lines, recurrence_line
 from clusterproof.checker.search.engines.reference.purity import functions_of
@@ -47,7 +48,8 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
         found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled), judge))
     finally:
         compiled.evaluate_with, compiled.enabled_with, compiled.judge_with = before
-    rows, diagnostics = ListedRows([row for row in search.rows if row]), _diagnostics(compiled, search.graph)
+    rows = ListedRows([row for row in search.rows if row])
+    diagnostics = [] if search.cut is INTERRUPTED else _diagnostics(compiled, search.graph)
     return evolve(run_of("reference", search, found), rows=rows, diagnostics=tuple(diagnostics))
 
 

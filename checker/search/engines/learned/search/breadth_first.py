@@ -10,7 +10,7 @@ from attrs import field
 from numpy.typing import NDArray
 
 from clusterproof.checker import work_clock
-from clusterproof.checker.interrupts import deferred_interrupts
+from clusterproof.checker.interrupts import deferred_interrupts, was_interrupted
 from clusterproof.checker.results.stop_reason import INTERRUPTED, USER_ERROR, calls_bound, seconds_bound, states_bound
 from clusterproof.checker.search.engines.learned.loops import kernel_orbits, kernel_table
 from clusterproof.checker.search.engines.learned.search.constraint import within
@@ -112,7 +112,9 @@ class LearnedSearch(SearchData):
             self.kept_rows.append(self.overflow.kept(self.level))
         self.marks.append(np.zeros(len(self.level), np.uint8))
         self.monitor.check_level(self.level, self.trail.first[-1], self.output)
-        if self.options.is_late:  # then some states may be unchecked
+        if was_interrupted():  # then some states may be unchecked
+            raise Cut(INTERRUPTED, by_chance=True)
+        if self.options.is_late:  # the same
             raise Cut(seconds_bound(self.options.bounds.seconds or 0), by_chance=True)
         self._count_full_states()
 

@@ -9,7 +9,8 @@ import numpy as np
 from attrs import field
 from numpy.typing import NDArray
 
-from clusterproof.checker.results.stop_reason import seconds_bound
+from clusterproof.checker.interrupts import was_interrupted
+from clusterproof.checker.results.stop_reason import INTERRUPTED, seconds_bound
 from clusterproof.checker.search.engines.learned.learning.cuts import FAILED, MAX_ROWS, Cuts
 from clusterproof.checker.search.engines.learned.learning.learner import Learner
 from clusterproof.checker.search.engines.learned.loops import kernel
@@ -45,7 +46,7 @@ class TreeMonitor:
     def check_level(self, rows: NDArray[Any], first: int, output: OutputArrays) -> None:
         """Evaluate the state properties on a level whose first state has the number `first`.
 
-        No property is called after the time limit, so some states may stay unchecked.
+        No property is called after the time limit or Ctrl-C, so some states may stay unchecked.
         """
         for finding in self.learner.findings:
             if finding.instance.prop is NO_DEADLOCK:
@@ -54,6 +55,8 @@ class TreeMonitor:
         is_liveness = [finding.kind in LIVENESS for finding in findings]
         liveness_values = np.zeros((sum(is_liveness), len(rows)), np.uint8)
         for start in range(0, len(rows), MISSES) if findings else ():
+            if was_interrupted():
+                break
             part = rows[start : start + MISSES]
             todo, values = np.arange(len(part), dtype=np.int32), np.zeros((len(findings), len(part)), np.uint8)
             self._check_with_trees(part, first + start, todo, values, output)
@@ -85,7 +88,7 @@ class TreeMonitor:
     ) -> None:
         """Walk the trees for these rows, and learn until no hole is left."""
         learner, judgements = self.learner, self.learner.state_judgements
-        while len(todo) and not learner.options.is_late:
+        while len(todo) and not (learner.options.is_late or was_interrupted()):
             active = [
                 root
                 for root, finding in enumerate(learner.state_findings)
@@ -109,6 +112,8 @@ class TreeMonitor:
         learner, judgements = self.learner, self.learner.state_judgements
 
         def pause(_row: int) -> None:
+            if was_interrupted():
+                raise Cut(INTERRUPTED, by_chance=True)
             if learner.options.is_late:
                 raise Cut(seconds_bound(learner.options.bounds.seconds or 0), by_chance=True)
 
