@@ -16,7 +16,9 @@ PROGRAM = """
 import sys
 from clusterproof.checker.search.processes import tasks as processes
 from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import proving
 
+proving.MIN_GROUPS = 1  # so that other processes simulate even these few
 FILES = {"--json": "result.json", "--html": "page.html", "--sarif": "result.sarif", "--junit": "result.xml"}
 
 def run(folder, cores):
@@ -44,10 +46,11 @@ CHECK = [
     "--fault=crash-container=0",
     "--property=replicas-converge",
 ]
+EVENTS = ["check", "--workers=2", "--event=container-crash", "--event=upgrade", "--try-fixes=off"]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("words", [CHECK, [*CHECK, "--stop-at-first"], ["drill", "--event=worker-lost"]])
+@pytest.mark.parametrize("words", [CHECK, [*CHECK, "--stop-at-first"], EVENTS, ["drill", "--event=worker-lost"]])
 def test_every_output_is_the_same(words: list[str], tmp_path: Path) -> None:
     """With 1, 2 and 8 cores, a command prints the same and writes the same files."""
     apps = [

@@ -149,6 +149,14 @@ def test_the_time_is_used_although_not_all_searches_can_be_repeated(cores):
     assert 592 <= NOW[0] <= 600
 
 
+def test_a_long_search_gets_a_part_of_what_short_ones_have_saved():
+    """An equal share would be five seconds. An endless search leaves the others their time."""
+    searches = [*small("a") * 100, Made("b1", 15), Made("c1", ENDLESS), *small("d") * 35]
+
+    assert [*unproved(searches)] == ["c1"]
+    assert EVENTS.count("b1") == 1
+
+
 def test_a_search_after_the_minute_says_so():
     """The search before it has overrun its share."""
     searches = [Made("a1", before=lambda: NOW.insert(0, NOW.pop() + 60)), Made("a2"), Made("b1")]

@@ -22,6 +22,8 @@ from clusterproof.system import Bounds
 
 MIN_SECONDS = 4.0
 """Among hundreds of searches, an equal share of the time would end before a system is built."""
+SAVINGS_PARTS = 20
+"""A search may take one of this many parts of what earlier ones have saved, however many still wait."""
 BATCH_SECONDS = 5.0
 """After this time a batch returns what it has. So a process that dies loses little, and idle ones can help."""
 
@@ -84,6 +86,8 @@ class Batch:
     """The number of searches that share this time, with its own."""
     processes: int
     """The number of processes among which these are divided."""
+    first_share: float
+    """The seconds for each search when the list began."""
     group_seconds: float
     """What is left of its `GroupTime`."""
     group_turns: float
@@ -117,10 +121,15 @@ class Batch:
         """It follows from the time that is left when the search begins, because a batch may wait for a core."""
         of_check, of_group = self._left(elapsed)
         return Allowance(
-            of_check=_part(of_check, (self.waiting - place) / self.processes),
+            of_check=self._with_savings(of_check, (self.waiting - place) / self.processes),
             of_group=_part(of_group, self.group_turns - place),
             needed=min(self.needed[place], of_check),
         )
+
+    def _with_savings(self, seconds: float, turns: float) -> float:
+        """Most searches are short, so an equal share would stop the few others needlessly. All keep their first one."""
+        equal, reserved = _part(seconds, turns), max(turns, 1.0) * self.first_share
+        return max(equal, self.first_share + (seconds - reserved) / SAVINGS_PARTS) if seconds > reserved else equal
 
     def _left(self, elapsed: float) -> tuple[float, float]:
         """The seconds that the check and the group have left."""
@@ -168,12 +177,14 @@ class Batches:
     threads: int
     late: int = field(init=False, default=0)
     """The number of searches that may be repeated later. Refuted groups leave time for them."""
+    _first_share: float = field(init=False, default=math.inf)
     _waiting: dict[GroupTime, list[int]] = field(init=False, factory=dict)
 
-    def add(self, numbers: Iterable[int]) -> None:
+    def begin(self, numbers: Iterable[int]) -> None:
         """Groups that are refuted already come last, because the others have the answers that nobody knows yet."""
         in_order = sorted(numbers, key=lambda number: self.groups[number].left < math.inf)
-        self._waiting |= grouped((self.groups[number], number) for number in in_order)
+        self._waiting = grouped((self.groups[number], number) for number in in_order)
+        self._first_share = _seconds_of(self.limit) / max(len(in_order) / self.processes, 1.0)
 
     def put_back(self, numbers: Sequence[int]) -> None:
         """The rest of a batch comes next, and so usually goes to the process that has just become free."""
@@ -211,6 +222,7 @@ class Batches:
             limit=self.limit,
             waiting=waiting,
             processes=self.processes,
+            first_share=self._first_share,
             group_seconds=group.left,
             group_turns=len(own) if is_whole else len(own) / self.processes,
         )
