@@ -9,12 +9,19 @@ import json
 import re
 import shlex
 from pathlib import Path
+from types import SimpleNamespace
 
+import attrs
 import pytest
 from support.kubernetes.clusters import deployment, service
 
+from clusterproof.checker import work_clock
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import patching
+from clusterproof.checker.reports.expected import ExpectedFindings
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.stop_reason import seconds_bound
+from clusterproof.checker.running import fix_trials
 
 pytestmark = pytest.mark.slow
 
@@ -64,6 +71,26 @@ def test_a_trial_that_fails_changes_no_verdict(error: type[BaseException], monke
 
     assert main(["check", *COMMON, "--json=out.json"]) == 1
     assert '"effect": "not tried"' in json.dumps(json.loads(Path("out.json").read_text()))
+
+
+@pytest.mark.parametrize(("seconds", "effect"), [(30, "proved"), (400, "not tried")])
+def test_a_trial_after_a_search_that_ran_out_of_time(
+    seconds: int, effect: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A search may stop at its share of the time long before the check's bound, and then leaves time for a trial."""
+    now, original = [0.0], fix_trials.with_trials
+
+    def after_a_late_search(trials: fix_trials.Trials, expected: ExpectedFindings) -> CheckResult:
+        late = attrs.evolve(trials.first.explorations[0], cut=seconds_bound(seconds), first_look=False)
+        trials.first = attrs.evolve(trials.first, explorations=(late,))
+        now[0] += seconds
+        return original(trials, expected)
+
+    monkeypatch.setattr(work_clock, "time", SimpleNamespace(monotonic=lambda: now[0]))
+    monkeypatch.setattr(fix_trials, "with_trials", after_a_late_search)
+    main(["check", *COMMON, "--json=out.json"])
+
+    assert f'"effect": "{effect}"' in json.dumps(json.loads(Path("out.json").read_text()))
 
 
 def test_files_have_the_trial() -> None:
