@@ -16,7 +16,7 @@ from attrs import Factory
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.interrupts import immediate_interrupts
+from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
 from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.findings import findings
 from clusterproof.checker.reports.progress import ProgressLine
@@ -116,7 +116,7 @@ class Trials:
                 self.is_interrupted = True
             except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
                 raise NotTried(message_and_code(error)[0]) from None
-            if self.is_interrupted or StoppedBy.USER in _stops(self.results[key]):
+            if self.is_interrupted or was_interrupted() or StoppedBy.USER in _stops(self.results[key]):
                 self.is_interrupted = True
                 self.results.pop(key, None)  # what the check has not reached may speak against the fix
                 raise NotTried(self._obstacle())

@@ -18,6 +18,7 @@ PROGRAM = """
 import os, signal, time
 from multiprocessing import parent_process
 from pathlib import Path
+from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.search.processes import tasks as processes
 from clusterproof.checker.search.processes.tasks import Processes
 
@@ -94,9 +95,10 @@ def test_a_process_that_dies(tmp_path: Path, method: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows tells all processes by itself")
-def test_an_interruption_reaches_all_processes(tmp_path: Path, method: str) -> None:
-    """After one Ctrl-C, running tasks return what they have, and no other task begins."""
-    program = started(tmp_path, method, "answer(patient, 2, range(5))")
+@pytest.mark.parametrize("call", ["answer", "deferred_interrupts()(answer)"])
+def test_an_interruption_reaches_all_processes(tmp_path: Path, method: str, call: str) -> None:
+    """After one Ctrl-C, also a deferred one, running tasks return what they have, and no other task begins."""
+    program = started(tmp_path, method, f"{call}(patient, 2, range(5))")
     wait_for(tmp_path, 2)
     program.send_signal(signal.SIGINT)
 
