@@ -190,7 +190,7 @@ def test_written_fixes_are_not_tried_in_part(press):
 
 
 def test_a_cell_is_not_ok_before_its_guess_was_tried(press):
-    """A missing claim is invented in its harmless form. The outage of its likely form needs a further drill."""
+    """A missing claim is invented in its harmless form, and the outage of its likely form needs a further drill."""
     objects = app(pod=mounts("data"))
     assert drills.drill_cells("rollout", objects).cell()["feared"]
 
