@@ -52,7 +52,7 @@ def with_late_steps(result: CheckResult, compiled: Compiled, instances: Sequence
     try:
         with immediate_interrupts():
             runs.search()
-    except KeyboardInterrupt:  # the proofs stand, because these runs refute nothing
+    except KeyboardInterrupt:  # the proofs stand, as after an interrupted audit
         warning = "Ctrl-C ended the test of late steps, so a proof may hold only if steps take no time"
         result = attrs.evolve(result, warnings=(*result.warnings, warning))
     limits = {instance.key: [runs.limit(delays)] for instance, delays in runs.broken.items()}

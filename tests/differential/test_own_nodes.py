@@ -59,7 +59,7 @@ def states_in(folder):
 
 
 def test_the_labels_of_preferences_change_no_cell(tmp_path):
-    """With `own_nodes=off`, the search has all nodes and these labels. Both verdicts occur, and states are saved."""
+    """The cells are those under `own_nodes=off`, with all nodes and labels, and some searches are smaller."""
     verdicts, saved = set(), []
 
     @seed(0)

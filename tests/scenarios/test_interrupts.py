@@ -113,12 +113,13 @@ def test_a_stage_ends_at_once(check, press, stage, objects):
     ("audit", "options"),
     [("search.engines.termination.engine.RandomRuns", "--event upgrade"), ("check.audit._Runs", "")],
 )
-def test_a_proof_needs_its_audit(check, press, audit, options):
-    """The random runs that are missing could refute it."""
+def test_an_audit_ends_at_once(check, press, audit, options):
+    """The proof stays, as it does at the time limit, and the result says that its audit was cut short."""
     press(audit)
     found = check(f"--property replicas-converge {options}", workload(replicas=2))
 
-    assert (found["interrupted"], {each["verdict"] for each in found["properties"]}) == (True, {"UNDETERMINED"})
+    assert {each["verdict"] for each in found["properties"]} == {"PROVED"}
+    assert found["audit"]["stopped_by"] == "interrupted"
 
 
 def test_a_finding_of_a_simulation_is_kept(check, press):

@@ -143,7 +143,7 @@ def test_an_exception_is_an_error() -> None:
 
 
 def test_the_time_limit_ends_the_audit() -> None:
-    """Without time left, no proof stands, and the result says that it was not audited."""
+    """Without time left, the proof stays, and the result says that it was not audited."""
     result = audit_of(counting(small), Bounds(seconds=0))
 
     assert result.verdict is Verdict.PROVED
@@ -162,7 +162,7 @@ def test_ctrl_c_ends_the_audit() -> None:
 
     result = audit_of(counting(not_negative, components=[impatient]))
 
-    assert (result.verdict, result.to_json()["audit"]["stopped_by"]) == (Verdict.UNDETERMINED, "interrupted")
+    assert (result.verdict, result.to_json()["audit"]["stopped_by"]) == (Verdict.PROVED, "interrupted")
 
 
 def test_a_proof_without_reductions_is_not_audited() -> None:

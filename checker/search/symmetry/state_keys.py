@@ -150,8 +150,8 @@ class StateKeys:
     ) -> dict[Any, int]:
         """The signatures of the places, each with the new name and the signature of its region."""
         region_of, held = self._equal.region_of, defaultdict[Any, list[tuple[int, ...]]](list)
-        for region, own in grouped((region_of.get(at), signature) for at, signature in places.items()).items():
-            held[region] += ((signature,) for signature in _counted(own, forgets=forgets))
+        for region, signatures in grouped((region_of.get(at), places[at]) for at in places).items():
+            held[region] += ((signature,) for signature in _counted(signatures, forgets=forgets))
         for own, links in objects:
             for kind, at in links:
                 held[region_of.get(at)].append((places[at], own, kind))
