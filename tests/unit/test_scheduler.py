@@ -142,7 +142,7 @@ def test_a_search_is_repeated_within_the_minute():
 
 @pytest.mark.parametrize("cores", [(), (1,)])
 def test_the_time_is_used_although_not_all_searches_can_be_repeated(cores):
-    """Eighty searches need a second more than their share. The time that is left decides more than half of them."""
+    """Of eighty searches that need a second more than their share, the time that is left decides more than half."""
     searches = [*(Made(f"a{n}", 5) for n in range(80)), *small("b") * 50]
 
     assert len(unproved(searches, machines=Remote(cores))) < 40
@@ -150,7 +150,7 @@ def test_the_time_is_used_although_not_all_searches_can_be_repeated(cores):
 
 
 def test_a_long_search_gets_a_part_of_what_short_ones_have_saved():
-    """An equal share would be five seconds. An endless search leaves the others their time."""
+    """It needs three times an equal share, and an endless search still leaves the others their time."""
     searches = [*small("a") * 100, Made("b1", 15), Made("c1", ENDLESS), *small("d") * 35]
 
     assert [*unproved(searches)] == ["c1"]
