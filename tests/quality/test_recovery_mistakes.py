@@ -94,7 +94,7 @@ MISTAKES = {
     "a pod never waits for its drained node": (
         answering(Conditions, "binds_alone", True),
         "drain",
-        small("deployment 1", workers=3, zones=2),
+        small("deployment 2", workers=3, zones=2),
     ),
     "a missing ordinal stays wanted": (answering(Conditions, "stays_wanted", True), "drain", small("ordered 2")),
     "hosts never matter": (
