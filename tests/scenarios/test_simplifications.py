@@ -266,6 +266,15 @@ def test_zonal_disks_get_all_zones_and_not_all_workers():
     assert len(own) < len(whole)
 
 
+def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there(cell):
+    """Another workload adds zones. The pods must still find a worker each in their own zone."""
+    pinned = apart() | {"nodeSelector": {ZONE: "zone-a"}}
+    web = workload(kind="StatefulSet", replicas=3, pod=pinned, volumeClaimTemplates=[disk()])
+    other = in_other(workload("db", pod={"nodeSelector": {ZONE: "zone-b"}}))
+
+    assert cell("upgrade --workload web", web, other, default_class())["verdict"] == "PROVED"
+
+
 def test_an_accepted_finding_hides_none_at_another_size(cell):
     """One pod blocks the drain, and with two, the disk keeps one from starting."""
     objects = workload("web", CPU, replicas=2, pod=mounts("data"), strategy=RECREATE), disk(), autoscaler(1, 2)

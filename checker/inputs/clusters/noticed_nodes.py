@@ -5,12 +5,9 @@ One simulated run on those nodes is enough unless they give the group further pl
 
 from __future__ import annotations
 
-import attrs
-
 from clusterproof.checker.inputs.clusters.assumed_labels import pod_counts, topology_keys_of
 from clusterproof.checker.inputs.clusters.assumed_storage import has_zonal_volume
 from clusterproof.checker.inputs.clusters.inputs import Inputs
-from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
@@ -19,12 +16,6 @@ from clusterproof.models.kubernetes.setup.workloads import workloads_of
 def notices_nodes(group: Inputs, whole: api.Topology) -> bool:
     """Whether the whole cluster has more of something that a group can tell apart. group: on its own nodes."""
     return any(_domains(whole, key) > _domains(group.topology, key) for key in noticed_keys(group, whole))
-
-
-def in_zones_of(whole: api.Topology, request: Request) -> Request:
-    """The request for as many zones as the whole cluster has. A group that notices only these needs no more workers."""
-    zones = _domains(whole, ZONE)
-    return attrs.evolve(request, settings={**request.settings, "zones": str(zones)}) if zones else request
 
 
 def has_daemon_set_under_quota(manifests: api.Manifests) -> bool:

@@ -1,4 +1,4 @@
-"""Chooses the described nodes on which a group is searched alone. `running/events/room/` answers for the others."""
+"""Chooses the nodes of a cluster on which a group is searched alone. `running/events/room/` answers for the others."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from typing import NamedTuple
 import attrs
 
 from clusterproof.checker.inputs.clusters.assumed_capacity import MANY_DEVICES, UNLIMITED_UNLESS_STATED
+from clusterproof.checker.inputs.clusters.assumed_labels import topology_keys_of
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, as_described, unhealthy_nodes
 from clusterproof.checker.inputs.clusters.noticed_nodes import has_daemon_set_under_quota
 from clusterproof.groups import grouped
@@ -17,6 +18,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.decisions.node_lifecycle import is_node_excluded_from_disruption_checks
 from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
+from clusterproof.models.kubernetes.decisions.scheduling.node_ports import host_ports
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -41,11 +43,19 @@ class _Pods(NamedTuple):
     is_on_each_node: bool = False
 
 
-def own_nodes(topology: api.Topology, manifests: api.Manifests, dumped: DumpedPods, *, keeps_all: bool) -> api.Topology:
+def own_nodes(
+    topology: api.Topology,
+    manifests: api.Manifests,
+    dumped: DumpedPods,
+    *,
+    keeps_all: bool,
+    of_a_kind: int | None = None,
+) -> api.Topology:
     """The nodes as the pods of a group tell them apart, and unless `keeps_all`, as many of each kind as they can use.
 
     A label stays if the group may read it. A resource is limited if the group alone can use it up.
     keeps_all: also keeps the labels that pods only prefer, which a scheduler with scores would read.
+    of_a_kind: the number of nodes of each kind to keep instead.
     """
     pods = [*_pods_at_once(manifests)]
     has_claims = bool(manifests.stateful_sets) or any(each.spec.claims for each in pods)
@@ -72,9 +82,21 @@ def own_nodes(topology: api.Topology, manifests: api.Manifests, dumped: DumpedPo
         return attrs.evolve(topology, nodes=tuple(nodes))
     domains = (each.min_domains or 1 for one in pods for each in hard_constraints(one.spec))
     moving = sum(each.number for each in pods if not each.is_on_each_node)
-    most = max(moving + FURTHER_NODES, DAEMON_NODES, *domains)
+    most = of_a_kind or max(moving + FURTHER_NODES, DAEMON_NODES, *domains)
     kept = {node.name for alike in grouped((_kind(e, text), e) for e in nodes).values() for node in alike[:most]}
     return attrs.evolve(topology, nodes=tuple(each for each in nodes if each.name in kept))
+
+
+def few_of_each_kind(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
+    """The assumed nodes of a whole cluster, for a group that tells their zones or other domains apart.
+
+    If any number of its pods may share a worker, further workers of a kind only add places. A playback has them all.
+    """
+    specs = [each.spec for each in _pods_at_once(manifests)]
+    needs_hosts = any(HOSTNAME in topology_keys_of(each) or any(host_ports(each)) for each in specs)
+    return own_nodes(
+        topology, manifests, DumpedPods(), keeps_all=False, of_a_kind=None if needs_hosts else FURTHER_NODES
+    )
 
 
 def _without_preferences(spec: api.PodSpec) -> api.PodSpec:

@@ -31,9 +31,9 @@ from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
 from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
 from clusterproof.checker.inputs.clusters.inputs import Inputs, reads_dumped_state
-from clusterproof.checker.inputs.clusters.noticed_nodes import in_zones_of, notices_nodes
+from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
-from clusterproof.checker.inputs.clusters.own_nodes import own_nodes
+from clusterproof.checker.inputs.clusters.own_nodes import few_of_each_kind, own_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
@@ -157,9 +157,7 @@ class WholeCluster:
         )
         if request.choice(ROOM, SHARED, OWN) == OWN:
             inputs = _restricted(self.inputs_for(plain), request.group or self.names)
-            has_scores = request.choice("scheduler", *SCHEDULERS) != "any-feasible-node"
-            keeps_all = has_scores or not request.is_on(OWN_NODES, default=True)
-            topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=keeps_all)
+            topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=_keeps_all_nodes(request))
             return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
         if PLACEMENT in request.settings and request.group:
             inputs, whole = self.inputs_for(plain), self.inputs_for(attrs.evolve(plain, group=()))
@@ -177,14 +175,13 @@ class WholeCluster:
             first, *later = inputs.applied
             return attrs.evolve(inputs, applied=(with_stand_ins(first, self.dumped), *later))
         if request.is_on(OWN_NODES, default=True):
-            alone = _at_size(_restricted(self.described, request.group), request)
-            own = self._with_preset(alone, request)
-            if request.release < Release.V0_6 or not notices_nodes(own, whole := self._around(request).topology):
+            own = self._with_preset(_at_size(_restricted(self.described, request.group), request), request)
+            if request.release < Release.V0_6 or not notices_nodes(own, self._around(request).topology):
                 return own
-            own = self._with_preset(alone, in_zones_of(whole, request))
-            if not notices_nodes(own, whole):
-                return own
-        return _at_size(_restricted(self._around(request), request.group), request)
+        inputs = _at_size(_restricted(self._around(request), request.group), request)
+        if _keeps_all_nodes(request):
+            return inputs
+        return attrs.evolve(inputs, topology=few_of_each_kind(inputs.topology, inputs.applied[0]))
 
     def _around(self, request: Request) -> Inputs:
         """All objects as they are written, on nodes that also suffice for the size of a group."""
@@ -224,6 +221,12 @@ class WholeCluster:
             return False
         actions = with_manifests(request).actions
         return all(each.action == "rollout" and objects_called(each.object_name, request.group) for each in actions)
+
+
+def _keeps_all_nodes(request: Request) -> bool:
+    """Whether a group on the nodes of the whole cluster keeps them all. Scores may read any node and any label."""
+    has_scores = request.choice("scheduler", *SCHEDULERS) != "any-feasible-node"
+    return has_scores or not request.is_on(OWN_NODES, default=True)
 
 
 def _at_size(inputs: Inputs, request: Request) -> Inputs:
