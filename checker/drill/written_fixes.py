@@ -65,6 +65,8 @@ def deliver_fixes(result: DrillResult, directory: Path, workers: int) -> None:
     groups = _groups([each for each, why in reasons if not why], units, directory)
     if groups:
         lines = [*_written(result, groups), *_tried(result, groups, workers)]
+    elif result.is_interrupted:
+        lines = [f"The drill was interrupted before it found a change, so nothing is written to {directory}."]
     else:  # kustomize refuses a component without changes
         lines = [f"There are no changes{' to write' * bool(fixes)}, so nothing is written to {directory}."]
     if asked := len(result.questions):

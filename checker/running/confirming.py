@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from functools import partial
 from typing import Any
 
@@ -13,7 +13,7 @@ from attrs import field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.interrupts import immediate_interrupts
+from clusterproof.checker.interrupts import immediate_interrupts, was_interrupted
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
@@ -31,6 +31,8 @@ from clusterproof.wording import listed
 
 ATTEMPTS = 3
 """The number of placements of the other pods that are tried for a counterexample."""
+
+SECONDS_AFTER_CTRL_C = 1.0
 
 MAX_NAMES = 3
 
@@ -65,11 +67,16 @@ def with_confirmation(result: CheckResult, subject: Subject, until: float) -> Ch
 
 
 def _confirmed_traces(system: System[Any], traces: Sequence[Trace], until: float) -> set[int]:
-    """The `id` of each trace that the whole system repeats before a time, by `work_clock.now`, or before Ctrl-C."""
+    """The `id` of each trace that the whole system repeats before a time, by `work_clock.now`, or before Ctrl-C.
+
+    After an earlier Ctrl-C it gets a moment, or the report would lack the findings that the screen has shown.
+    """
     confirmed: set[int] = set()
     if not traces:
         return confirmed
-    with suppress(Overdue, KeyboardInterrupt), immediate_interrupts():
+    if is_late := was_interrupted():
+        until = min(until, work_clock.now() + SECONDS_AFTER_CTRL_C)
+    with suppress(Overdue, KeyboardInterrupt), nullcontext() if is_late else immediate_interrupts():
         whole = _WholeCluster(system, until)
         for attempt in range(ATTEMPTS):
             left = [each for each in traces if id(each) not in confirmed]

@@ -202,7 +202,8 @@ def trial_of(
         try:
             result = search(changes)
         except NotTried as why:
-            if trial and not added_nodes(changes):  # that fewer nodes are too few says nothing against these
+            # That fewer nodes are too few says nothing against these. After Ctrl-C, this round might have passed.
+            if trial and not added_nodes(changes) and not was_interrupted():
                 return trial
             return Trial(effect=Effect.NOT_TRIED, changes=tuple(changes), untried=_sentences(traces), reason=str(why))
         trial, left = _judged(first, result, wanted, changes)

@@ -65,7 +65,7 @@ class Scheduler:
             for place, number in enumerate(todo):
                 if place in results:
                     allowance = parallel.allowances[place]
-                    found[number] = _with_true_limit(results[place], allowance, groups[number])
+                    found[number] = _with_limit_of_group(results[place], allowance, groups[number])
                     if self._needs_more_time(results[place]):
                         late[number] = 2 * allowance.seconds
                 elif number not in found:
@@ -105,7 +105,7 @@ class Scheduler:
         return parallel
 
 
-def _with_true_limit(found: Result, allowance: Allowance, group: GroupTime) -> Result:
+def _with_limit_of_group(found: Result, allowance: Allowance, group: GroupTime) -> Result:
     """A search knows only its bound on seconds. The check names its own limit later, where no other is named."""
     return found.with_time_limit(group.share_over()) if allowance.of_group < allowance.of_check else found
 

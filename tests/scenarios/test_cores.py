@@ -18,7 +18,7 @@ from clusterproof.checker.search.processes import tasks as processes
 from clusterproof.checker.cli import main
 from clusterproof.checker.running.events import proving
 
-proving.MIN_GROUPS = 1  # so that other processes simulate even these few
+proving.GROUPS_PER_PROCESS = 1  # so that other processes simulate even these few
 FILES = {"--json": "result.json", "--html": "page.html", "--sarif": "result.sarif", "--junit": "result.xml"}
 
 def run(folder, cores):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import pkgutil
 import signal
 from pathlib import Path
@@ -24,7 +25,7 @@ from support.kubernetes.builder import (
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.reports import html_report
-from clusterproof.checker.running import fix_trials
+from clusterproof.checker.running import confirming, fix_trials
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.simulator import Simulator
 
@@ -136,6 +137,25 @@ def test_a_late_signal_loses_no_report(check, press, stage):
     press(stage)
 
     assert sorted(verdicts(check("--event upgrade", *BLOCKED))) == ["PROVED", "REFUTED"]
+
+
+def test_a_dropped_stage_is_named(check, press, capsys):
+    """No reason of a verdict says that Ctrl-C came, so a warning does."""
+    press("running.events.proving.joined_cells")
+
+    assert check("--event upgrade --try-fixes off", *BLOCKED)["interrupted"]
+    assert "Ctrl-C has cut the check short" in capsys.readouterr().out
+
+
+def test_a_crowded_cluster_keeps_its_finding(check, press, monkeypatch):
+    """A counterexample counts only once the whole cluster has repeated it, which gets a moment after Ctrl-C."""
+    crowded = (workload(name, container=requests(cpu="1500m"), replicas=2) for name in "ab")
+    nodes = (node(name, size={"cpu": "4", "memory": "8Gi", "pods": "110"}) for name in ("n1", "n2", "n3"))
+    monkeypatch.setattr(confirming, "SECONDS_AFTER_CTRL_C", math.inf)
+    press("running.separate_groups.with_confirmation")
+    found = check("--fault crash-node=1 --property service-available --try-fixes off", *crowded, service("a"), *nodes)
+
+    assert (found["interrupted"], found["exit_code"]) == (True, 1)
 
 
 def test_half_a_trial_is_no_trial(check, press, monkeypatch):

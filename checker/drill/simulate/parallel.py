@@ -53,7 +53,7 @@ class Runner:
         if self.machines is not None and not self.interrupted:
             shares = (Share(number=number, bounds=Bounds(), workers=1) for number in range(len(tasks)))
             remote = partial(_run_remotely, work, tasks)
-            cores, unlimited = sum(self.machines.cores), TimeLeft(None, 0)
+            cores, unlimited = sum(self.machines.cores), TimeLeft(None)
             for share, result in self.machines.run(remote, shares, cores, unlimited, lambda *_: None):
                 found[share.number] = result
                 show_progress()

@@ -241,7 +241,7 @@ class _Attempts:
 
     @_limit.default
     def _from_now(self) -> TimeLeft:
-        return TimeLeft(self.bounds.seconds, more_seconds=0.0)
+        return TimeLeft(self.bounds.seconds)
 
     def at_all_sizes(self, search: EventSearch) -> EventResult:
         """Search the other sizes at which placements matter, and then the smallest."""
