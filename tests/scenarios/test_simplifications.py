@@ -25,11 +25,13 @@ from support.kubernetes.builder import (
     quota,
     requests,
     scaled_object,
+    spread,
     thing,
     webhook,
     with_metadata,
     workload,
 )
+from support.kubernetes.tight_clusters import worker
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.running.building import source_of
@@ -273,6 +275,19 @@ def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there(cell):
     other = in_other(workload("db", pod={"nodeSelector": {ZONE: "zone-b"}}))
 
     assert cell("upgrade --workload web", web, other, default_class())["verdict"] == "PROVED"
+
+
+@pytest.mark.parametrize(("counted", "verdict"), [({"part": "all"}, "REFUTED"), ({"app": "web"}, "PROVED")])
+@pytest.mark.parametrize("zones", ["", "aaabbbb"], ids=["assumed nodes", "described nodes"])
+def test_a_spread_that_counts_a_daemon_set_keeps_all_workers(cell, zones, counted, verdict):
+    """If the disk is in the zone with most workers, their pods leave no place for a new one there."""
+    even = spread(key=ZONE, labelSelector={"matchLabels": counted})
+    web = workload(kind="StatefulSet", labels={"part": "all"}, pod=even, volumeClaimTemplates=[disk()])
+    agent = workload("agent", kind="DaemonSet", labels={"part": "all"})
+    many = in_other(workload("many", replicas=4, pod=apart("many"), strategy=IN_PLACE))
+    others = [worker(f"n{n}", 4000, zone) for n, zone in enumerate(zones)] or [in_other(IN_TWO_ZONES), many]
+
+    assert cell("rollout --workload web", web, agent, default_class(), *others)["verdict"] == verdict
 
 
 def test_an_accepted_finding_hides_none_at_another_size(cell):

@@ -9,7 +9,9 @@ from clusterproof.checker.inputs.clusters.assumed_labels import pod_counts, topo
 from clusterproof.checker.inputs.clusters.assumed_storage import has_zonal_volume
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
 
 
@@ -18,10 +20,17 @@ def notices_nodes(group: Inputs, whole: api.Topology) -> bool:
     return any(_domains(whole, key) > _domains(group.topology, key) for key in noticed_keys(group, whole))
 
 
-def has_daemon_set_under_quota(manifests: api.Manifests) -> bool:
-    """Whether each further node adds a pod that a quota counts."""
+def counts_daemon_pods(manifests: api.Manifests) -> bool:
+    """Whether each further node adds a pod that a quota, a spread or a budget counts."""
     limited = {each.metadata.namespace for each in manifests.resource_quotas if each.hard or each.other_resources}
-    return any(each.metadata.namespace in limited for each in manifests.daemon_sets)
+    specs = [spec for spec, _ in pod_counts(manifests)]
+    selectors = [each.label_selector for spec in specs for each in hard_constraints(spec)]
+    if len(specs) > len(manifests.daemon_sets):  # a drain asks no budget about the pods of a DaemonSet themselves
+        selectors += (each.selector for each in manifests.pod_disruption_budgets)
+    return any(
+        each.metadata.namespace in limited or any(matches(selector, each.template.labels) for selector in selectors)
+        for each in manifests.daemon_sets
+    )
 
 
 def noticed_keys(group: Inputs, whole: api.Topology) -> set[str]:
@@ -31,7 +40,7 @@ def noticed_keys(group: Inputs, whole: api.Topology) -> set[str]:
     """
     manifests = group.applied[0]
     keys = {key for spec, _ in pod_counts(manifests) for key in topology_keys_of(spec)} - {HOSTNAME}
-    if has_daemon_set_under_quota(manifests):
+    if counts_daemon_pods(manifests):
         keys.add(HOSTNAME)
     if any(has_zonal_volume(each, manifests, whole) for each in workloads_of(manifests)):
         keys.add(ZONE)

@@ -12,7 +12,7 @@ import attrs
 from clusterproof.checker.inputs.clusters.assumed_capacity import MANY_DEVICES, UNLIMITED_UNLESS_STATED
 from clusterproof.checker.inputs.clusters.assumed_labels import topology_keys_of
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, as_described, unhealthy_nodes
-from clusterproof.checker.inputs.clusters.noticed_nodes import has_daemon_set_under_quota
+from clusterproof.checker.inputs.clusters.noticed_nodes import counts_daemon_pods
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
@@ -162,10 +162,10 @@ def _size_for(
 
 
 def _counts_nodes(manifests: api.Manifests, nodes: Sequence[api.NodeSpec]) -> bool:
-    """Whether each node matters: its pod of a DaemonSet uses a quota, or its host name may be a number or shared."""
+    """Whether each node matters: its pod of a DaemonSet is counted, or its host name may be a number or shared."""
     hostnames = {each.labels.get(HOSTNAME, "0") for each in nodes}
     has_odd_names = len(hostnames) < len(nodes) or any(map(str.isdigit, hostnames))
-    return has_odd_names or has_daemon_set_under_quota(manifests)
+    return has_odd_names or counts_daemon_pods(manifests)
 
 
 def _kind(node: api.NodeSpec, text: str) -> str:
