@@ -269,7 +269,7 @@ def test_zonal_disks_get_all_zones_and_not_all_workers():
 
 
 def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there(cell):
-    """Another workload adds zones. The pods must still find a worker each in their own zone."""
+    """Although another workload adds zones, the pods still find a worker each in their own one."""
     pinned = apart() | {"nodeSelector": {ZONE: "zone-a"}}
     web = workload(kind="StatefulSet", replicas=3, pod=pinned, volumeClaimTemplates=[disk()])
     other = in_other(workload("db", pod={"nodeSelector": {ZONE: "zone-b"}}))
