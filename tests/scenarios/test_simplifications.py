@@ -278,7 +278,7 @@ def test_a_group_in_one_zone_keeps_the_workers_that_it_needs_there(cell):
 
 
 @pytest.mark.parametrize(("counted", "verdict"), [({"part": "all"}, "REFUTED"), ({"app": "web"}, "PROVED")])
-@pytest.mark.parametrize("zones", ["", "aaabbbb"], ids=["assumed nodes", "described nodes"])
+@pytest.mark.parametrize("zones", ["", "bbbbaaa"], ids=["assumed nodes", "described nodes"])
 def test_a_spread_that_counts_a_daemon_set_keeps_all_workers(cell, zones, counted, verdict):
     """If the disk is in the zone with most workers, their pods leave no place for a new one there."""
     even = spread(key=ZONE, labelSelector={"matchLabels": counted})

@@ -16,7 +16,7 @@ from clusterproof.checker.inputs.clusters import whole as clusters
 from clusterproof.checker.inputs.targets.release import NEWEST, Release
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.render.itf_reading import TraceFileError
-from clusterproof.models.kubernetes import cluster
+from clusterproof.models.kubernetes import model
 from clusterproof.models.kubernetes.setup.initial import equal_pods
 from clusterproof.testing import PropertyFailed, assert_fixed, replay, system_from
 
@@ -41,7 +41,7 @@ def test_a_trace_from_before_replays(
         earlier.setattr(equal_pods, "MIN_POOL_SIZE", 1_000)
         earlier.setattr(clusters, "with_check_preset", lambda inputs, _: inputs)
         earlier.setattr(subjects, "SIMULATED", None)
-        earlier.setattr(cluster, "counted_as_reachable", lambda c: c)
+        earlier.setattr(model, "counted_as_reachable", lambda c: c)
         command(
             "check", "-f", "web.yaml", *LOST, "--property", "service-available", "--try-fixes=off", "--out", "traces"
         )
