@@ -10,7 +10,7 @@ from typing import NamedTuple
 import attrs
 
 from clusterproof.checker.inputs.clusters.assumed_capacity import MANY_DEVICES, UNLIMITED_UNLESS_STATED
-from clusterproof.checker.inputs.clusters.assumed_labels import topology_keys_of
+from clusterproof.checker.inputs.clusters.assumed_labels import pod_counts, topology_keys_of
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, as_described, unhealthy_nodes
 from clusterproof.checker.inputs.clusters.noticed_nodes import counts_daemon_pods
 from clusterproof.groups import grouped
@@ -31,6 +31,8 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 
 FURTHER_NODES = 2
 """Beside a node for each pod, one is struck and one stays empty."""
+SHARED_NODES = 2
+"""If pods may share a worker, one of a kind is struck and another takes them all."""
 DAEMON_NODES = 3
 """The fewest nodes of each kind. For a DaemonSet that is no symmetry, so it is played back on all nodes."""
 
@@ -92,10 +94,9 @@ def few_of_each_kind(topology: api.Topology, manifests: api.Manifests) -> api.To
 
     If any number of its pods may share a worker, further workers of a kind only add places. A playback has them all.
     """
-    specs = [each.spec for each in _pods_at_once(manifests)]
-    needs_hosts = any(HOSTNAME in topology_keys_of(each) or any(host_ports(each)) for each in specs)
+    needs_hosts = any(HOSTNAME in topology_keys_of(spec) or any(host_ports(spec)) for spec, _ in pod_counts(manifests))
     return own_nodes(
-        topology, manifests, DumpedPods(), keeps_all=False, of_a_kind=None if needs_hosts else FURTHER_NODES
+        topology, manifests, DumpedPods(), keeps_all=False, of_a_kind=None if needs_hosts else SHARED_NODES
     )
 
 
