@@ -1,4 +1,4 @@
-"""The text of the files that `clusterproof init` writes."""
+"""The text of the check file that `clusterproof init` writes."""
 
 from __future__ import annotations
 
@@ -47,51 +47,6 @@ drill:
 #   - "cache: worker-lost<=10m because the shop works without it"
 """
 
-_WORKFLOW = r"""name: clusterproof
-on:
-  pull_request:
-  merge_group:
-  push: {branches: [main, master]}
-permissions:
-  contents: read
-  pull-requests: write # only to post the comment
-jobs:
-  drill:
-    runs-on: ubuntu-latest
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@v6
-      - uses: OWNER/clusterproof@main
-        id: drill
-        with:
-          args: drill -f .
-          compare: true
-          fail-on: breakage # wins over clusterproof.yaml
-      - uses: OWNER/clusterproof@main
-        id: check
-        if: ${{ !cancelled() }}
-        with:
-          args: check -f . --event all
-          compare: true
-      # A fork may not post; the summary of the job has the same text.
-      - if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
-        env:
-          GH_TOKEN: ${{ github.token }}
-          NUMBER: ${{ github.event.number }}
-          CHECK: ${{ steps.check.outputs.comment }}
-          DRILL: ${{ steps.drill.outputs.comment }}
-          JOB: ${{ steps.drill.outputs.id }}
-        run: |
-          issues="repos/$GITHUB_REPOSITORY/issues" mark="<!-- clusterproof $JOB -->"
-          part() { cat "$2" || echo "clusterproof $1 has no answer; see its log."; }
-          body=$(echo "$mark"; part check "$CHECK"; echo; part drill "$DRILL")
-          own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
-          id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)
-          if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"
-          else gh api --silent "$issues/$NUMBER/comments" -f body="$body"; fi
-"""
-"""The same text is in docs/ci.md and docs/ci/new-findings.yml."""
-
 
 def check_file_text(proposals: Sequence[Proposal], scope: Mapping[str, int]) -> str:
     """A clusterproof.yaml. proposals: one for each environment, the default first. scope: the workers and zones."""
@@ -123,19 +78,6 @@ def _environments(proposals: Sequence[Proposal]) -> Iterator[str]:
     if others := [name for name in first.environments if name not in [each.environment for each in proposals]]:
         yield from _comment(f"There are also: {', '.join(others)}", "  ")
         yield "  # `clusterproof init --print --environment NAME` shows their sources."
-
-
-def workflow_text(options: str, *, has_commands: bool, has_events: bool) -> str:
-    """A workflow for GitHub that drills and checks each change. has_events: whether its check file names some."""
-    consent = (
-        "          # Commands run whatever a pull request says, so this allows them only for your own branches.\n"
-        "          # run-commands: ${{ github.event.pull_request.head.repo.full_name == github.repository }}\n"
-    )
-    check = f"check {options}" if has_events else f"check {options} --event all"
-    text = _WORKFLOW
-    for usual, args in (("drill -f .", f"drill {options}"), ("check -f . --event all", check)):
-        text = text.replace(f"args: {usual}\n", f"{_yaml('args', args)}\n{consent if has_commands else ''}")
-    return text
 
 
 def _recipes(proposal: Proposal) -> Iterator[str]:

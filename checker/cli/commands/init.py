@@ -26,7 +26,8 @@ from clusterproof.checker.inputs.targets.omissions import summary
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.reports.starter_file import MAX_COMMENTED, check_file_text, workflow_text
+from clusterproof.checker.reports.starter_file import MAX_COMMENTED, check_file_text
+from clusterproof.checker.reports.starter_workflow import workflow_text
 from clusterproof.checker.stages import stage
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
