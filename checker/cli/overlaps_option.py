@@ -10,6 +10,7 @@ from pathlib import Path
 import attrs
 
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.overlaps.report.files import write_traces
 from clusterproof.checker.overlaps.report.whole import EXIT_CODES, Presentation, joined_reports, overlaps_report
@@ -59,4 +60,5 @@ def searched_overlaps(
     code = report.exit_code
     if code == 0 and options.fail_on == "undetermined":  # a search proves nothing
         code = Verdict.UNDETERMINED.exit_code
-    return attrs.evolve(report, exit_code=code, text=f"{report.text}\nexit code {code}: {EXIT_CODES[code]}\n")
+    last = "; ".join(filter(None, (f"exit code {code}: {EXIT_CODES[code]}", unread_count(plan.facts.coverage.omitted))))
+    return attrs.evolve(report, exit_code=code, text=f"{report.text}\n{last}\n")

@@ -146,7 +146,8 @@ def _headline_of_cells(outcome: ReportData) -> str:
         if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
             return f"{words}: {listed(names, MAX_OBJECTS)}."
     limits = ", within the limits below the table" if outcome.has_limits else ""
-    return f"{outcome.exit_reason[0].upper()}{outcome.exit_reason[1:]}{limits}."
+    reason = f"{outcome.exit_reason[0].upper()}{outcome.exit_reason[1:]}{limits}"
+    return f"{'; '.join([reason, *outcome.exit_counts])}."
 
 
 def _event_table(outcome: ReportData, traces: Mapping[CellKey, Trace], stories: Mapping[int, Story]) -> Table:

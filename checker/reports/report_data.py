@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from clusterproof.assumption_kinds import BudgetAssumption, UnmodelledObject
 from clusterproof.checker.check.summary import SpeedWarning
+from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer, is_expected
@@ -158,9 +159,15 @@ class ReportData:
         return f"{self.command_line('--out', 'traces')}; {file_command('replay', Path('traces', name), target)}"
 
     def exit_line(self) -> str:
-        """The exit code with its reason."""
+        """The exit code with its reason, and the counts of what that reason does not cover."""
         limits = ", within the limits above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
-        return f"exit code {self.exit_code}: {self.exit_reason}{limits}"
+        return "; ".join([f"exit code {self.exit_code}: {self.exit_reason}{limits}", *self.exit_counts])
+
+    @property
+    def exit_counts(self) -> list[str]:
+        """What the reason for the exit code does not cover, each as a clause with a number."""
+        unread = unread_count(self.subject.omitted)
+        return [unread] if unread else []
 
     @property
     def exit_reason(self) -> str:
@@ -184,7 +191,7 @@ class ReportData:
             also = f"{reason}, and " if self.judgement.unexpected else ""
             reason = f"{also}the manifests have a MISTAKE"
         elif self.exit_code == 2 and self.errors:
-            reason = "a part of the manifests was NOT READ, and the verdicts are about the rest"
+            reason = "the verdicts are about only a part of the manifests"
         elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:
             reason = "the time was over before the first random run"
         elif self.exit_code == 2 and self.evidence.has_failed:

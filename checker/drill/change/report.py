@@ -18,7 +18,7 @@ from clusterproof.checker.drill.report.coverage import coverage_text
 from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.inputs.targets.omissions import sentence
+from clusterproof.checker.inputs.targets.omissions import sentence, unread_count
 from clusterproof.checker.mistakes.changes.appliers import Delivery
 from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.mistakes.notes import Severity
@@ -51,6 +51,8 @@ def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[st
         footer.append(_left_out(others, "--baseline"))
     if baseline.warnings is None and mistakes:
         footer.append("The baseline has no warnings, so none counts as new; write it again with --json.")
+    if unread := unread_count(result.coverage.omitted):
+        footer.append(f"{unread}.")
     refused = [Item("refused", sentence(each)) for each in result.new_refusals]
     return differences(result.answers, earlier, paths, first=refused, footer=" ".join(footer))
 
@@ -100,6 +102,8 @@ def review_summary(review: Review, *, verbose: bool) -> Summary:
         footer.append(_left_out(review.scope.left_out, review.scope.limit))
     if review.scope.touched and review.scope.unaffected:
         footer.append(f"Unchanged: {listed(map(environment_name, review.scope.unaffected), MAX_LISTED)}.")
+    if unread := unread_count({one for each in review.results.values() for one in each.result.coverage.omitted}):
+        footer.append(f"{unread}.")
     return Summary(
         headline=headline(review),
         unchecked=f"Not checked: {'; '.join(parts)}." if parts else "",

@@ -18,6 +18,7 @@ from clusterproof.checker.drill.report.story import reason_text
 from clusterproof.checker.drill.report.words import short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
+from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.mistakes.wording import some_names
 from clusterproof.checker.reports.answers import all_findings, findings
@@ -130,7 +131,13 @@ def summary_of(result: DrillResult) -> Summary:
 
 
 def outcome_text(result: DrillResult, entries: Sequence[Entry]) -> str:
-    """The sum of the drill. It denies outages only as far as it has answers."""
+    """The sum of the drill, and the number of parts that it does not cover."""
+    unread = unread_count(result.coverage.omitted)
+    return f"{_simulated(result, entries)} {unread}." if unread else _simulated(result, entries)
+
+
+def _simulated(result: DrillResult, entries: Sequence[Entry]) -> str:
+    """What the simulations have found. It denies outages only as far as it has answers."""
     if result.is_idle:
         return f"Nothing was simulated, because this cannot happen here: {', '.join(e.name for e in result.events)}."
     levels = Counter(each.level for entry in entries for each in entry.findings)

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from clusterproof.checker.inputs.targets.errors import UsageError, shown
-from clusterproof.wording import listed
+from clusterproof.wording import counted, listed
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
@@ -34,6 +34,12 @@ def summary(omitted: Iterable[Omission]) -> str:
         more = sum(n for _, n in kinds.most_common()[MAX_KINDS:])
         parts.append(" ".join(filter(None, (", ".join(counts[:MAX_KINDS]), f"and {more} more" * bool(more), why))))
     return "; ".join(parts)
+
+
+def unread_count(omitted: Iterable[Omission]) -> str:
+    """The words with which the last line of every report counts the unread parts; empty if there are none."""
+    count = sum(each.is_unread for each in omitted)
+    return f"{counted(count, 'part')} {'was' if count == 1 else 'were'} not read" if count else ""
 
 
 def sentence(omission: Omission) -> str:

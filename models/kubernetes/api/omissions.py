@@ -70,6 +70,11 @@ class Omission:
     """Whether it is an object of Flux whose source is in no file."""
 
     @property
+    def is_unread(self) -> bool:
+        """Whether its objects are unknown. The others were read, and only some field or pod of theirs is left out."""
+        return self.reason not in (Reason.FIELD, Reason.OPERATOR, Reason.INTERRUPTED)
+
+    @property
     def advice(self) -> str:
         """The detail, with what the user can do about it."""
         return _ADVICE.get(self.reason, "{}").format(self.detail or self.reason.value)

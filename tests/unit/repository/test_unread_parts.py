@@ -1,0 +1,71 @@
+"""The last line of every report counts the unread parts, and `--fetch` is advised only where it would read them."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from unit.repository.repositories import ARGO, custom, workload, write
+
+from clusterproof.checker.cli import main
+
+pytestmark = pytest.mark.slow
+
+OWN = {"app/web.yaml": "---\n".join(workload(name, 2) for name in ("web", "api", "cart"))}
+BUDGET = """\
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: web}
+spec: {maxUnavailable: 0, selector: {matchLabels: {app: web}}}
+"""
+CHECK = ["check", "--event", "upgrade", "--try-fixes", "off"]
+
+
+def remote(name: str) -> str:
+    """Return an Application whose chart is not in the repository."""
+    return custom(ARGO, "Application", name, source={"repoURL": "https://charts.invalid", "chart": name})
+
+
+@pytest.fixture
+def last_line(capsys):
+    """Return a function that runs a command on the folder `app`, and gives its exit code and its last line."""
+
+    def run(*words):
+        code = main([*words, "-f", "app", "--cores", "1"])
+        return code, capsys.readouterr().out.splitlines()[-1]
+
+    return run
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        CHECK,
+        [*CHECK, "-v"],
+        [*CHECK, "--from", "before"],
+        ["explore", "--event", "upgrade", "--examples", "2"],
+        ["explore", "--overlaps", "--examples", "2"],
+        ["drill", "--event", "rollout"],
+        ["drill", "--event", "rollout", "-v"],
+        ["drill", "--from", "before"],
+    ],
+    ids=" ".join,
+)
+def test_the_last_line_counts_the_unread_parts(last_line, words):
+    """Each command counts two remote charts in its last line, and nothing once they are gone."""
+    write({**OWN, "before/web.yaml": OWN["app/web.yaml"], "app/remote.yaml": remote("queue") + remote("cache")})
+    assert "2 parts were not read" in last_line(*words)[1]
+    Path("app/remote.yaml").unlink()
+    assert "not read" not in last_line(*words)[1]
+
+
+def test_a_failing_check_and_its_page_count_them_too(last_line):
+    """The count stands beside any exit code, and in the headline of the page."""
+    write({**OWN, "app/remote.yaml": remote("queue")})
+    assert last_line(*CHECK, "--html", "page.html")[0] == 0
+    assert "; 1 part was not read." in Path("page.html").read_text()
+    write({"app/budget.yaml": BUDGET})
+    assert last_line(*CHECK) == (1, "exit code 1: something is REFUTED; 1 part was not read")
+    write({"app/budget.yaml": BUDGET.replace("maxUnavailable: 0", "maxUnavailable: []")})
+    expected = "exit code 2: the verdicts are about only a part of the manifests; 2 parts were not read"
+    assert last_line(*CHECK) == (2, expected)
