@@ -12,6 +12,12 @@ class SpecificAssumption(str):
     __slots__ = ()
 
 
+class SourceAssumption(SpecificAssumption):
+    """An assumption about which objects are deployed. The first screen shows it before all others."""
+
+    __slots__ = ()
+
+
 class BudgetAssumption(str):
     """The budget of an action. Reports show it with the scope, and not among the assumptions."""
 

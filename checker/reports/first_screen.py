@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 
-from clusterproof.assumption_kinds import DetailLine, SpecificAssumption
+from clusterproof.assumption_kinds import DetailLine, SourceAssumption, SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import reasons
@@ -52,6 +52,7 @@ def first_screen(outcome: ReportData) -> str:
         return _joined([*failing, *warning, [f"part {outcome.subject.part.description}"], [outcome.exit_line()]])
     if outcome.result.cells and all(each.is_unchanged for each in outcome.result.cells):
         rows = [
+            ("assumed", _about_sources(outcome)),
             ("warning", _first_lines(outcome.subject.file_warnings)),
             ("accepted", [*accepted_lines(outcome.answers)]),
         ]
@@ -234,7 +235,9 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "note", notes_on_names(result) if subject.is_cluster else []
     assumed = [line for line in outcome.assumed if line not in subject.warnings]
     brief = _without_details(assumed, outcome)
-    specific = [line for line in brief if isinstance(line, SpecificAssumption)][:MAX_ASSUMED]
+    about_sources = _about_sources(outcome)
+    others = [line for line in brief if isinstance(line, SpecificAssumption) and line not in about_sources]
+    specific = [*about_sources, *others[:MAX_ASSUMED]]
     yield "assumed", specific
     shown = {name for name, found in outcome.verdicts_by_property.items() if found == {Verdict.PROVED}}
     limits = {limit: names for limit, names in result.caveats.items() if shown.isdisjoint(names) and not result.cells}
@@ -248,7 +251,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         *(subject.warnings if outcome.strict and outcome.exit_code == 3 else ()),
     ]
     yield "warning", _first_lines(warnings)
-    more = len(assumed) - len(specific) + len(result.caveats.keys() - result.shown_caveats)
+    more = sum(line not in specific for line in assumed) + len(result.caveats.keys() - result.shown_caveats)
     hidden = [counted(more, "assumption")] if more else []
     hidden += [f"{counted(len(subject.warnings), 'field')} that the model ignores"] if subject.warnings else []
     yield "details", [", ".join(["-v shows every verdict", *hidden])]
@@ -259,6 +262,12 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
     yield "", [evidence.message]
     yield "warning", [evidence.warning]
+
+
+def _about_sources(outcome: ReportData) -> list[str]:
+    """The assumptions about what is deployed. They hold even if nothing was searched."""
+    inputs = outcome.subject.inputs
+    return [line for line in (inputs.assumed if inputs else ()) if isinstance(line, SourceAssumption)]
 
 
 def _without_details(lines: Sequence[str], outcome: ReportData) -> Sequence[str]:

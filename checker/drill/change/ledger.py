@@ -160,6 +160,7 @@ def _add_unit(footprint: Footprint, folder: Deployed, unit: Rendered) -> None:
         footprint.add(unit.silent, Claim(Use.SWITCHED_OFF, unit.unit))
     if not is_partial:
         return
+    footprint.folders |= dict.fromkeys(unit.namesakes - unit.folders, unrendered)
     if unit.unit.path:
         footprint.folders[unit.unit.path] = unrendered
     elif folder.declaration and not unit.declared_by:  # it has the version of a remote chart, or the command

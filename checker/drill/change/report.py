@@ -14,7 +14,7 @@ from clusterproof.checker.drill.change.ledger import Use
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.drill.change.unchecked import MAX_LISTED, listed_objects, not_checked, why_unread
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade
-from clusterproof.checker.drill.report.coverage import coverage_text
+from clusterproof.checker.drill.report.coverage import assumed_sources, coverage_text
 from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
@@ -132,6 +132,7 @@ def _ledger_lines(scope: Scope) -> Iterator[str]:
 
 
 def _context(found: ChangeResult) -> Iterator[str]:
+    yield from assumed_sources(found.result.coverage, verbose=False)
     yield from _deletions(found.change)
     restarts = grouped((_restart(each), each.workload.name) for each in tried_in(found).rollouts)
     yield from (f"{words}: {some_names(names)}." for words, names in restarts.items() if words)

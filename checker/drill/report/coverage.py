@@ -6,12 +6,20 @@ from typing import Any
 
 import attrs
 
+from clusterproof.assumption_kinds import SourceAssumption
 from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.report.words import workload_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.programs import is_load_generator
 from clusterproof.checker.inputs.targets import omissions
-from clusterproof.checker.inputs.targets.omissions import choices, fixtures, sentence, summary, unit_rows
+from clusterproof.checker.inputs.targets.omissions import (
+    choices,
+    fixtures,
+    rendering_assumptions,
+    sentence,
+    summary,
+    unit_rows,
+)
 from clusterproof.checker.mistakes.changes.version import is_one_object
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.groups import grouped
@@ -92,9 +100,16 @@ def missing_part(coverage: Coverage) -> str:
     return omissions.headline(coverage.folders)
 
 
+def assumed_sources(coverage: Coverage, *, verbose: bool) -> Iterator[str]:
+    """A sentence for each assumption with which the charts were rendered."""
+    lines = rendering_assumptions(coverage.folders)
+    return (f"Assumed: {each}." for each in lines if verbose or isinstance(each, SourceAssumption))
+
+
 def coverage_lines(coverage: Coverage) -> Iterator[str]:
     """The numbers, the refused objects, and the choices that were made in folders."""
     yield from filter(None, (missing_part(coverage), coverage_text(coverage)))
+    yield from assumed_sources(coverage, verbose=True)
     yield from (f"Refused: {sentence(each)}" for each in coverage.refused)
     yield from filter(None, (" ".join(choices(each)) for each in coverage.folders))
 

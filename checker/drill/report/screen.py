@@ -6,6 +6,7 @@ from functools import cached_property
 import attrs
 
 from clusterproof.checker.drill.report.coverage import (
+    assumed_sources,
     coverage_lines,
     coverage_notes,
     omission_notes,
@@ -153,6 +154,7 @@ class Screen:
     def _context_texts(self) -> Iterator[str]:
         """What the answers leave out and rest on, the most important first."""
         result = self._result
+        yield from assumed_sources(result.coverage, verbose=False)
         yield unsimulated(result)
         groups = (each for rule in ALWAYS_SHOWN for each in joined(n for n in result.notes if n.rule == rule))
         if assumed := [says(*with_namespaces(each, result.namesakes)).strip() for each in groups]:

@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.repository.hooks import as_argo_syncs, is_synce
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations, kustomization_in
 from clusterproof.checker.inputs.repository.kustomize import render_kustomization
 from clusterproof.checker.inputs.repository.overlays import components_in, overlay
+from clusterproof.checker.inputs.repository.own_charts import stand_in_for
 from clusterproof.checker.inputs.repository.remote_charts import RemoteChart, pulled
 from clusterproof.checker.inputs.repository.understood import ARGO_SOURCE, unknown_in
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered
@@ -72,11 +73,8 @@ class Argo:
     def folder(self, source: Resource) -> Path:
         """The folder of a source, which may be a downloaded chart. Raises NotRenderedError."""
         workspace = self.kustomizations.workspace
-        if source.text("chart"):
-            return pulled(workspace, RemoteChart(*map(source.text, ("repoURL", "chart", "targetRevision"))))
-        if source.text("repoURL").startswith("oci://"):
-            repository, _, name = source.text("repoURL").rpartition("/")
-            return pulled(workspace, RemoteChart(repository, name, source.text("targetRevision")))
+        if chart := _remote_chart(source):
+            return pulled(workspace, chart)
         return folder_in(workspace, self.root(source, source.text("path")), source.text("path"))
 
     def root(self, source: Resource, path: str) -> Path:
@@ -108,7 +106,9 @@ class Argo:
                 into.resources.append(with_metadata(Resource.of_value(made, metadata.source), metadata))
 
     def _render_source(self, application: Resource, source: Resource, into: Rendered) -> None:
-        folder, workspace = self.folder(source), self.kustomizations.workspace
+        workspace, remote = self.kustomizations.workspace, _remote_chart(source)
+        stand_in = stand_in_for(workspace, remote, into) if remote else None
+        folder = stand_in.folder if stand_in else self.folder(source)
         if not folder.is_dir():
             raise NotRenderedError(Reason.FAILED, f"{source.text('path')} is no folder")
         for name in ("", f"-{application.name}", f"-{application.namespace}_{application.name}"):
@@ -120,7 +120,8 @@ class Argo:
         is_kustomized = source.keys("kustomize") or (kustomization_in(folder) and not source.keys("helm"))
         if (folder / CHART_FILE).is_file() and (source.text("chart") or not is_kustomized):
             into.folders.add(folder)
-            return render_release(workspace, self._release(application, source, folder), into)
+            release = self._release(application, source, folder)
+            return render_release(workspace, evolve(release, version=stand_in.version if stand_in else ""), into)
         edits = _edits(application, source, folder)
         top = overlay(self.kustomizations, folder, edits, lambda: self._files(folder, source.part("directory")))
         top.capabilities = source.part("kustomize")
@@ -212,6 +213,14 @@ class Argo:
         else:
             path = chart / text
         return Path(os.path.normpath(path))
+
+
+def _remote_chart(source: Resource) -> RemoteChart | None:
+    """The published chart that a source names; None if it names a git repository."""
+    if source.text("chart"):
+        return RemoteChart(*map(source.text, ("repoURL", "chart", "targetRevision")))
+    repository, _, name = source.text("repoURL").rpartition("/")
+    return RemoteChart(repository, name, source.text("targetRevision")) if repository.startswith("oci://") else None
 
 
 def _identity(resource: Resource) -> tuple[str, ...]:

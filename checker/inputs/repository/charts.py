@@ -123,9 +123,18 @@ def _complete(workspace: Workspace, assembly: Assembly, folder: Path, copy: Path
                 _copy(workspace, assembly, source, target)
             _complete(workspace, assembly, source, target, (*aliases, dependency.text("alias") or name))
     if len(kept) < len(written.items("dependencies")):
-        texts = {key: written.text(key) for key in ("version", "appVersion") if written.text(key)}  # 1.10 is no number
-        fields = {**written.value(), **texts}
-        (copy / file).write_text(json.dumps({**fields, "dependencies": kept}), encoding="utf-8")
+        _rewrite(copy / file, written, dependencies=kept)
+
+
+def set_version(workspace: Workspace, assembly: Assembly, version: str) -> None:
+    """Change the version of a copied chart. Raises ManifestError."""
+    file = assembly.copy / CHART_FILE
+    _rewrite(file, workspace.document(file), version=version)
+
+
+def _rewrite(file: Path, written: Resource, **changed: object) -> None:
+    texts = {key: written.text(key) for key in ("version", "appVersion") if written.text(key)}  # 1.10 is no number
+    file.write_text(json.dumps({**written.value(), **texts, **changed}), encoding="utf-8")
 
 
 def _source_of(workspace: Workspace, folder: Path, dependency: Resource) -> Path | None:

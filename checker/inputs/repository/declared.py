@@ -50,6 +50,7 @@ def read_declared(declaration: Declaration, settings: Settings) -> Deployed:
     with closing(Workspace(declaration.file.parent, settings)) as workspace:
         tree = _DeclaredTree.of(workspace)
         tree.excluded = declaration.excluded
+        workspace.excludes = tree.excludes
         reader = _Reader(workspace, tree, PlainFiles(workspace))
         roots = [unit for source in declaration.sources for unit in reader.units(source)]
         for each in roots:

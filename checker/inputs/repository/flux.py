@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.repository.helm_values import Key, assignments,
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
 from clusterproof.checker.inputs.repository.kustomize import post_rendered, render_kustomization
 from clusterproof.checker.inputs.repository.overlays import components_in, overlay
+from clusterproof.checker.inputs.repository.own_charts import stand_in_for
 from clusterproof.checker.inputs.repository.remote_charts import RemoteChart, pulled
 from clusterproof.checker.inputs.repository.standalone_charts import MAX_RELEASE_NAME
 from clusterproof.checker.inputs.repository.units import NotRenderedError, Rendered
@@ -95,12 +96,18 @@ class Flux:
         """Add the objects of a HelmRelease. Raises NotRenderedError and ManifestError."""
         spec, workspace = deployer.part("spec"), self.kustomizations.workspace
         chart, root = self._chart(deployer)
+        stand_in = stand_in_for(workspace, chart, into) if isinstance(chart, RemoteChart) else None
+        if stand_in is not None:
+            chart = stand_in.folder
+        elif isinstance(chart, RemoteChart) and not chart.repository:
+            raise self._no_source(self._chart_spec(deployer).part("sourceRef"))
         referred, target = [*self._values_from(deployer, into)], spec.text("targetNamespace")
         skips_schema = any(spec.value(each, "disableSchemaValidation") is True for each in ("install", "upgrade"))
         flags = {"--no-hooks": spec.value("install", "disableHooks") is True, "--skip-schema-validation": skips_schema}
         release = Release(
             chart=chart,
             name=release_name_of(deployer),
+            version=stand_in.version if stand_in else "",
             namespace=target or deployer.namespace,
             defaults=[*self._values_files(self._chart_spec(deployer), root or chart)] or None,
             values=_layers_of(spec.part("values"), referred, workspace.secrets),
@@ -160,7 +167,10 @@ class Flux:
         return deployer.part("spec", "chart", "spec") if referred is None else referred.part("spec")
 
     def _chart(self, deployer: Resource) -> tuple[Path | RemoteChart, Path | None]:
-        """The chart of a release, and the root of its git repository if it is in one."""
+        """The chart of a release, and the root of its git repository if it is in one.
+
+        A remote chart has no repository if its HelmRepository is not in the files.
+        """
         spec, reference = self._chart_spec(deployer), deployer.part("spec", "chartRef")
         referred = self._referred(deployer, reference)
         if reference.kind == _ARTIFACT:
@@ -170,13 +180,12 @@ class Flux:
         if reference.kind != "HelmChart" and referred is not None:
             repository, _, name = referred.text("spec", "url").rpartition("/")
             version = referred.text("spec", "ref", "semver") or referred.text("spec", "ref", "tag")
-            return RemoteChart(repository, name, version), None
+            digest = "" if version else referred.text("spec", "ref", "digest")
+            return RemoteChart(repository, name, version, digest), None
         name, reference = spec.text("chart"), spec.part("sourceRef")
         if reference.kind == "HelmRepository":
             index = self._referred(deployer, reference)
-            if index is None:
-                raise self._no_source(reference)
-            return RemoteChart(index.text("spec", "url"), name, spec.text("version")), None
+            return RemoteChart(index.text("spec", "url") if index else "", name, spec.text("version")), None
         root = self._root(deployer, reference, name)
         return folder_in(self.kustomizations.workspace, root, name), root
 

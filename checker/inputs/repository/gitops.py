@@ -67,7 +67,13 @@ def rendered(unit: Unit, source: Source | None, render: Callable[[Rendered], Non
         failure = error if isinstance(error, NotRenderedError) else NotRenderedError(Reason.FAILED, str(error))
         charts = {each for each in found.folders if (each / CHART_FILE).is_file()}  # not to be read with other values
         return Rendered(
-            unit, omitted=[failure.omission(unit, source)], folders=charts, files=found.files, releases=found.releases
+            unit,
+            omitted=[failure.omission(unit, source)],
+            folders=charts,
+            files=found.files,
+            releases=found.releases,
+            namesakes=found.namesakes,
+            stand_ins=found.stand_ins,
         )
     has_definitions = any(each.traits.definitions for each in found.releases)  # helm does not print its crds/
     if source is not None and not (found.resources or found.omitted or found.errors or has_definitions):
@@ -97,16 +103,14 @@ class UnitTree:
         """Accept a unit, unless it is a variant of an earlier one. A chart with workloads replaces plain Services."""
         is_product = new.unit.kind == CHART and any(each.kind in WORKLOADS for each in new.resources)
         while is_product and (loose := self._variant_of(new)) and _has_only_services(loose):
-            self._remove(loose)
-            self.skipped[loose.unit] = Skipped.VARIANT
+            self.skip(loose, Skipped.VARIANT)
         other = self._variant_of(new)
         if parent is None:
             other = other or rewritten_by(new, self.parents) or repeated_by(new, self.parents)
         if other is not None:
             self._skip_variant(new, other)
             if parent is not None and self._is_other_cluster(parent, new, other):
-                self._remove(parent)
-                self.skipped[parent.unit] = Skipped.VARIANT
+                self.skip(parent, Skipped.VARIANT)
         else:
             self.accept(new, parent)
 
@@ -136,7 +140,7 @@ class UnitTree:
             new.declared_by, new.listed_as = deployer, parent.listed_as
             new.files |= workspace.opened
             tops = [each for each, above in self.parents.items() if above is None]
-            for replaced in (each for each in tops if new.resources and is_read_with(each.unit, new.folders)):
+            for replaced in (each for each in tops if _is_replaced_by(each, new)):
                 self._remove(replaced)
             self._followed[_key(deployer)] = new
             self.add(new, parent if parent in self.parents else new)
@@ -230,6 +234,12 @@ class UnitTree:
         found = self._objects.get((kind, namespace, name)) or self._objects.get((kind, "", name))
         return found[0] if found else None
 
+    def skip(self, old: Rendered, why: Skipped) -> None:
+        """Take a unit back if it was accepted, and record why it is not read."""
+        if old in self.parents:
+            self._remove(old)
+        self.skipped[old.unit] = why
+
     def _remove(self, old: Rendered) -> None:
         """Forget a unit, and all that it deploys."""
         del self.parents[old]
@@ -270,8 +280,19 @@ class UnitTree:
             self.environments.exclude(above / mine.relative_to(above).parts[0])
             for each in [each for each in self.parents if each.unit.kind == FILES]:
                 if each.unit.path and self.environments.excludes(each.unit.path):
-                    self._remove(each)
-                    self.skipped[each.unit] = Skipped.VARIANT
+                    self.skip(each, Skipped.VARIANT)
+
+
+def _is_replaced_by(top: Rendered, new: Rendered) -> bool:
+    """Whether Flux or Argo CD render a top-level unit again.
+
+    A stand-in is only a guess. It does not replace a release that the user has declared with another name and values.
+    """
+    if not (new.resources and is_read_with(top.unit, new.folders)):
+        return False
+    if top.unit.path not in new.namesakes or top.has_default_values or top.listed_as is None:
+        return True
+    return any(own.name[1] == other.name[1] for own in top.releases for other in new.releases)
 
 
 def _has_only_services(unit: Rendered) -> bool:

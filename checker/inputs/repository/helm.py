@@ -14,7 +14,13 @@ from pathlib import Path
 from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.repository.capabilities import traits_of
-from clusterproof.checker.inputs.repository.charts import CHART_FILE, Assembly, MissingDependency, assembled
+from clusterproof.checker.inputs.repository.charts import (
+    CHART_FILE,
+    Assembly,
+    MissingDependency,
+    assembled,
+    set_version,
+)
 from clusterproof.checker.inputs.repository.helm_origins import Templates
 from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.checker.inputs.repository.hooks import is_installed_by_helm
@@ -46,6 +52,8 @@ class Release:
 
     chart: Path | RemoteChart
     name: str
+    version: str = ""
+    """The version that replaces the one in Chart.yaml, as `helm package --version` would; empty for none."""
     namespace: str = ""
     values: Sequence[Resource] = ()
     """The values, in rising precedence."""
@@ -94,6 +102,8 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
         raise NotRenderedError(Reason.FAILED, f"there is no {CHART_FILE} in {workspace.shown(folder)}")
     assembly = assembled(workspace, folder)
     into.files |= assembly.files
+    if release.version:
+        set_version(workspace, assembly, release.version)
     values = (*(release.defaults or ()), *release.values)
     templates = Templates(
         workspace,

@@ -10,13 +10,13 @@ from pathlib import Path
 from attrs import evolve
 
 from clusterproof.checker.inputs.repository.chart_archives import cache_entry, cached, packed_files, store
+from clusterproof.checker.inputs.repository.chart_versions import is_one_version
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
 
 _LOOPBACK = re.compile(r"oci://(127\.0\.0\.1|localhost)[:/]")
-_ONE_VERSION = re.compile(r"v?\d+\.\d+\.\d+([-+][\w.+-]+)?")
 _NO_SUCH_VERSION = re.compile(r"not found in \S+ index|: not found$|could not locate a version", re.IGNORECASE)
 """What helm says if the server has answered, and lacks the chart. Trying again would not help."""
 _BEFORE_THE_CAUSE = re.compile(r'looks like "\S+" is not a valid chart repository or cannot be reached: ')
@@ -32,6 +32,8 @@ class RemoteChart:
     name: str
     version: str = ""
     """A version constraint; empty for the latest version."""
+    digest: str = ""
+    """The checksum by which a release pins it, if it names no version."""
 
     @property
     def has_index(self) -> bool:
@@ -55,10 +57,10 @@ def pulled(workspace: Workspace, chart: RemoteChart) -> Path:
 
 
 def _unpack(workspace: Workspace, chart: RemoteChart, folder: Path) -> Path:
-    if chart.has_index and not _ONE_VERSION.fullmatch(chart.version):
+    if chart.has_index and not is_one_version(chart.version):
         chart = evolve(chart, version=_newest(workspace, chart))
     entry = None
-    if _ONE_VERSION.fullmatch(chart.version) and not chart.has_alias:
+    if is_one_version(chart.version) and not chart.has_alias:
         entry = cache_entry((chart.repository, chart.name, chart.version), workspace.settings.memo.roots)
     kept = cached(entry) if entry else None
     archive = kept or _download(workspace, chart)

@@ -75,6 +75,7 @@ class Skipped(Enum):
     UNUSED = "nothing that was read deploys it"
     MOUNTED = "a Compose file mounts it"
     EXCLUDED = "the check file excludes it"
+    PUBLISHED = "Flux or Argo CD installs a published chart of this name, which may be another version"
 
 
 ReleaseName = tuple[str, str]
@@ -107,6 +108,20 @@ class HelmCall:
     """A checksum of the chart, the values and the options."""
 
 
+@frozen(kw_only=True)
+class StandIn:
+    """A chart of the repository that is taken for the published chart which a release installs."""
+
+    folder: Path
+    shown: str
+    """The folder as the user would type it."""
+    published: str
+    """The name and the version that the release asks for."""
+    version: str
+    """What replaces the placeholder in its Chart.yaml; empty if that has a real version."""
+    download_failed: bool
+
+
 @define(eq=False)
 class Rendered:
     """The objects of a unit."""
@@ -133,6 +148,10 @@ class Rendered:
     silent: set[Path] = Factory(set)
     """The templates among them that gave no object."""
     releases: list[HelmCall] = Factory(list)
+    namesakes: set[Path] = Factory(set)
+    """The charts of the repository that have the name of a published chart which it installs."""
+    stand_ins: list[StandIn] = Factory(list)
+    """Those of them that are rendered in place of the published chart."""
     declared_by: Resource | None = None
     """The object of Flux or Argo CD that it was rendered for."""
     listed_as: DeclaredSource | None = None

@@ -68,6 +68,8 @@ class Settings:
     """The namespace for charts."""
     kube_version: Callable[[], str] = str
     """Gives the version of the cluster, or nothing. Only charts need it, and the file of the nodes may be large."""
+    has_stand_ins: bool = True
+    """Whether a chart of the repository may be rendered in place of its published copy."""
     components: Mapping[Path, Path] = Factory(dict)
     """The components to add to kustomizations, by the folder of the kustomization."""
     tried_values: Mapping[Unit, Mapping[str, object]] = Factory(dict)
@@ -102,6 +104,8 @@ class Workspace:
     """The URL by which the objects of Flux and Argo CD name this repository, once one has."""
     assumed_urls: dict[str, str] = field(init=False, factory=dict)
     """The URLs that no remote has and that are taken for this repository, each with the path that suggests it."""
+    excludes: Callable[[Path], bool] = field(init=False, default=lambda _: False)
+    """Says whether the check file excludes a path."""
     opened: set[Path] = field(init=False, factory=set)
     """The files whose text was read since this was last cleared."""
     _resources: dict[Path, list[Resource]] = field(init=False, factory=dict)

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from clusterproof.assumption_kinds import SourceAssumption
 from clusterproof.checker.inputs.targets.errors import UsageError, shown
 from clusterproof.wording import counted, listed
 
@@ -90,6 +91,7 @@ def _status(unit: Rendered) -> str:
         parts.append(f"without {summary(unit.omitted)}")
     if unit.assumed_namespace:
         parts.append(f"assuming the namespace {unit.assumed_namespace}")
+    parts += (f"assuming that {each.published} is {each.shown}" for each in unit.stand_ins)
     if unit.has_default_values:
         parts.append("with the chart's defaults")
     if unit.script:
@@ -155,10 +157,22 @@ def choices(deployed: Deployed) -> Iterator[str]:
         yield f"Not read, as they seem to be alternatives: {listed(variants, 2)} (--environment PATH)."
     if mounted := skipped[Skipped.MOUNTED]:
         yield f"Not read, because a Compose file mounts them: {listed(mounted, 2)} (-f FOLDER)."
+    if published := skipped[Skipped.PUBLISHED]:
+        yield f"Not read, because {Skipped.PUBLISHED.value}: {listed(published, 2)} (-f FOLDER)."
     if excluded := skipped[Skipped.EXCLUDED]:
         yield f"Excluded: {listed(excluded)}."
     if unused := skipped[Skipped.UNUSED]:
         yield f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (-f FOLDER)."
+
+
+def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
+    """What was assumed to render the charts, as clauses. The first screen has those that are a SourceAssumption."""
+    units = [unit for each in folders for unit in (*each.units, *each.empty)]
+    if stand_ins := [each for unit in units for each in unit.stand_ins]:
+        pairs = dict.fromkeys(f"{each.published} ({each.shown})" for each in stand_ins)
+        which = "the published chart" if len(pairs) == 1 else "each published chart"
+        failed = "; a download failed" if any(each.download_failed for each in stand_ins) else ""
+        yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}{failed}")
 
 
 def _guess(deployed: Deployed) -> str:

@@ -219,6 +219,11 @@ class Request:
         return min(self.stored_by, MODELS[self.choice(MODEL, *MODELS)])
 
     @property
+    def is_rendered_as_in_0_5(self) -> bool:
+        """Whether it comes from a trace or a pinned test whose charts were rendered without stand-ins."""
+        return (self.release if MODEL in self.settings else self.stored_by) <= Release.V0_5
+
+    @property
     def names_a_question(self) -> bool:
         """Whether the user has said what to try or what must hold."""
         return bool(self.events or self.faults or self.actions or self.properties)

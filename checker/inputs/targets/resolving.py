@@ -101,7 +101,12 @@ def with_rendered(request: Request, typed: Sequence[str]) -> Request:
     from clusterproof.checker.inputs.repository.workspace import Settings
 
     settings = request.rendering or Settings(programs=True)
-    settings = attrs.evolve(settings, namespace=request.namespace, kube_version=partial(given_version, request))
+    settings = attrs.evolve(
+        settings,
+        namespace=request.namespace,
+        kube_version=partial(given_version, request),
+        has_stand_ins=not (settings.values or request.is_rendered_as_in_0_5),  # typed values are for the local chart
+    )
     declared = [each for each in request.declarations if each.sources]
     # The cache stays out of the request, which has to be pickled for other processes.
     rendered = render(typed, declared, attrs.evolve(settings, kube_version=cache(settings.kube_version)))

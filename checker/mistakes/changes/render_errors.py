@@ -51,6 +51,8 @@ def _was_failing(key: UnitKey, error: Omission, old: Version, new: Version) -> b
         errors = _errors(earlier, old)
         if not earlier.resources and (errors or error.lacks_source):
             return True
+        if earlier.stand_ins and error.lacks_source:  # a stand-in needs no source, and no longer fits
+            return True
         return any(_wording(each) == _wording(error) for each in errors)
     renamed = (each for other, each in old.units.items() if other not in new.units)
     if old.is_unreadable or any(_wording(each) == _wording(error) for one in renamed for each in _errors(one, old)):

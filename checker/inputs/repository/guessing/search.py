@@ -135,6 +135,14 @@ class Search:
         asked = [each for each in charts if self._is_wanted(each) or self.workspace.settings.values]
         for units in (asked, [each for each in rest if each not in charts], charts):
             self._read(units, several=len(chosen) > 1)
+        self._skip_published(each for each in charts if each not in asked)
+
+    def _skip_published(self, charts: Iterable[Candidate]) -> None:
+        """Take back the charts that a release names. With their own values, they would pass for what it deploys."""
+        tree, guessed = self.tree, {*charts}
+        for unit in (each for each, candidate in self.read.items() if candidate in guessed):
+            if any(unit.unit.path in each.namesakes and tree.top(each) is not unit for each in tree.parents):
+                tree.skip(unit, Skipped.PUBLISHED)
 
     def _name_tools(self, tools: Mapping[Path, Tool]) -> None:
         """Add an omission for each unit of another tool; for examples and generators only if nothing else exists."""
