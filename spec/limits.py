@@ -40,7 +40,7 @@ class LimitKind(Enum):
         ),
     )
     UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
-    GUESSED_WAIT = Effect.IS_NAMED, "{about} never recovers from the loss of all its pods if {detail}"
+    GUESSED_WAIT = Effect.IS_NAMED, "if {about} {detail}"
     ONLY_SIMULATED = (
         Effect.IS_NAMED,
         "{about} was only simulated for {detail}, because that search is large. --event {detail} searches it",

@@ -233,15 +233,17 @@ def _may_stop_all(question: Question, guess: GuessedWait) -> bool:
 
 
 def _advice(guess: GuessedWait) -> str:
+    """The words after "if" and the workload. The condition comes first, because it is often false."""
     purpose = Purpose.READINESS
-    needed, fix = "its readiness probe needs a majority of them", "podManagementPolicy: Parallel"
+    needed, fix = "needs a majority of its pods to become ready", "podManagementPolicy: Parallel"
     if guess.call:
         purpose, fix = guess.call.purpose, "to let the first pod start without it"
-        needed = f"each pod waits for its own {guess.call.service} ({guess.call.evidence})"
+        needed = f"waits in each pod for its own {guess.call.service} ({guess.call.evidence})"
     elif guess.service:
-        needed = "its readiness probe needs to find its peers"
+        needed = "needs to find its peers to become ready"
         fix = f"publishNotReadyAddresses: true in {service_name(guess.service)}"
     return (
-        f'{needed}, which is a guess. If so, annotate it with {ANNOTATION}: "{guess.target}: {purpose.value}"; '
+        f"{needed}, which is a guess, it never recovers from the loss of all its pods. "
+        f'If so, annotate it with {ANNOTATION}: "{guess.target}: {purpose.value}"; '
         f'the fix is {fix}. If not, write "{guess.target}: nothing"'
     )

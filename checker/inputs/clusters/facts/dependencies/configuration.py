@@ -40,6 +40,8 @@ class Setting:
     """The ConfigMap or Secret that it comes from, if the container takes all of its keys."""
     is_of_kubelet: bool = False
     """Whether it is a probe that the kubelet sends itself."""
+    directory: str = ""
+    """Where a file is mounted with all others of its store; empty if the manifest chooses it by its key."""
 
 
 @frozen(kw_only=True)
@@ -53,6 +55,10 @@ class Configuration:
     files: tuple[Setting, ...]
     command: Setting
     """The command with its arguments and the mounted scripts that it names."""
+    has_command: bool
+    """Whether `command` replaces the entry point of the image."""
+    hooks: tuple[Setting, ...]
+    """The commands of postStart and preStop."""
     probes: tuple[Setting, ...]
     """The command of each exec probe. An HTTP or TCP probe that names a host appears as a curl command."""
 
@@ -97,6 +103,7 @@ class Configurations:
             elif host is not None:
                 place = _source_of(workload, path, host)
                 probes.append(Setting(name=name, text=f"curl //{_text(host)}", source=place, is_of_kubelet=True))
+        hooks = {name: _items(container, "lifecycle", name, "exec", "command") for name in ("postStart", "preStop")}
         is_init = path[-1] == "initContainers" and _text(container, "restartPolicy") != "Always"
         words = {key: found for key in ("command", "args") if (found := _items(container, key))}
         evidence = f"init container {_text(container, 'name')}" if is_init else " or ".join(words)
@@ -106,6 +113,8 @@ class Configurations:
             variables=tuple(variables.values()),
             files=tuple(files),
             command=setting(evidence, [word for each in words.values() for word in each], ["args", *words][-1]),
+            has_command="command" in words,
+            hooks=tuple(setting(name, command, "lifecycle") for name, command in hooks.items() if command),
             probes=tuple(probes),
         )
 
@@ -135,7 +144,10 @@ class Configurations:
                 chosen = {_text(each, "key") for each in _items(source, key, "items")}
                 keys = self._keys_of((kind, workload.metadata.namespace, name))
                 chosen = chosen or {_text(mount, "subPath")} & keys.keys()
-                yield from (each for each in keys.values() if not chosen or each.name in chosen)
+                if chosen:
+                    yield from (each for each in keys.values() if each.name in chosen)
+                else:
+                    yield from (evolve(each, directory=_text(mount, "mountPath")) for each in keys.values())
 
     def _keys_of(self, store: _Store) -> Mapping[str, Setting]:
         if store not in self._keys:

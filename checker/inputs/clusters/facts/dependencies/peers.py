@@ -14,6 +14,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import (
     finds_unready_peers,
     readiness_needs_quorum,
 )
+from clusterproof.checker.inputs.clusters.facts.dependencies.scripts import files_in_use
 from clusterproof.checker.inputs.clusters.facts.quorums import quorum_of
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
@@ -97,8 +98,9 @@ def _names(workload: WrittenObject, service: api.Service, configurations: Config
         pattern = rf"[\d)}}]\.{name}(?![\w-])|(?<![\w-]){name}(?::\d+(?![\w.])|\.[^\s.]{{1,80}}\.svc)"
     if workload.value("spec.serviceName") == service.metadata.name:  # it is part of each pod's full host name
         pattern += r"|\bhostname (?:-[fd]|--fqdn)\b"
-    settings = (one for each in configurations.of(workload) for one in (*each.variables, *each.files, each.command))
-    return any(re.search(pattern, each.text) for each in settings)
+    containers = [*configurations.of(workload)]
+    settings = (one for each in containers for one in (*each.variables, each.command))
+    return any(re.search(pattern, each.text) for each in (*settings, *files_in_use(containers)))
 
 
 def _may_need_later_pods(workload: Workload, dependencies: Dependencies) -> bool:
