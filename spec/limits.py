@@ -32,6 +32,10 @@ class LimitKind(Enum):
     UNMODELLED_INPUT = Effect.VOIDS, "{about}: the model leaves out {detail}"
     DECLARED_FACT = Effect.VOIDS, "{about} is assumed to {detail}. clusterproof drill takes that into account"
     UNMODELLED_PROGRAM = Effect.IS_NAMED, "{about} is assumed to {detail}"
+    UNMODELLED_VERSION = (
+        Effect.WEAKENS,
+        "the nodes run Kubernetes {about}, which is checked as {detail}, the nearest version that is modelled",
+    )
     LIKELY_LEADER = (
         Effect.IS_NAMED,
         (

@@ -20,6 +20,7 @@ import pytest
 from support.harness.effort import scaled
 from support.kubernetes.builder import (
     NO_PROBE,
+    QUEUE,
     READY,
     RECREATE,
     Object,
@@ -88,6 +89,8 @@ def web(container: Object | None = None, pod: Object | None = None, **fields: An
 
 IN_PLACE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 SIDECAR = {"containers": [{"name": "web", "image": "web:1"}, {"name": "proxy", "image": "envoy:1", **READY}]}
+STORED_AT_ZERO = with_metadata(autoscaler(0, 2, metrics=[QUEUE]), uid="1")
+"""The API server has accepted it, so the default version of Kubernetes does not refuse it."""
 OTHER_SCALER = thing("Scaler", "web", "example.com/v1", spec={"scaleTargetRef": {"name": "web"}})
 
 EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
@@ -95,6 +98,7 @@ EXAMPLES: dict[FactKind, tuple[str, Objects, Answer]] = {
     FactKind.LEADER: (CRASH, [web(kind="StatefulSet"), service(marks=said(leader="true"))], Answer.NONE),
     FactKind.AUTOSCALER: (CRASH, [web(requests(cpu="100m")), service(), autoscaler(1, 2)], Answer.LIMITED),
     FactKind.SCALED_OBJECT: (CRASH, [web(), service(), scaled_object(minReplicaCount=1)], Answer.NONE),
+    FactKind.NO_MINIMUM: (CRASH, [web(), service(), STORED_AT_ZERO], Answer.LIMITED),
     FactKind.OPEN_COUNT: (CRASH, [web(), service(), OTHER_SCALER], Answer.LIMITED),
     FactKind.UNDECLARED_PORT: (CRASH, [web(ports(8080) | probe("readiness", "true")), service()], Answer.NO),
     FactKind.SIDECAR_PROBE: (ROLLOUT, [web(pod=SIDECAR), service()], Answer.LIMITED),

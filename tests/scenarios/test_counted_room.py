@@ -53,12 +53,12 @@ def test_all_nodes_of_a_dump_are_used() -> None:
     assert of_dump([asking("web", 2), *workers], "--set=dumped_nodes=off")[0] == 0
 
 
-def test_an_unknown_version_keeps_its_nodes(capsys: pytest.CaptureFixture[str]) -> None:
+def test_an_unknown_version_keeps_its_nodes() -> None:
     """Assumed nodes would hide the shortage."""
     workers = [dumps.changed(each, "status", nodeInfo={"kubeletVersion": "v1.99.0"}) for each in nodes(2)]
 
     assert of_dump([asking("web"), asking("mail"), *workers])[0] == 1
-    assert "the cluster is checked as Kubernetes" in capsys.readouterr().out
+    assert of_dump([asking("web"), *workers])[1]["cells"][0]["limits"][0]["code"] == "unmodelled-version"
 
 
 def test_a_pod_on_another_node_still_needs_a_place() -> None:

@@ -1,6 +1,5 @@
 """Rules on what is wrong right now in a real cluster. Their notes come first, with counts and ages."""
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
@@ -13,7 +12,6 @@ from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note
 from clusterproof.checker.mistakes.rule import assumption, unchecked, warning
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import NOT_READY, ContainerStatus, PodStatus
-from clusterproof.models.kubernetes.api.versions import NEWEST, OLDEST
 from clusterproof.models.kubernetes.setup.workloads import full_name
 
 MANY_RESTARTS = 3
@@ -308,11 +306,9 @@ def missing_budgets(facts: Facts) -> Iterator[Note]:
 )
 def other_version(facts: Facts) -> Iterator[Note]:
     """The newest kubelet counts."""
-    nearest = facts.cluster.topology.kubernetes_version
-    found = (re.match(r"v?1\.(\d{1,3})\b", each.version) for each in facts.present.status.nodes.values())
-    minor = max((int(each[1]) for each in found if each), default=OLDEST)
-    if not OLDEST <= minor <= NEWEST and "kubernetes_version" not in facts.request.settings:
-        yield Note(objects=WHOLE_CLUSTER, data={"real": f"1.{minor}", "nearest": nearest})
+    topology = facts.cluster.topology
+    if real := topology.unmodelled_version:
+        yield Note(objects=WHOLE_CLUSTER, data={"real": real, "nearest": topology.kubernetes_version})
 
 
 @unchecked(

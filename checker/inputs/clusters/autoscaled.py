@@ -50,10 +50,10 @@ def autoscaled_sizes(manifests: api.Manifests, release: Release) -> dict[str, Si
 
 
 def _of_autoscalers(manifests: api.Manifests, replicas: Mapping[str, int]) -> Iterator[tuple[str, Sizes]]:
-    """A workload without replicas turns its autoscaler off."""
+    """A workload without replicas turns its autoscaler off. No event strikes zero pods, so the smallest size is one."""
     without_metrics = {full_name(workload) for _, workload in idle_autoscalers(manifests)}
     for each in build_autoscalers([manifests]).values():
-        name, least, most = "/".join(each.target), each.manifest.min_replicas, each.manifest.max_replicas
+        name, least, most = "/".join(each.target), max(each.manifest.min_replicas, 1), each.manifest.max_replicas
         if each.ambiguous or not (written := replicas[name]):
             continue
         written, behavior = min(max(written, least), most), each.manifest.behavior

@@ -28,7 +28,7 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_
 from clusterproof.checker.inputs.clusters.facts.dependencies.cycles import follows_cycles
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.facts.proofs import CheckedFacts
-from clusterproof.checker.inputs.clusters.facts.scalers import with_minimum_of_keda
+from clusterproof.checker.inputs.clusters.facts.scalers import with_first_pods, with_minimum_of_keda
 from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, targets_of_check
 from clusterproof.checker.inputs.clusters.inputs import Inputs, reads_dumped_state
 from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
@@ -89,6 +89,7 @@ class WholeCluster:
         """The cluster of some inputs as they were read. Raises UsageError."""
         request = attrs.evolve(with_manifests(request), nodes=request.nodes or inputs.file_of_nodes)
         inputs = with_dependencies(with_quotas_for_events(inputs, request), request)
+        inputs = attrs.evolve(inputs, applied=tuple(map(with_first_pods, inputs.applied)))
         if request.release >= Release.V0_4:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
         if request.nodes and reads_dumped_state(request):

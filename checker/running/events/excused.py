@@ -6,6 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
+from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.running.events.plan import EventPlan, Promise
@@ -20,7 +22,7 @@ from clusterproof.checker.running.events.questions import (
 )
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.setup.workloads import full_name
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import Excuse, excuses
 from clusterproof.properties.workloads import CONVERGE
@@ -36,6 +38,7 @@ def shared_control_planes(scope: ClusterScope) -> list[str]:
 
 def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
     """The excuse of each cell in which a worker may stay away. A DaemonSet misses no pod then, so it does not wait."""
+    without_pods = _without_pods(plan)
     for group in plan.groups:
         found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
         own = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
@@ -45,8 +48,17 @@ def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
                 continue
             request = plan.request_for(group, [question])
             if LOSS in request.faults and request.faults[LOSS].budget and CONVERGE in map(dashed, request.properties):
-                rows = (row for row in group.rows(question) if row in waiting)
+                rows = (row for row in group.rows(question) if row in waiting and row not in without_pods)
                 yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+
+
+def _without_pods(plan: EventPlan) -> set[str]:
+    """The workloads that have no pod which could wait, and to which no scaler and no action may give one."""
+    manifests = plan.whole.described.applied[0]
+    empty = {full_name(each) for each in workloads_of(manifests) if replicas_of(each) == 0}
+    if not empty or plan.whole.own or any(each.action in ("apply", "scale") for each in plan.request.actions):
+        return set()
+    return empty.difference(scalers(manifests), open_counts(manifests))
 
 
 def _excuses_in(scope: ClusterScope) -> dict[str, str]:
@@ -65,7 +77,7 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         return
     losing = [each.constants for each in plan.groups if each.scope.may_wait_for_a_worker()]
     if LOSS in request.faults and losing:
-        yield from _after_a_loss(losing, request)
+        yield from _after_a_loss(plan, losing, request)
     workloads = sorted({name for each in plan.groups for name in each.workloads})
     manifests = plan.whole.described.applied[0]
     rolled = {each.workload for each in questions_of(plan.request, manifests) if each.start == ROLLOUT}
@@ -84,8 +96,9 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         yield f"{listed(bare)}: nothing replaces a pod without a controller"
 
 
-def _after_a_loss(scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
-    found = sorted(each for scope in scopes for each in _excuses_in(scope).items())
+def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
+    without_pods = _without_pods(plan)
+    found = sorted(each for scope in scopes for each in _excuses_in(scope).items() if each[0] not in without_pods)
     for excuse, names in grouped((excuse, name) for name, excuse in found).items():
         yield DetailLine(f"{', '.join(names)} may wait until a lost worker returns, because {excuse}")
     if request.faults[LOSS].budget != 1 or scopes[0].user.drains:

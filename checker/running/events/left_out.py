@@ -55,7 +55,7 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
         if limit.about in in_the_model:
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([limit.about])))
     yield from _other_sizes(whole, request, group)
-    yield from _needed_at_zero(group)
+    yield from _needed_at_zero(whole, group)
     yield from _other_nodes(whole, request, group)
     yield from _other_labels(whole, request, group)
     yield from _nodes_under_load(whole, group)
@@ -108,12 +108,13 @@ def _at_size(
         yield attrs.evolve(record, starts=starts)
 
 
-def _needed_at_zero(group: WorkloadGroup) -> Iterator[Simplification]:
-    """The search has a pod of a workload that KEDA may leave without any, and others may have to run beside it."""
+def _needed_at_zero(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simplification]:
+    """The search has a pod of a workload that may be scaled to zero, and others may have to run beside it."""
     needed = {name for own in group.needed.values() for name in own}
-    for name in sorted(needed & scaled_to_zero(group.inputs.applied[0])) if needed else ():
+    for name in sorted(needed & scaled_to_zero(whole.described.applied[0])) if needed else ():
         for row in (each for each in group.needing([name]) if each != name):
-            limit = Limit(LimitKind.UNMODELLED_PROGRAM, row, f"find a pod of {name}, although KEDA may remove them all")
+            detail = f"find a pod of {name}, although an autoscaler may remove them all"
+            limit = Limit(LimitKind.UNMODELLED_PROGRAM, row, detail)
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=(row,))
 
 

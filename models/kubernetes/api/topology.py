@@ -99,6 +99,8 @@ class Topology:
     """The kind of the volumes that are only assumed to be network disks."""
     port_mappings: tuple[PortMapping, ...] = ()
     kubernetes_version: str = DEFAULT_VERSION
+    unmodelled_version: str = field(default="", repr=False)
+    """The release of the nodes if it is not modelled, so that `kubernetes_version` is only the nearest one."""
     not_modelled: tuple[str, ...] = ()
     """The fields of the cluster's own configuration that the model ignores, as in `Manifests`."""
     status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)

@@ -13,10 +13,14 @@ OLDEST, NEWEST = 29, 37
 KNOWN = f"1.{OLDEST} to 1.{NEWEST}"
 DEFAULT_VERSION = "1.35"
 
+Accepted = Literal["modelled", "also newer", "all"]
+"""The releases of Kubernetes 1 that a reader of nodes accepts."""
+
 Difference = Literal[
     "BalanceWithThePod",
     "BalanceWithoutRequests",
     "DelayedEndOfJobs",
+    "HPAScaleToZero",
     "JobStatusColumn",
     "JobSuccessPolicy",
     "LatePodLevelDefaults",
@@ -30,11 +34,13 @@ Difference = Literal[
     "PodLevelResources",
     "PodLifecycleSleepAction",
     "ReadinessOutlastsKubelet",
+    "RelaxedServiceNameValidation",
     "ReplacementOfBrokenPods",
     "TimeZoneColumn",
 ]
 
 CHANGED_IN: Mapping[Difference, tuple[str, ...]] = {
+    "HPAScaleToZero": ("1.37",),
     "JobSuccessPolicy": ("1.31",),
     "MatchLabelKeysInPodAffinity": ("1.31",),
     "MatchLabelKeysInPodTopologySpreadSelectorMerge": ("1.34",),
@@ -47,6 +53,7 @@ CHANGED_IN: Mapping[Difference, tuple[str, ...]] = {
     # pod-level requests get their defaults after admission: https://github.com/kubernetes/kubernetes/pull/140514
     "LatePodLevelDefaults": ("1.37",),
     "PodLifecycleSleepAction": ("1.30",),
+    "RelaxedServiceNameValidation": ("1.36",),
     # the gate ChangeContainerStatusOnKubeletRestart is off
     "ReadinessOutlastsKubelet": ("1.35",),
     # an update of a Parallel StatefulSet begins with them: https://github.com/kubernetes/kubernetes/pull/139466
@@ -84,12 +91,20 @@ def known_version(text: str) -> str:
     return ".".join(filter(None, found.groups()))
 
 
-def nearest_version(text: str) -> str:
-    """The same for any release of Kubernetes 1: one that is not modelled gives the nearest that is."""
+def accepted_version(text: str, accepted: Accepted) -> str:
+    """The same, but a release that is accepted without being modelled gives its number, such as 1.99."""
     found = _VERSION.fullmatch(text)
-    if found is None or found[1] != "1" or OLDEST <= int(found[2]) <= NEWEST:
-        return known_version(text)
-    return f"1.{OLDEST if int(found[2]) < OLDEST else NEWEST}"
+    if found and found[1] == "1":
+        minor = int(found[2])
+        if (minor > NEWEST and accepted != "modelled") or (minor < OLDEST and accepted == "all"):
+            return f"1.{minor}"
+    return known_version(text)
+
+
+def nearest_version(version: str) -> str:
+    """The version itself if it is modelled, or else the nearest that is."""
+    minor = minor_version(version)
+    return version if OLDEST <= minor <= NEWEST else f"1.{min(max(minor, OLDEST), NEWEST)}"
 
 
 def minor_version(version: str) -> int:

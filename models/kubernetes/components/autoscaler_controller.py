@@ -67,7 +67,7 @@ def wanted_size(c: Cluster, a: AutoscalerId) -> int | None:
     return decisions.reconcile_autoscaler(
         current,
         proposed,
-        manifest.min_replicas,
+        max(manifest.min_replicas, 1),  # the metrics that take the last pod and bring it back are not modelled
         manifest.max_replicas,
         up=None if behavior is None else behavior.up,
         down=None if behavior is None else behavior.down,

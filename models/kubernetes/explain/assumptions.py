@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_re
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
 from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
 from clusterproof.models.kubernetes.decisions.webhooks import rule_matches
+from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.manifests.topology import node_size
 from clusterproof.models.kubernetes.setup.constants.admission import can_refuse
 from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
@@ -109,7 +110,7 @@ def _as_specific(line: str) -> SpecificAssumption:
 
 def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
     """Objects that pods need to start, but that are in no manifest."""
-    given = {f"Secret/{s}" for s in scope.secrets} | {"ServiceAccount/default"}
+    given = {f"Secret/{s}" for s in scope.secrets}
     given |= {
         f"{o.kind}/{qualified(o.metadata.namespace or 'default', o.metadata.name)}" for m in applied for o in m.others
     }
@@ -118,7 +119,8 @@ def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list
         for _, namespace, spec in _pods_of(manifests):
             for each in spec.required_objects:
                 kind, _, name = each.partition("/")
-                wanted.append(f"{kind}/{name if kind == 'RuntimeClass' else qualified(namespace, name)}")
+                if (kind, name) not in MADE_IN_EACH_NAMESPACE:
+                    wanted.append(f"{kind}/{name if kind == 'RuntimeClass' else qualified(namespace, name)}")
     for_starts = set(wanted)
     for s, pods in scope.pods_of_service.items():
         selector = scope.services[s].selector
@@ -261,6 +263,8 @@ def _changed_later(applied: Sequence[Manifests]) -> list[str]:
 # ---------------------------------------------------------------- admission
 def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
     """One line for each part of the quotas and webhooks in these manifests that is not modelled."""
+    order = "kubectl apply creates webhooks last; with --start apply in the order of the files"
+    general = [order] if scope.webhooks_come_last and scope.webhooks else []
     lines: list[str] = []
     for quota in (quota for manifests in applied for quota in manifests.resource_quotas):
         who = _placed(quota)
@@ -272,13 +276,11 @@ def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) ->
         for configuration in manifests.webhook_configurations:
             lines += [_webhook_assumption(scope, configuration, each) for each in configuration.webhooks]
         for limit_range in manifests.limit_ranges:
-            who = _placed(limit_range)
-            lines.append(f"{who}: exists from the beginning")
-            lines += [f"{who}: {other} is ignored" for other in limit_range.other_limits]
-        for namespace in manifests.namespaces:
-            lines.append(f"{_placed(namespace)}: exists from the beginning")
-    order = "kubectl apply creates webhooks last; with --start apply in the order of the files"
-    return [*([order] if scope.webhooks_come_last and scope.webhooks else []), *map(_as_specific, lines)]
+            lines += [f"{_placed(limit_range)}: {other} is ignored" for other in limit_range.other_limits]
+        # Nobody can act on these, so they must not take the place of others on the first screen.
+        general += [f"{_placed(each)}: exists from the beginning" for each in manifests.limit_ranges]
+        general += [f"{_placed(each)}: exists from the beginning" for each in manifests.namespaces]
+    return [*general, *map(_as_specific, lines)]
 
 
 def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:

@@ -6,6 +6,8 @@ pkg/apis/autoscaling/v2/defaults.go and pkg/apis/autoscaling/validation/validati
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from clusterproof.models.kubernetes.api import defaults
 from clusterproof.models.kubernetes.api.autoscalers import (
     CpuMetric,
@@ -47,7 +49,9 @@ def read_autoscaler(top: Fields) -> HorizontalPodAutoscaler:
     metrics, others = _read_target_of_v1(spec) if is_v1 else _read_metrics(spec)
     behavior = None if is_v1 else _read_behavior(spec)
     target = spec.required_fields("scaleTargetRef", "write kind and name of what is scaled")
-    min_replicas = spec.integer("minReplicas", defaults.AUTOSCALER["minReplicas"], minimum=1)
+    min_replicas = spec.integer("minReplicas", defaults.AUTOSCALER["minReplicas"], minimum=0)
+    if not min_replicas:
+        _refuse_invalid_zero(spec, others)
     max_replicas = spec.required_integer("maxReplicas", minimum=1)
     if max_replicas < min_replicas:
         spec.fail(
@@ -69,6 +73,14 @@ def read_autoscaler(top: Fields) -> HorizontalPodAutoscaler:
     spec.close()
     top.close(("status",))
     return autoscaler
+
+
+def _refuse_invalid_zero(spec: Fields, other_metrics: Collection[str]) -> None:
+    """Only a metric that does not come from the pods can bring them back. Source: validateMetrics"""
+    # A dump as autoscaling/v1 has its metrics in an annotation.
+    if spec.document.kubernetes_version and not {"External", "Object"}.intersection(other_metrics):
+        spec.fail("minReplicas", "is 0 without a metric of type External or Object; write at least 1, or add one")
+    spec.require_version("minReplicas", "is 0", "HPAScaleToZero", "at least 1")
 
 
 # ---------------------------------------------------------------- metrics

@@ -19,6 +19,7 @@ from attrs import field
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.remarks import Flaw
+from clusterproof.models.kubernetes.api.versions import CHANGED_IN, Difference, has
 from clusterproof.models.kubernetes.api.written import POD_DEFAULTS, SERVICE_DEFAULTS, canonical, plain
 from clusterproof.models.kubernetes.api.yaml_nodes import Entry, ListNode, MapNode, Node, ScalarNode, is_null
 from clusterproof.models.kubernetes.manifests.document import Document
@@ -82,6 +83,14 @@ class Fields:
         """Raise ManifestError about a field."""
         hint = "; use envsubst, or --live if Flux fills in the variables" if VARIABLE.search(message) else ""
         raise ManifestError(self.document.file, self.line_of(name), self.place(name), message + hint)
+
+    def require_version(self, name: str, what: str, difference: Difference, instead: str) -> None:
+        """Raise ManifestError about a value that only the API servers with some difference accept."""
+        version = self.document.kubernetes_version
+        if version and not has(version, difference):
+            first = CHANGED_IN[difference][-1]
+            advice = f"write {instead}, or set kubernetes_version={first} if your cluster is that new"
+            self.fail(name, f"{what}, which Kubernetes {version} refuses; {advice}")
 
     def note(self, name: str, remark: str) -> None:
         """Record that a field is not modelled."""

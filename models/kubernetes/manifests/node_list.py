@@ -12,7 +12,7 @@ from pathlib import Path
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
 from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
-from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, known_version, nearest_version
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Accepted, accepted_version, nearest_version
 from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
@@ -31,27 +31,35 @@ CLUSTER_NAME = "cluster"
 CONTROL_PLANE_LABELS = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
 
 
-def load_nodes(path: str | Path, version: str = "", *, is_exact: bool = True, with_pods: bool = True) -> Topology:
+def load_nodes(
+    path: str | Path, version: str = "", *, accepted: Accepted = "modelled", with_pods: bool = True
+) -> Topology:
     """The cluster with the nodes in a file. Raises ManifestError, like `load_manifests`.
 
     version: the Kubernetes version; empty for that of the newest kubelet.
-    is_exact: whether to refuse a version that is not modelled, instead of taking the nearest one.
+    accepted: the releases that are not refused. For one that is not modelled, the cluster gets the nearest.
     with_pods: whether the status gets the pods in the file.
     """
-    return read_nodes(read_text(Path(path)), str(path), version, is_exact=is_exact, with_pods=with_pods)
+    return read_nodes(read_text(Path(path)), str(path), version, accepted=accepted, with_pods=with_pods)
 
 
-def read_nodes(text: str, file: str, version: str = "", *, is_exact: bool = True, with_pods: bool = True) -> Topology:
+def read_nodes(
+    text: str, file: str, version: str = "", *, accepted: Accepted = "modelled", with_pods: bool = True
+) -> Topology:
     """The cluster with the nodes in a text, which may be a dump with other objects; file: its name in errors."""
     found = [Resource(node, file) for document in parse_manifests(text, file) for node in flatten(document, file)]
     if not found:
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
     pods = [each for each in found if with_pods and each.kind == "Pod"]
-    return topology_of([each for each in found if each.kind == "Node"] or found, version, pods, is_exact=is_exact)
+    return topology_of([each for each in found if each.kind == "Node"] or found, version, pods, accepted=accepted)
 
 
 def topology_of(
-    found: Sequence[ParsedDocument], version: str = "", pods: Sequence[ParsedDocument] = (), *, is_exact: bool = True
+    found: Sequence[ParsedDocument],
+    version: str = "",
+    pods: Sequence[ParsedDocument] = (),
+    *,
+    accepted: Accepted = "modelled",
 ) -> Topology:
     """The cluster with some Nodes, and with the status of some pods. Raises ManifestError."""
     if len(found) > MAX_LISTED_NODES:
@@ -63,15 +71,18 @@ def topology_of(
         document = Document(each.file, "Node")
         top = Fields.of(each.node, "", document)
         nodes.append(_read_node(top))
-        versions.append(version or _read_version(top, is_exact=is_exact))
+        versions.append(version or _read_version(top, accepted))
         notes.extend(document.notes())
     for each in (*found, *pods):
         status.add(each.node, each.file)
+    newest = max(versions, key=_numbers)
+    nearest = nearest_version(newest)
     return Topology(
         name=CLUSTER_NAME,
         nodes=tuple(nodes),
         is_managed=all(node.role == WORKER for node in nodes),
-        kubernetes_version=max(versions, key=_numbers),
+        kubernetes_version=nearest,
+        unmodelled_version="" if newest == nearest else newest,
         not_modelled=tuple(notes),
         status=status.status(),
     )
@@ -113,14 +124,14 @@ def _read_taints(spec: Fields) -> tuple[Taint, ...]:
     return tuple(dict.fromkeys(taints))
 
 
-def _read_version(top: Fields, *, is_exact: bool) -> str:
+def _read_version(top: Fields, accepted: Accepted) -> str:
     """The version of the kubelet, which is never newer than the API server."""
     info = top.fields_or_empty("status").fields_or_empty("nodeInfo")
     given = info.text("kubeletVersion", None)
     if not given:
         return DEFAULT_VERSION
     try:
-        return known_version(given) if is_exact else nearest_version(given)
+        return accepted_version(given, accepted)
     except ValueError as error:
         info.fail("kubeletVersion", f"{error}, for example --set kubernetes_version={DEFAULT_VERSION}")
 

@@ -38,7 +38,10 @@ NOT_MODELLED = (
 
 def read_service(top: Fields) -> Service:
     """A Service with its defaults. A missing node port stays None, because the API server would choose one."""
-    metadata = read_metadata(top, syntax=SERVICE_NAME)
+    metadata = read_metadata(top, syntax=DNS_LABEL)
+    if not SERVICE_NAME(metadata.name):
+        written = top.fields_or_empty("metadata")
+        written.require_version("name", "begins with a digit", "RelaxedServiceNameValidation", "a letter first")
     spec = top.required_fields("spec", "write the Service's spec with its ports")
     kind = spec.choice("type", TYPES, "ClusterIP")
     cluster_ip = spec.text("clusterIP", "") or None

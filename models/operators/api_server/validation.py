@@ -14,6 +14,7 @@ from clusterproof.models.kubernetes.api.rest.errors import Cause, forbidden_valu
 from clusterproof.models.kubernetes.api.rest.kinds import Kind
 from clusterproof.models.kubernetes.api.rest.schemas import Schema
 from clusterproof.models.kubernetes.api.rest.values import Body, Json, text_of, value_at, without_fields
+from clusterproof.models.kubernetes.api.versions import has
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.document import Document
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
@@ -180,6 +181,11 @@ def _binding_causes(binding: Body) -> Iterator[Cause]:
         yield from (required_value(f"subjects[{index}].{name}") for name in needed if not subject.get(name))
 
 
+def _autoscaler_causes(autoscaler: Body) -> Iterator[Cause]:
+    if autoscaler["spec"].get("minReplicas") == 0 and not has(_VERSION, "HPAScaleToZero"):
+        yield invalid_value("spec.minReplicas", 0, "must be greater than or equal to 1")
+
+
 def _ingress_causes(ingress: Body) -> Iterator[Cause]:
     for index, rule in enumerate(ingress["spec"].get("rules", ())):
         if "host" in rule and not DNS_SUBDOMAIN(rule["host"].removeprefix("*.")):
@@ -230,6 +236,7 @@ _RULES = {
     "ClusterRole": _role_causes,
     "ClusterRoleBinding": _binding_causes,
     "RoleBinding": _binding_causes,
+    "HorizontalPodAutoscaler": _autoscaler_causes,
     "Ingress": _ingress_causes,
     "Role": _role_causes,
     "Secret": _secret_causes,

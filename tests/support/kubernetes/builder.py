@@ -19,6 +19,8 @@ HOSTNAME, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
 READY = {"readinessProbe": {"tcpSocket": {"port": 80}}}
 NO_PROBE = {"readinessProbe": None}
 RECREATE = {"type": "Recreate"}
+QUEUE = {"type": "External", "external": {"metric": {"name": "orders"}, "target": {"type": "Value", "value": "5"}}}
+"""A metric with which an autoscaler may have no minimum."""
 
 
 def as_text(*objects: Object | str) -> str:

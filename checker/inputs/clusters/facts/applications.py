@@ -265,7 +265,10 @@ def _groups(index: WorkloadIndex, selected_together: Iterable[Sequence[Workload]
 
 
 def with_min_replicas(manifests: api.Manifests, scaled: Mapping[str, Scaler]) -> api.Manifests:
-    """Set each scaled workload to its present size, or else to its minimum; to at least one pod behind a Service."""
+    """Set each scaled workload to its present size, or else to its minimum; to at least one pod behind a Service.
+
+    A HorizontalPodAutoscaler without a minimum also gets one, so that its workload is not left out.
+    """
     services = services_by_workload(manifests)
 
     def sized(workload: Any) -> Any:
@@ -275,7 +278,8 @@ def with_min_replicas(manifests: api.Manifests, scaled: Mapping[str, Scaler]) ->
         ):
             return workload  # an autoscaler leaves a workload alone that was scaled to zero by hand
         is_off = scaler.kind == "ScaledObject" and not scaler.max_replicas
-        needed = int(bool(services[full_name(workload)]) and not is_off)
+        has_demand = scaler.kind == "HorizontalPodAutoscaler" or bool(services[full_name(workload)])
+        needed = int(has_demand and not is_off)
         return attrs.evolve(workload, replicas=max(scaler.min_replicas, scaler.size, needed))
 
     return with_each_workload(attrs.evolve(manifests, autoscalers=()), sized)

@@ -79,7 +79,7 @@ def _why_not_followed(webhook: Webhook, manifests: api.Manifests) -> str | None:
     if (idle := scaled_to_zero(manifests)) and any(
         full_name(each) in idle for each in selected(service, WorkloadIndex(workloads_of(manifests)))
     ):
-        return "although KEDA may scale its pods to zero"
+        return "although an autoscaler may scale its pods to zero"
     if policy := policy_against_webhook(manifests, service, webhook.port):
         return f"although {Ref.to(policy)} may keep the API server from its pods"
     return None

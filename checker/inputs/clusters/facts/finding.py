@@ -19,7 +19,7 @@ from clusterproof.checker.inputs.clusters.facts.ports import ports_beside_variab
 from clusterproof.checker.inputs.clusters.facts.quorums import group_of, quorum_of, shared_quorum
 from clusterproof.checker.inputs.clusters.facts.record import Fact, FactKind, Stake
 from clusterproof.checker.inputs.clusters.facts.resource_limits import unusable_limit
-from clusterproof.checker.inputs.clusters.facts.scalers import scalers
+from clusterproof.checker.inputs.clusters.facts.scalers import autoscaled_to_zero, scalers
 from clusterproof.checker.inputs.clusters.facts.unasked_admission import unasked_admission
 from clusterproof.checker.inputs.clusters.programs import probed_sidecars
 from clusterproof.checker.inputs.clusters.selecting import selected, selects
@@ -87,10 +87,13 @@ def _leaders(manifests: api.Manifests) -> Iterator[Fact]:
 
 
 def _sizes(manifests: api.Manifests) -> Iterator[Fact]:
-    scaled = scalers(manifests)
+    scaled, without_minimum = scalers(manifests), autoscaled_to_zero(manifests)
     for each in workloads_of(manifests):
         if (scaler := scaled.get(full_name(each))) is None:
             continue
+        if full_name(each) in without_minimum:
+            assumed = f"keep a pod, although {scaler.kind}/{scaler.name} may remove them all"
+            yield Fact(FactKind.NO_MINIMUM, Ref.to(each), assumed, each.source, Stake.SERVICES | Stake.COUNTS)
         kind = FactKind.SCALED_OBJECT if scaler.kind == "ScaledObject" else FactKind.AUTOSCALER
         least, written = max(scaler.min_replicas, 1), replicas_of(each) or 0
         assumed = f"keep {counted(written, 'pod')}, although {scaler.kind}/{scaler.name} may scale it to {least}"

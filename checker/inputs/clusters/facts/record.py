@@ -14,6 +14,8 @@ class FactKind(Enum):
     LEADER = auto()
     AUTOSCALER = auto()
     SCALED_OBJECT = auto()
+    NO_MINIMUM = auto()
+    """A HorizontalPodAutoscaler may remove all pods, by a metric that is not modelled."""
     OPEN_COUNT = auto()
     """A field that nothing reads may set the number of pods."""
     UNDECLARED_PORT = auto()

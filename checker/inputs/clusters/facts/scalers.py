@@ -23,6 +23,7 @@ from clusterproof.models.kubernetes.setup.constants.autoscalers import target_of
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
+    replicas_of,
     template_of,
     with_each_workload,
     workloads_of,
@@ -77,9 +78,31 @@ def scaled_objects(manifests: api.Manifests) -> dict[str, WrittenObject]:
 
 
 def scaled_to_zero(manifests: api.Manifests) -> set[str]:
-    """The workloads that KEDA may leave without any pod."""
+    """The workloads that their scaler may leave without any pod."""
     objects = scaled_objects(manifests).items()
-    return {name for name, e in objects if not _scaler_of_keda(e).min_replicas or e.value("spec.idleReplicaCount") == 0}
+    by_keda = {
+        name for name, e in objects if not _scaler_of_keda(e).min_replicas or e.value("spec.idleReplicaCount") == 0
+    }
+    return by_keda | autoscaled_to_zero(manifests)
+
+
+def autoscaled_to_zero(manifests: api.Manifests) -> set[str]:
+    """The targets of HorizontalPodAutoscalers with `minReplicas: 0`."""
+    return {"/".join(target_of(each)) for each in manifests.autoscalers if not each.min_replicas}
+
+
+def with_first_pods(manifests: api.Manifests) -> api.Manifests:
+    """Give a pod to each workload that its autoscaler may have scaled to zero, because the next demand does that.
+
+    Only the condition ScaledToZero tells it from one that was stopped by hand, and manifests do not have that.
+    """
+    idle = autoscaled_to_zero(manifests)
+
+    def sized(workload: Any) -> Any:
+        is_idle = full_name(workload) in idle and replicas_of(workload) == 0
+        return attrs.evolve(workload, replicas=1) if is_idle else workload
+
+    return with_each_workload(manifests, sized) if idle else manifests
 
 
 def _scaler_of_keda(written: WrittenObject) -> Scaler:

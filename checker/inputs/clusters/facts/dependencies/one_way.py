@@ -38,7 +38,7 @@ class Obstacle(Enum):
     OTHER_DNS = "its pods do not use the DNS of the cluster"
     POLICY = "a NetworkPolicy may block the call"
     LOCAL = "that Service answers only on the nodes of its pods"
-    ZERO = "KEDA may scale the pods of that Service to zero"
+    ZERO = "an autoscaler may scale the pods of that Service to zero"
 
 
 def waits_in(

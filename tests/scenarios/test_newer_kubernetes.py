@@ -1,0 +1,149 @@
+"""Nodes of a release that is not modelled, and objects that only newer releases accept."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.kubernetes import dumps
+from support.kubernetes.builder import (
+    QUEUE,
+    Object,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    init,
+    read,
+    requests,
+    service,
+    webhook,
+    workload,
+)
+from support.kubernetes.full_nodes import Checked, checked, nodes
+
+from clusterproof.checker.cli import main
+from clusterproof.models.kubernetes.api.versions import NEWEST
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+pytestmark = pytest.mark.slow
+
+NEXT = f"1.{NEWEST + 1}"
+UPGRADE = "--event=upgrade"
+TO_ZERO = autoscaler(0, 2, metrics=[QUEUE])
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def workers(version: str = "1.37") -> list[Object]:
+    return [dumps.changed(each, "status", nodeInfo={"kubeletVersion": f"v{version}.0"}) for each in nodes(2)]
+
+
+def limits_of(found: Checked, name: str = "web") -> list[str]:
+    [cell] = [each for each in found.data["cells"] if each["workload"] == f"Deployment/{name}"]
+    return [each["text"] for each in cell["limits"]]
+
+
+def test_newer_nodes_refute_a_flaw_and_its_trace_replays() -> None:
+    """They are checked by the rules of the nearest release."""
+    assert checked([workload(), budget(minAvailable=1)], workers(NEXT), UPGRADE, "--out=found").exit_code == 1
+
+    trace = str(min(Path("found").glob("*.json")))
+    assert [main(["replay", trace]), main(["pin", trace, "pinned"])] == [0, 0]
+
+
+def test_newer_nodes_limit_a_proof() -> None:
+    """Only --strict fails, and a version that the user gives has no limit."""
+    mended = [workload(), budget(maxUnavailable=1)]
+
+    found = checked(mended, workers(NEXT), UPGRADE)
+
+    assert found.exit_code == 0
+    assert [each["code"] for each in found.data["cells"][0]["limits"]] == ["unmodelled-version"]
+    assert f"run Kubernetes {NEXT}, which is checked as 1.{NEWEST}" in found.screen
+    assert checked(mended, workers(NEXT), UPGRADE, "--strict").exit_code == 3
+    assert not limits_of(checked(mended, workers(NEXT), UPGRADE, f"--set=kubernetes_version=1.{NEWEST}"))
+
+
+@pytest.mark.parametrize("command", ["check", "explore"])
+def test_newer_nodes_are_named_without_events(command: str, capsys: pytest.CaptureFixture[str]) -> None:
+    """Older ones are still refused."""
+    Path("app.yaml").write_text(as_text(workload()))
+    words = [command, "-f", "app.yaml", "--nodes=nodes.yaml", "--cores=1"]
+    words += ["--bound=states=200"] if command == "explore" else []
+
+    Path("nodes.yaml").write_text(as_text(*workers(NEXT)))
+    assert main(words) == 0
+    assert f"run Kubernetes {NEXT}" in " ".join(capsys.readouterr().out.split())
+
+    Path("nodes.yaml").write_text(as_text(*workers("1.24")))
+    assert main(words) == 2
+
+
+@pytest.mark.parametrize(("manifest", "before", "first"), [(TO_ZERO, "1.36", "1.37"), (service("3d"), "1.35", "1.36")])
+def test_an_object_is_accepted_from_its_release_on(manifest: Object, before: str, first: str) -> None:
+    """Before that, the error names the release."""
+    assert len(read(manifest, version=first).written) == 1
+    with pytest.raises(ManifestError, match=f"Kubernetes {before} refuses.*kubernetes_version={first}"):
+        read(manifest, version=before)
+
+
+def test_no_minimum_needs_a_metric_from_outside_the_pods() -> None:
+    """The API server refuses it with the default metric, which is the CPU."""
+    with pytest.raises(ManifestError, match="without a metric of type External or Object"):
+        read(autoscaler(0, 2), version="1.37")
+
+
+@pytest.mark.parametrize("replicas", [0, 1, 2])
+def test_a_workload_without_a_minimum_is_checked_with_one_pod(replicas: int) -> None:
+    """Without any pod, a budget that blocks each drain would be proved."""
+    scaled = [workload(replicas=replicas), TO_ZERO]
+
+    assert checked([*scaled, budget(minAvailable=1)], workers(), UPGRADE).exit_code == 1
+    assert checked([*scaled, budget(maxUnavailable=1)], workers(), UPGRADE, "--strict").exit_code == 0
+
+
+def test_a_drill_gives_it_one_pod_too() -> None:
+    """It does so without a Service."""
+
+    def exit_code(**spec: int) -> int:
+        Path("app.yaml").write_text(as_text(workload(), TO_ZERO, budget(**spec)))
+        return main(["drill", "-f", "app.yaml", "--cores=1", "--set=kubernetes_version=1.37", UPGRADE])
+
+    assert (exit_code(minAvailable=1), exit_code(maxUnavailable=1)) == (1, 0)
+
+
+@pytest.mark.parametrize(
+    "client",
+    [[workload("shop", pod=init("until nc -z web 80; do sleep 1; done"))], [workload("shop"), webhook()]],
+    ids=["a wait", "a webhook"],
+)
+def test_a_client_of_a_workload_without_a_minimum_has_a_limit(client: list[Object]) -> None:
+    """Nothing says that the client brings the pods back."""
+    crash = "--event=container-crash"
+
+    def is_limited(minimum: int) -> bool:
+        found = checked([app(), autoscaler(minimum, 2, metrics=[QUEUE]), *client], workers(), crash)
+        return any("an autoscaler may" in each for each in limits_of(found, "shop"))
+
+    assert is_limited(0)
+    assert not is_limited(1)
+
+
+def test_a_modelled_autoscaler_keeps_the_last_pod_and_says_so(capsys: pytest.CaptureFixture[str]) -> None:
+    """The metric that takes it away is not modelled, so the availability of the Service has a limit."""
+    cpu = {"type": "Resource", "resource": {"name": "cpu", "target": {"type": "Utilization", "averageUtilization": 50}}}
+    Path("app.yaml").write_text(as_text(app("web", requests(cpu="100m")), autoscaler(0, 2, metrics=[QUEUE, cpu])))
+    Path("idle.yaml").write_text(
+        "manifests: [app.yaml]\n"
+        "scope: {kubernetes_version: '1.37'}\n"
+        "faults: {}\n"
+        "actions: [{demand: deployment/web, cpu: [0, 100m]}]\n"
+        "properties: [service-available]\n"
+    )
+
+    assert main(["check", "idle.yaml", "--cores=1"]) == 0
+    assert "may remove them all" in " ".join(capsys.readouterr().out.split())
