@@ -140,7 +140,7 @@ def test_a_modelled_autoscaler_keeps_the_last_pod_and_says_so(capsys: pytest.Cap
     Path("idle.yaml").write_text(
         "manifests: [app.yaml]\n"
         "scope: {kubernetes_version: '1.37'}\n"
-        "faults: {}\n"
+        "faults: {crash-container: 0, stop-control-plane: 0}\n"
         "actions: [{demand: deployment/web, cpu: [0, 100m]}]\n"
         "properties: [service-available]\n"
     )

@@ -64,7 +64,7 @@ def test_other_metrics_are_named(load):
     [
         ("minReplicas: 1", "spec.maxReplicas: is missing"),
         ("maxReplicas: 2, minReplicas: 3", "spec.maxReplicas: is 2, below minReplicas (3); write at least 3"),
-        ("maxReplicas: 2, minReplicas: 0", "spec.minReplicas: is 0; write a number at least 1"),
+        ("maxReplicas: 2, minReplicas: 0", "spec.minReplicas: is 0 without a metric of type External or Object"),
         (metric("type: Utilization"), "target.averageUtilization: write one of averageUtilization and averageValue"),
         (metric("type: AverageValue, averageValue: 0"), 'target.averageValue: is "0"; write a positive amount'),
         (metric("type: AverageValue, averageValue: [1]"), "target.averageValue: must be a quantity, not a list"),

@@ -105,7 +105,7 @@ def test_mistakes_in_a_service_are_refused(refusal, spec, message):
 
 def test_a_service_name_starts_with_a_letter(refusal):
     """The name of a Service must start with a letter, unlike the names of other objects."""
-    assert '"1web" is not a valid name' in refusal(service("{ports: [{port: 80}]}").replace("web", "1web"))
+    assert "metadata.name: begins with a digit" in refusal(service("{ports: [{port: 80}]}").replace("web", "1web"))
 
 
 def test_a_node_port_belongs_to_one_service(load, refusal):
