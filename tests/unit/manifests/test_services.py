@@ -104,7 +104,7 @@ def test_mistakes_in_a_service_are_refused(refusal, spec, message):
 
 
 def test_a_service_name_starts_with_a_letter(refusal):
-    """The name of a Service must start with a letter, unlike the names of other objects."""
+    """In the default version, the name of a Service must start with a letter, unlike the names of other objects."""
     assert "metadata.name: begins with a digit" in refusal(service("{ports: [{port: 80}]}").replace("web", "1web"))
 
 
