@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Literal
 
 from clusterproof.data_classes import frozen
@@ -44,3 +45,11 @@ class ClaimScope:
     """Whether its storageClassName is "", so that nothing provisions a volume."""
     same_node: tuple[ClaimId, ...] = ()
     """The other claims whose local volumes are on the same unknown node as its own."""
+
+    def is_shared(self, volumes: Mapping[VolumeId, VolumeScope], nodes: int) -> bool:
+        """Whether all nodes can mount it at once, whichever volume it gets. nodes: their number in the cluster."""
+        everywhere = (
+            len(volume.nodes) == nodes and volume.reach == "cluster" and not (volume.attached and self.one_node)
+            for volume in map(volumes.__getitem__, self.volumes)
+        )
+        return bool(self.volumes) and not self.one_pod and all(everywhere)

@@ -133,15 +133,8 @@ class _Builder:
 
     def restricts(self, claim: ClaimScope) -> bool:
         """Whether a claim can prevent a pod from running on some node."""
-        everywhere = len(self.topology.nodes)
-        free = (
-            len(volume.nodes) == everywhere
-            and volume.reach == "cluster"
-            and not volume.given
-            and not (volume.attached and claim.one_node)
-            for volume in map(self.volumes.__getitem__, claim.volumes)
-        )
-        return claim.one_pod or not claim.volumes or not all(free)
+        may_be_taken = any(self.volumes[v].given for v in claim.volumes)
+        return may_be_taken or not claim.is_shared(self.volumes, len(self.topology.nodes))
 
     def _given_volumes(
         self, c: ClaimId, claim: PersistentVolumeClaim, storage_class: StorageClass | None
