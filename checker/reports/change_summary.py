@@ -8,6 +8,7 @@ from clusterproof.checker.reports.answers import alerts
 from clusterproof.checker.reports.comment import Item, Summary, item_of, warning_items
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_data import ReportData
+from clusterproof.checker.results.cell import NOT_ASKED, UNCHANGED
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, listed
 
@@ -28,12 +29,12 @@ def change_summary(outcome: ReportData, since: str, gaps: Sequence[Gap]) -> Summ
 
 def _extent(outcome: ReportData) -> Iterator[str]:
     cells, request = outcome.result.cells, outcome.subject.request
-    searched = dict.fromkeys(each.workload for each in cells if not each.is_unchanged)
+    searched = dict.fromkeys(each.workload for each in cells if each.word not in (UNCHANGED, NOT_ASKED))
     if outcome.subject.omits_recovery:
         yield f'This covers only {listed(outcome.subject.named)}; add "recovery" to the properties.'
     if searched:
         yield f"Searched: {listed(searched)}."
-    if unchanged := {each.workload for each in cells} - searched.keys():
+    if unchanged := {each.workload for each in cells if each.is_unchanged} - searched.keys():
         yield f"Unchanged, and so not searched: {counted(len(unchanged), 'workload')}."
     chosen = [each.environment for each in request.declarations if len(each.environments) > 1]
     chosen += (each.environment for each in request.rendered.values() if len(each.environments) > 1)

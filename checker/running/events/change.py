@@ -64,14 +64,16 @@ class EarlierVersion:
 
         whole: the new version with all its questions, of which the user has `selected` some.
         """
-        cells = cells_of(EventPlan.of(selected))
-        subject = with_only_cells(selected, {*cells} - self._unchanged_cells(whole))
+        plan, unchanged = EventPlan.of(selected), self._unchanged_cells(whole)
+        # Left alone in the plan, idle groups would be searched, although the whole check leaves them out.
+        wanted = cells_of(attrs.evolve(plan, groups=tuple(plan.searched)))
+        subject = with_only_cells(selected, {*wanted} - unchanged)
         if self.problem:
             warning = f"everything counts as new, because {self.name} cannot be checked: {self.problem}"
             subject = attrs.evolve(subject, file_warnings=(warning, *subject.file_warnings))
         searched = set(cells_of(EventPlan.of(subject)))
-        rest = (EventCell(workload=row, event=event, is_unchanged=True) for row, event in cells)
-        return subject, tuple(each for each in rest if each.key not in searched)
+        rest = (key for key in cells_of(plan) if key not in searched)
+        return subject, tuple(EventCell(workload=key[0], event=key[1], is_unchanged=key in unchanged) for key in rest)
 
     def _unchanged_cells(self, new: Subject) -> set[CellKey]:
         """The cells that would get the same verdict as in this version."""
