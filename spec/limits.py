@@ -49,6 +49,10 @@ class LimitKind(Enum):
         Effect.IS_NAMED,
         "{about} was only simulated for {detail}, because that search is large. --event {detail} searches it",
     )
+    LARGE_SEARCH = (
+        Effect.WEAKENS,
+        "{about} was only simulated where its search is too large. --bound states=N searches further",
+    )
     IMPOSSIBLE_EVENT = Effect.VOIDS, "{detail} cannot happen in this cluster, so nothing is proved about it"
     SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved on {detail}. Write your number with --workers N"
     LARGEST_SIZE = (

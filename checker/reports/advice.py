@@ -139,6 +139,8 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
     stops, at_the_start = {stopped_by(one.cut) for one in decisive}, stopped_by(subject.incomplete)
     if any(isinstance(part, Growth) for one in result.properties for part in parts_of(one.reason)):
         stops = set()
+    if outcome.simulated_count and not undecided:
+        stops = set()  # the limit of these cells says how to search further
     if result.cells and result.exhaustive and refuted:
         undecided = False  # only a fix decides the neighbours of a blocked drain
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already

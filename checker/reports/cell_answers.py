@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.verdict_answers import place_of_object, verdict_answer
 from clusterproof.checker.results.cell import SIMULATED, UNCHANGED, EventCell
+from clusterproof.checker.results.reasons import ONLY_SIMULATED
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined
@@ -33,10 +34,10 @@ def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterat
     by_key = {one.key: one for one in result.properties}
     for cell in result.cells:
         if cell.word in (UNCHANGED, SIMULATED):
-            why = UNCHANGED if cell.is_unchanged else "only simulated, because the search is large"
+            why = UNCHANGED if cell.is_unchanged else ONLY_SIMULATED
             answer = Answer(name=RECOVERY, about=cell.workload, after=cell.event, state="not checked", text=why)
             one = PropertyResult(name=RECOVERY, object_name=cell.workload, reason=why, untested=cell.is_unchanged)
-            yield Answered(answer, one)
+            yield Answered(answer, evolve(one, is_simulated=cell.is_simulated))
         assert cell.parts or cell.verdict is None, f"{cell.key} does not come from joined_cell"
         for part in cell.parts:
             for one in _results_of(part, by_key):
@@ -93,5 +94,7 @@ def _outside_cells(result: CheckResult) -> Iterator[PropertyResult]:
         elif one.verdict is Verdict.REFUTED:
             if all(key != one.key for key, _ in failed):
                 yield one
+        elif one.is_simulated:
+            continue  # its cells say so
         elif (own := verdicts.get(one.name)) is None or combined([*own, one.verdict]) is not combined(own):
             yield one

@@ -25,6 +25,7 @@ from clusterproof.checker.reports.proof_basis import (
 )
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import in_files
+from clusterproof.checker.results.cell import NOT_ASKED, SIMULATED, UNCHANGED
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import PropertyResult, but
@@ -50,7 +51,7 @@ def first_screen(outcome: ReportData) -> str:
     )
     if outcome.subject.part and outcome.subject.is_idle:
         return _joined([*failing, *warning, [f"part {outcome.subject.part.description}"], [outcome.exit_line()]])
-    if outcome.result.cells and all(each.is_unchanged for each in outcome.result.cells):
+    if {each.word for each in outcome.result.cells} - {NOT_ASKED} == {UNCHANGED}:
         rows = [
             ("assumed", _about_sources(outcome)),
             ("warning", _first_lines(outcome.subject.file_warnings)),
@@ -151,6 +152,8 @@ def _above_table(outcome: ReportData) -> Iterator[str]:
         text = f"{properties(len(names))}{', within the limits below' if outcome.has_limits else ''}"
         if any(each.is_unchanged for each in outcome.result.cells):
             text = f"for the changed workloads, {text}"
+        if outcome.simulated_count:
+            text = f"except where a cell reads {SIMULATED}, {text}"
         yield from headline(outcome.terminal, Verdict.PROVED, f"{text}: {', '.join(names)}", [])
 
 

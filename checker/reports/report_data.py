@@ -16,7 +16,7 @@ from clusterproof.checker.reports.evidence_files import Evidence, trace_names
 from clusterproof.checker.reports.expected import JudgedResult
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
-from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED
+from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, SIMULATED
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.trace import Trace
@@ -24,11 +24,13 @@ from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.data_classes import frozen
 from clusterproof.errors import UnsupportedStep
 from clusterproof.limits import Effect
+from clusterproof.wording import counted
 
 if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api.omissions import Omission
 
 ALL_PROVED = "everything that was checked is PROVED"
+NONE_WAS_FOUND = "no counterexample was found"
 
 
 @frozen(kw_only=True)
@@ -166,22 +168,29 @@ class ReportData:
     @property
     def exit_counts(self) -> list[str]:
         """What the reason for the exit code does not cover, each as a clause with a number."""
-        unread = unread_count(self.subject.omitted)
-        return [unread] if unread else []
+        return [each for each in (self.simulated_count, unread_count(self.subject.omitted)) if each]
+
+    @property
+    def simulated_count(self) -> str:
+        """The clause that counts the cells which read `simulated`; empty if there are none."""
+        count = sum(each.word == SIMULATED for each in self.result.cells)
+        return f"{counted(count, 'cell')} {'was' if count == 1 else 'were'} only simulated" if count else ""
 
     @property
     def exit_reason(self) -> str:
         """Why the run passes or fails."""
         worst = combined(self.judgement.verdicts)
         reasons = {
-            0: "no counterexample was found" if self.result.coverage else ALL_PROVED,
+            0: NONE_WAS_FOUND if self.result.coverage else ALL_PROVED,
             1: "something is REFUTED",
             2: "nothing was checked",
             3: "something is UNDETERMINED",
             4: "something is an ERROR",
         }
         reason = reasons[self.exit_code]
-        if self.exit_code == 0 and self.result.verdict is None and any(e.is_unchanged for e in self.result.cells):
+        if self.exit_code == 0 and self.simulated_count and worst is Verdict.PROVED:
+            reason = "every finding is accepted or known" if any(map(is_expected, self.answers)) else NONE_WAS_FOUND
+        elif self.exit_code == 0 and self.result.verdict is None and any(e.is_unchanged for e in self.result.cells):
             reason = "nothing that is checked has changed"
         elif self.exit_code == 0 and self.result.verdict is None:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
@@ -197,8 +206,8 @@ class ReportData:
         elif self.exit_code == 2 and self.evidence.has_failed:
             reason = "a file could not be written"
         if self.exit_code == 3 and worst in (Verdict.PROVED, None) and self.strict:
-            counted = "warnings" if self.warnings or self.mistake_warnings else "limits"
-            reason = f"there are {counted}, and --strict was given"
+            what = "warnings" if self.warnings or self.mistake_warnings else "limits"
+            reason = f"there are {what}, and --strict was given"
         elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
             reason = "UNDETERMINED is allowed"
         return reason

@@ -36,6 +36,7 @@ _ANSWERS = """\
 # Your answers. They can also stand in an environment.
 # exclude: [k8s/debug.yaml, Job/migrate]  # files and objects of the sources that are not deployed
 events: all                             # check, explore and pytest ask whether everything recovers from each event
+large_searches: simulate                # a search that is too large is only simulated; with `search` it goes on
 drill:
   fail_on: breakage                     # an outage that needs a fault is only reported; with `outages` it fails, too
   # twice: [Deployment/web]             # may get a second pod

@@ -51,6 +51,8 @@ class PropertyResult(Displayed):
     """Whether the property was in scope but made no claim about any state."""
     untested: bool = False
     """Whether it was searched, but no step puts it to the test. It then has no verdict, and fails no run."""
+    is_simulated: bool = False
+    """Whether its simulations have passed, and a search was too large. It then has no verdict, and fails no run."""
     traces: tuple[Trace, ...] = ()
     """The shortest counterexample for each refuted claim, shortest first. For `reachable`, the witnesses."""
     reductions: frozenset[Reduction] = attrs.field(default=frozenset(), eq=False)
@@ -64,8 +66,8 @@ class PropertyResult(Displayed):
 
     @property
     def caveats(self) -> tuple[Limit, ...]:
-        """The limits of a proof that stands."""
-        return self.limits if self.verdict is Verdict.PROVED else ()
+        """The limits of a proof that stands, or of the simulations in its place."""
+        return self.limits if self.verdict is Verdict.PROVED or self.is_simulated else ()
 
     @property
     def key(self) -> PropertyKey:
@@ -75,7 +77,7 @@ class PropertyResult(Displayed):
     @property
     def counts_as(self) -> Verdict | None:
         """The verdict for the exit code."""
-        return Verdict.PROVED if self.untested else self.verdict
+        return Verdict.PROVED if self.untested or self.is_simulated else self.verdict
 
     @property
     def rests_on_every_state(self) -> bool:

@@ -10,7 +10,7 @@ from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.stop_reason import StopReason, seconds_bound, with_bound
-from clusterproof.checker.results.verdict import combined
+from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.groups import grouped
 
 
@@ -25,6 +25,8 @@ def _join(parts: Sequence[PropertyResult]) -> PropertyResult:
         return parts[0]
     worst = combined(one.verdict for one in parts)
     decisive = [one for one in parts if one.verdict is worst]
+    if worst in (Verdict.PROVED, None):  # nothing is proved if a part was only simulated
+        decisive = [one for one in parts if one.is_simulated] or decisive
     return attrs.evolve(
         decisive[0],
         doc=parts[0].doc,

@@ -11,7 +11,7 @@ from support.kubernetes.builder import app, as_text, budget, env, init, probe, s
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
-from clusterproof.checker.running.events import event_search, proving
+from clusterproof.checker.running.events import large_searches, proving
 from clusterproof.testing import system_from
 
 pytestmark = pytest.mark.slow
@@ -107,7 +107,7 @@ def test_all_restarts_only_circles(run, objects, asked):
 
 def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
     """The cell says that it was only simulated, unless the event is named."""
-    monkeypatch.setattr(event_search, "MAX_ADDED_STATES", 10)
+    monkeypatch.setattr(large_searches, "MAX_ADDED_STATES", 10)
     sound = members("quorum: readiness", podManagementPolicy="Parallel")
 
     code, cells, screen = run("check --event all --junit out.xml", sound)

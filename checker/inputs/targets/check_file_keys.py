@@ -25,6 +25,7 @@ TIMES: Schema = {
 SCALAR: Schema = {"type": ["string", "number", "boolean", "null"]}
 
 UNDETERMINED = ("allow", "forbid")
+LARGE_SEARCHES = ("search", "simulate")
 FAIL_ON = ("outages", "breakage")
 SWITCH = ("on", "off")
 
@@ -200,6 +201,10 @@ KEYS: Mapping[str, Key] = {
     "scope": Key("parameters, as for --set", _scope),
     "reductions": Key("off: search every state, order and placement", _switch),
     "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
+    "large_searches": Key(
+        "simulate: an event whose search is too large passes if its simulations do",
+        lambda: {"enum": [*LARGE_SEARCHES, None]},
+    ),
     "accept": Key("accepted findings, such as replicas-converge", lambda: _one_or_more(TEXT)),
     "needs": Key("for each workload the Services that it needs, and for what; clusterproof needs prints it", _needs),
     "overlaps": Key("on: explore and pytest look for outages that need two events", _switch),

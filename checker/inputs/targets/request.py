@@ -180,6 +180,8 @@ class Request:
     reductions: bool = True
     """False turns every reduction off, also those of the initial states."""
     allow_undetermined: bool = False
+    simulates_large_searches: bool = False
+    """Whether the search of an event may end at an allowance of states, and leave its cells to the simulations."""
     accept: tuple[str, ...] = ()
     """The accepted findings, such as "worker-lost<=60s"."""
     drill: DrillChoice | None = None
@@ -255,7 +257,7 @@ class Request:
         """The request as JSON, without the places and the drill. Its check file must have been read before."""
         data = attrs.asdict(self, filter=lambda each, _: bool(each.eq))  # without what is only for rendering
         del data["places"], data["check_file"], data["accept"], data["drill"]
-        del data["overlaps"], data["events"], data["stored_by"]
+        del data["overlaps"], data["events"], data["stored_by"], data["simulates_large_searches"]
         data["release"] = self.stored_by.name
         if not self.needs:
             del data["needs"]
@@ -341,6 +343,7 @@ def merged(first: Request, over: Request) -> Request:
         bounds={**first.bounds, **over.bounds},
         reductions=first.reductions and over.reductions,
         allow_undetermined=first.allow_undetermined or over.allow_undetermined,
+        simulates_large_searches=first.simulates_large_searches or over.simulates_large_searches,
         accept=(*first.accept, *over.accept),
         needs=(*first.needs, *over.needs),
         overlaps=first.overlaps or over.overlaps,

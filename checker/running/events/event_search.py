@@ -12,7 +12,7 @@ from clusterproof.checker.check.complete import with_audit
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
 from clusterproof.checker.inputs.targets.division import with_only_groups_of
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
-from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
@@ -24,6 +24,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.events.cells import Owners, owners_in, repeats, with_cells, workloads_behind
 from clusterproof.checker.running.events.guarantees import with_allowance
 from clusterproof.checker.running.events.impossible import limits_of_event
+from clusterproof.checker.running.events.large_searches import allowance_of, as_simulated, is_too_large
 from clusterproof.checker.running.events.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.running.events.planning import with_its_guards
 from clusterproof.checker.running.events.playback import is_real
@@ -45,8 +46,6 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.own import workload_of
 from clusterproof.system import Bounds
 
-MAX_ADDED_STATES = 100_000
-"""The allowance of a search that `--event all` adds for a circular wait."""
 EXCEEDS_THE_MODEL = StopReason("too many pods or objects to search or simulate; use clusterproof drill")
 TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
 """The last is also the reason if not even the placements were found."""
@@ -61,6 +60,8 @@ class EventResult(GroupResult):
     """Why its system was not built, although that could have decided something."""
     lifted: frozenset[Limit] = frozenset()
     """As in `EventSearch`."""
+    simulated: EventResult | None = None
+    """What is reported in its place, if the search has passed its allowance: see `large_searches.py`."""
 
     def with_time_limit(self, limit: StopReason) -> Self:
         """See `GroupResult`."""
@@ -81,7 +82,9 @@ class EventSearch:
     is_decided: bool = False
     """Whether the simulator has refuted all that it asks."""
     is_simulated: bool = False
-    """Whether the simulator has played an event of its group to the end."""
+    """Whether the simulator has played its event, and has ended every run."""
+    limit_if_large: LimitKind | None = None
+    """What its cells get if it exceeds its bound on states. Without it, they are UNDETERMINED."""
     too_late: StopReason | None = None
     """Why its simulations have not ended. They also try other sizes, so no cell is proved without them."""
     unanswered: tuple[Simplification, ...] = attrs.field()
@@ -108,22 +111,11 @@ class EventSearch:
             return self.skipped(EXCEEDS_THE_MODEL)
         if self.too_late:
             return self.skipped(self.too_late)
-        is_bounded = bounds.states is not None and bounds.states <= MAX_ADDED_STATES
-        if is_bounded or not (self.question.is_added and self.is_simulated):
-            return _Attempts(check, bounds, progress).at_all_sizes(self)
-        found = _Attempts(check, attrs.evolve(bounds, states=MAX_ADDED_STATES), progress).at_all_sizes(self)
-        verdicts = {one.verdict for one in found.result.properties} - {Verdict.PROVED, None}
-        is_too_large = found.is_stopped_by(StoppedBy.STATES) and verdicts == {Verdict.UNDETERMINED}
-        return self._only_simulated() if is_too_large else found
-
-    def _only_simulated(self) -> EventResult:
-        """No verdict, so that an event which the user has not named fails no run by its size."""
-        event = self.question.event
-        cells = (
-            EventCell(workload=row, event=event, limits=(Limit(LimitKind.ONLY_SIMULATED, row, event),))
-            for row in self.group.rows(self.question)
-        )
-        return attrs.evolve(self._without_system(()), cells=(*cells, *self._limited_cells()))
+        search = self
+        if self.is_simulated:
+            bounds, kind = allowance_of(self.plan.request, self.question, bounds)
+            search = attrs.evolve(self, limit_if_large=kind)
+        return _Attempts(check, bounds, progress).at_all_sizes(search)
 
     def searched(self, check: OneCheck, bounds: Bounds, progress: ShowProgress, delays: Delay) -> EventResult:
         """Search the model of its group once. delays: what its guards may do to it."""
@@ -144,7 +136,27 @@ class EventSearch:
             result = with_audit(result, subject.system, left, sum(len(each.questions) for each in self.plan.searched))
         first = subject.system.initial_states[0]
         limits = [*limits_of_event(self.question, result, first)]
-        return self._with_cells(GroupResult.of(subject, result), first.scope, limits)
+        found = self._with_cells(GroupResult.of(subject, result), first.scope, limits)
+        if self.limit_if_large is None or not any(map(is_too_large, result.properties)):
+            return found
+        return attrs.evolve(found, simulated=self._only_simulated(subject, result, limits))
+
+    def _only_simulated(self, subject: Subject, result: CheckResult, limits: Sequence[Limit]) -> EventResult:
+        """The result without a verdict where the search was too large. limits: those of its event."""
+        assert self.limit_if_large is not None
+        constants, is_setting = subject.system.initial_states[0].scope, self.limit_if_large is LimitKind.LARGE_SEARCH
+        event = "" if is_setting else self.question.event  # one line then tells all such cells of a row
+        of_rows = [Limit(self.limit_if_large, row, event) for row in self.group.rows(self.question)]
+        owners, refuted = owners_in(constants), self.within_reach.union(one.key for one in self.refuted)
+        result = as_simulated(
+            result, subject.system, refuted, lambda one: (*of_rows, *limits, *self._voiding(one, owners))
+        )
+        found = self._with_cells(GroupResult.of(subject, result), constants, limits)
+        if is_setting:
+            return found
+        # An event that the user has not named takes no proof from a property.
+        others = tuple(one for one in found.result.properties if not one.is_simulated)
+        return attrs.evolve(found, result=attrs.evolve(found.result, properties=others))
 
     def skipped(self, reason: StopReason) -> EventResult:
         """Each property is UNDETERMINED for each workload. No system is built, so its other objects are unknown."""
@@ -210,8 +222,8 @@ class EventSearch:
 
     def _reason(self, one: PropertyResult, result: CheckResult) -> str:
         """A search that is too large names what has joined its workloads."""
-        is_too_large = any(stopped_by(each.cut) in TOO_LARGE for each in result.explorations)
-        if one.verdict is not Verdict.UNDETERMINED or not (is_too_large and self.group.joined_by):
+        is_stopped = any(stopped_by(each.cut) in TOO_LARGE for each in result.explorations)
+        if one.verdict is not Verdict.UNDETERMINED or not (is_stopped and self.group.joined_by):
             return one.reason
         return joined_reasons([f"several workloads are one search, because {self.group.joined_by}", one.reason])
 

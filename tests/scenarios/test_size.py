@@ -1,0 +1,212 @@
+"""Size alone fails no run: large searches are left to their simulations, and shared volumes join no workloads."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+from support.kubernetes.builder import as_text, budget, claim, cron_job, disk, job, mounts, quota, read, thing, workload
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import large_searches
+from clusterproof.checker.running.simulation import Simulation
+from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
+from clusterproof.models.kubernetes.setup.initial.groups import independent_groups
+from clusterproof.models.kubernetes.state.user_actions import UserActions
+from clusterproof.testing import check as check_in_test
+from clusterproof.testing import system_from
+
+pytest_plugins = ["pytester"]
+
+ALLOWANCE = 150
+"""More states than the searches of SMALL have, and fewer than the rollout of LARGE."""
+LARGE, SMALL = workload(replicas=6), workload("cart")
+SETTING = "large_searches: simulate"
+
+
+class Run(NamedTuple):
+    """What a check has given."""
+
+    code: int
+    data: dict
+    screen: str
+
+    def cell(self, name, event):
+        """Return what a cell reads."""
+        return next(
+            e["shown"] for e in self.data["cells"] if (e["workload"], e["event"]) == (f"Deployment/{name}", event)
+        )
+
+
+@pytest.fixture
+def check(tmp_path, monkeypatch, capsys):
+    """Return a function that checks some objects through a check file, with a small allowance."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(large_searches, "MAX_STATES", ALLOWANCE)
+
+    def checking(words, *objects, lines=SETTING):
+        Path("app.yaml").write_text(as_text(*objects))
+        Path("clusterproof.yaml").write_text(f"sources: [app.yaml]\nevents: rollout\n{lines}\n")
+        code = main(["check", *words.split(), "--cores", "1", "--json", "out.json"])
+        return Run(code, json.loads(Path("out.json").read_text()), " ".join(capsys.readouterr().out.split()))
+
+    return checking
+
+
+def test_a_large_search_passes_without_a_proof(check):
+    """Its cell reads `simulated`, the last line counts it, and no output proves its property."""
+    run = check("", LARGE, SMALL)
+
+    assert run.code == run.data["exit_code"] == 0
+    assert [run.cell("web", "rollout"), run.cell("cart", "rollout")] == ["simulated", "PROVED"]
+    assert run.screen.startswith("PROVED except where a cell reads simulated")
+    assert run.screen.endswith("exit code 0: no counterexample was found; 1 cell was only simulated")
+    assert [each["object"] for each in run.data["properties"]] == ["Deployment/cart"]
+    assert [each["object"] for each in run.data["not_checked"]] == ["Deployment/web"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("words", "lines", "code", "word"),
+    [
+        ("", SETTING, 0, "simulated"),
+        ("--strict", SETTING, 3, "simulated"),
+        (f"--bound states={ALLOWANCE - 1}", SETTING, 3, "UNDETERMINED"),
+        (f"--bound states={ALLOWANCE + 1}", SETTING, 0, "simulated"),
+        ("--bound states=100000", SETTING, 0, "PROVED"),
+        (f"--bound states={ALLOWANCE}", "", 3, "UNDETERMINED"),
+        ("", "large_searches: search", 0, "PROVED"),
+    ],
+)
+def test_the_allowance_needs_the_setting(check, words, lines, code, word):
+    """A higher bound raises the allowance, a lower one ends the search without an answer, and `--strict` fails."""
+    run = check(words, LARGE, lines=lines)
+
+    assert (run.code, run.cell("web", "rollout")) == (code, word)
+
+
+@pytest.mark.slow
+def test_one_proved_search_does_not_prove_a_cell(check, monkeypatch):
+    """A lost worker takes two searches, so some allowance lies between their sizes."""
+    sizes = sorted(each["states"] for each in check("--event worker-lost", LARGE, lines="").data["explorations"])
+    assert sizes[-2] + 1 < sizes[-1]
+    monkeypatch.setattr(large_searches, "MAX_STATES", sizes[-1] - 1)
+
+    run = check("--event worker-lost", LARGE)
+
+    assert (run.code, run.cell("web", "worker-lost")) == (0, "simulated")
+    assert run.data["cells"][0]["properties"] == {}
+
+
+@pytest.mark.slow
+def test_a_large_flawed_workload_fails(check):
+    """The simulations find the flaw, and an accepted flaw leaves nothing UNDETERMINED by size."""
+    flawed = workload(replicas=6, pod=mounts("data")), disk(), SMALL
+
+    assert check("--event upgrade", LARGE, budget(minAvailable=6)).code == 1
+    assert check("--event upgrade", LARGE, budget(minAvailable=5)).code == 0
+    assert check("", *flawed).code == 1
+    assert check("--accept replicas-converge", *flawed).code == 0
+
+
+@pytest.mark.slow
+def test_what_voids_a_proof_voids_a_simulation(check):
+    """A workload that would be UNDETERMINED with one pod does not pass with six."""
+    unenforced = quota({"requests.storage": "1Gi"}), claim("data", "2Gi")
+
+    for replicas in (1, 6):
+        run = check("", workload(replicas=replicas, pod=mounts("data")), *unenforced)
+        assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
+        assert "the model leaves out requests.storage" in run.screen
+
+
+@pytest.mark.slow
+def test_a_simulation_without_an_end_passes_nothing(check, monkeypatch):
+    """The search still stops at its allowance."""
+    play = Simulation.broken_by
+
+    def without_an_answer(simulation, scenario, *arguments, **options):
+        if scenario.moves:
+            simulation.failure = "a simulated run has no answer"
+            return []
+        return play(simulation, scenario, *arguments, **options)
+
+    monkeypatch.setattr(Simulation, "broken_by", without_an_answer)
+
+    run = check("", LARGE)
+
+    assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
+
+
+@pytest.mark.slow
+def test_tests_follow_the_setting(check, pytester, monkeypatch, tmp_path):
+    """The test of such a cell is skipped, and `check` passes with a warning."""
+    monkeypatch.chdir(tmp_path)
+    check("", LARGE, SMALL)
+
+    with pytest.warns(UserWarning, match="not proved: Deployment/web was only simulated"):
+        check_in_test(system_from("clusterproof.yaml"))
+    result = pytester.runpytest_inprocess(tmp_path / "clusterproof.yaml", "-k", "after-rollout", "-W", "default")
+    result.assert_outcomes(passed=1, skipped=1)
+
+
+@pytest.mark.slow
+def test_a_changed_cron_job_is_not_searched(check):
+    """The whole check leaves it out, and so does the check of its change."""
+    Path("before.yaml").write_text(as_text(SMALL, cron_job(job(), "0 6 * * *")))
+
+    run = check("-f app.yaml --event all --from before.yaml", SMALL, cron_job(job(backoffLimit=2), "0 6 * * *"))
+
+    assert (run.code, run.data["states"]) == (0, 0)
+    assert "Searched: CronJob" not in run.screen
+
+
+def volume(name="files", mode="ReadWriteMany", **spec):
+    whole = {"accessModes": [mode], "capacity": {"storage": "1Gi"}, "csi": {"driver": "d", "volumeHandle": name}}
+    return thing("PersistentVolume", name, spec=whole | spec)
+
+
+def static(name="data", mode="ReadWriteMany"):
+    return claim(name, accessModes=[mode], storageClassName="")
+
+
+IN_ZONE = {"required": {"nodeSelectorTerms": [{"matchExpressions": [{"key": "z", "operator": "In", "values": ["a"]}]}]}}
+
+
+@pytest.mark.parametrize(
+    ("storage", "groups"),
+    [
+        ([volume(), static()], 2),
+        ([volume(mode="ReadOnlyMany"), static(mode="ReadOnlyMany")], 2),
+        ([volume(), volume("more"), static()], 2),
+        ([volume(mode="ReadWriteOnce"), static(mode="ReadWriteOnce")], 1),
+        ([volume(mode="ReadWriteOncePod"), static(mode="ReadWriteOncePod")], 1),
+        ([volume(nodeAffinity=IN_ZONE), static()], 1),
+        ([volume(), volume("more", nodeAffinity=IN_ZONE), static()], 1),
+        ([volume(), static(), static("rival"), workload("third", pod=mounts("rival"))], 1),
+        ([static()], 1),
+    ],
+)
+def test_only_a_shared_volume_joins_nothing(storage, groups):
+    """A disk, a volume in a zone, and a volume that another claim may take still join their workloads."""
+    nodes = tuple(NodeSpec(name=f"worker-{zone}", labels={"z": zone}) for zone in "ab")
+    manifests = read(workload(pod=mounts("data")), workload("cart", pod=mounts("data")), *storage)
+
+    assert len(independent_groups([manifests], Topology(name="two", nodes=nodes), UserActions())) == groups
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("further", [[], [budget(minAvailable=1)]])
+def test_workloads_on_a_shared_volume_have_the_cells_of_one_search(check, further):
+    """Searching them apart changes no cell, with a flaw and without."""
+    objects = volume(), static(), workload(pod=mounts("data")), workload("cart", pod=mounts("data")), *further
+
+    apart, together = (
+        check(f"--event all --try-fixes off {each}", *objects, lines="") for each in ("", "--slicing off")
+    )
+
+    assert apart.code == together.code == len(further)
+    for one, other in zip(apart.data["cells"], together.data["cells"], strict=True):
+        assert one["shown"] == other["shown"] or "fix that first" in other["reason"]
