@@ -26,6 +26,7 @@ def written(files, *words):
     found = yaml.safe_load(OWN.read_text())
     assert found.pop("drill") == {"fail_on": "breakage"}
     assert found.pop("events") == "all"
+    assert found.pop("large_searches") == "simulate"
     return found
 
 
