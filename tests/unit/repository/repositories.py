@@ -60,6 +60,12 @@ spec:
 """
 
 
+def budget(needed, version="v1"):
+    """Return a budget for the workload `web`."""
+    spec = f"{{minAvailable: {needed}, selector: {{matchLabels: {{app: web}}}}}}"
+    return f"apiVersion: policy/{version}\nkind: PodDisruptionBudget\nmetadata: {{name: web}}\nspec: {spec}\n"
+
+
 def chart(folder: str, name: str = "shop", more: str = "") -> dict[str, str]:
     """Return the files of a chart with one workload, named like the release and the chart."""
     template = workload("{{ .Release.Name }}-{{ .Chart.Name }}", "{{ .Values.web.replicas }}")
