@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import glob
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.clusters.proposal_trials import Trial
 from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal
 from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
 from clusterproof.checker.render.escape import printable
@@ -49,10 +51,14 @@ drill:
 """
 
 
-def check_file_text(proposals: Sequence[Proposal], scope: Mapping[str, int]) -> str:
-    """A clusterproof.yaml. proposals: one for each environment, the default first. scope: the workers and zones."""
-    first = proposals[0]
-    lines = [*_environments(proposals)] if first.environment or len(proposals) > 1 else [*_sources(first)]
+def check_file_text(trials: Sequence[Trial], scope: Mapping[str, int]) -> str:
+    """A clusterproof.yaml. trials: one for each environment, the default first. scope: the workers and zones."""
+    first = trials[0].proposal
+    if first.environment or len(trials) > 1:
+        usable = [first, *(each.proposal for each in trials[1:] if each.is_usable)]
+        lines = [*_environments(usable, [each.proposal for each in trials[1:] if not each.is_usable])]
+    else:
+        lines = [*_sources(first.entries), *_exclusions(first)]
     nodes = [
         "# Your nodes, best from `kubectl get nodes -o yaml > nodes.yaml`. Without them, a small cluster is assumed.",
         "# nodes: nodes.yaml",
@@ -62,28 +68,38 @@ def check_file_text(proposals: Sequence[Proposal], scope: Mapping[str, int]) -> 
     return "\n\n".join("\n".join(each) for each in parts if each) + "\n"
 
 
-def _environments(proposals: Sequence[Proposal]) -> Iterator[str]:
-    """The sources that all environments share, and then those of each. Only the first one has comments."""
+def _environments(proposals: Sequence[Proposal], empty: Sequence[Proposal]) -> Iterator[str]:
+    """The sources that all environments share, and then those of each. The empty ones are commented out."""
     first = proposals[0]
-    active = [[one.fields for one in each.entries if not one.doubt] for each in proposals]
+    active = [[one.fields for one in each.active] for each in proposals]
     shared = [each for each in active[0] if len(proposals) > 1 and all(each in fields for fields in active)]
     if shared:
-        yield from _sources(evolve(first, entries=[e for e in first.entries if e.fields in shared], excluded=()))
+        yield from _sources([each for each in first.active if each.fields in shared])
     yield "# A guess from the names of folders and files. Delete those that are not environments."
     yield "environments:  # the first is the default; choose another with --environment NAME"
     for each in proposals:
-        own = [one for one in each.entries if one.fields not in shared]
-        own = own if each is first else [evolve(one, recipe=None, to_do="") for one in own if not one.doubt]
-        yield f"  {_yaml(each.environment or 'default', None).removesuffix(' null')}"
-        yield from (f"    {line}" for line in _sources(evolve(each, entries=own)))
-    if others := [name for name in first.environments if name not in [each.environment for each in proposals]]:
+        yield from (f"  {line}" for line in _environment(each, shared, is_first=each is first))
+    for each in empty:
+        yield "  # Left out: nothing in this environment can be checked."
+        yield from (f"  # {line}" for line in _environment(each, shared, is_first=False))
+    written = [each.environment for each in (*proposals, *empty)]
+    if others := [name for name in first.environments if name not in written]:
         yield from _comment(f"There are also: {', '.join(others)}", "  ")
         yield "  # `clusterproof init --print --environment NAME` shows their sources."
 
 
+def _environment(proposal: Proposal, shared: Sequence[Mapping[str, object]], *, is_first: bool) -> Iterator[str]:
+    """An environment without the shared sources. Only the first one has the doubts and the advice."""
+    own = [each for each in proposal.entries if each.fields not in shared]
+    if not is_first:
+        own = [evolve(each, recipe=None, to_do="") for each in own if not each.doubt]
+    yield _yaml(proposal.environment or "default", None).removesuffix(" null")
+    yield from (f"  {line}" for line in (*_sources(own), *_exclusions(proposal)))
+
+
 def _recipes(proposal: Proposal) -> Iterator[str]:
     """The repository's own commands that stand beside no source."""
-    beside = {each.recipe.text for each in proposal.entries if each.recipe and (each.needs_values or not each.doubt)}
+    beside = {each.recipe.text for each in proposal.entries if each.recipe and not each.doubt}
     rest = [*{each.text: each for each in reversed(proposal.recipes) if each.text not in beside}.values()]
     rest.sort(key=proposal.recipes.index)
     if rest:
@@ -93,23 +109,47 @@ def _recipes(proposal: Proposal) -> Iterator[str]:
         yield f"#   and {len(rest) - MAX_RECIPES} more"
 
 
-def _sources(proposal: Proposal) -> Iterator[str]:
+def _sources(entries: Sequence[Entry]) -> Iterator[str]:
+    """The active entries, all that cannot be read, and the first doubtful ones."""
     yield "sources:"
-    for entry in (each for each in proposal.entries if not each.doubt):
-        yield from _comment(f"TODO: {entry.to_do}", "  ") if entry.to_do else ()
-        yield from _quote(entry.recipe, "  ") if entry.recipe else ()
+    for entry in (each for each in entries if each.is_active):
+        yield from _advice(entry)
         yield from (f"  {line}" for line in _item(entry))
-    doubtful, last = [each for each in proposal.entries if each.doubt], ""
+    for entry in (each for each in entries if each.problem):
+        yield from _problem(entry.problem)
+        yield from _advice(entry)
+        yield from (f"  # {line}" for line in _item(entry))
+    doubtful, last = [each for each in entries if each.doubt], ""
     for entry in doubtful[:MAX_COMMENTED]:
         yield from _comment(f"Left out: {entry.doubt}", "  ") if entry.doubt != last else ()
-        yield from _quote(entry.recipe, "  ") if entry.recipe and entry.needs_values else ()
         yield from (f"  # {line}" for line in _item(entry))
         last = entry.doubt
     if len(doubtful) > MAX_COMMENTED:
         yield f"  # and {len(doubtful) - MAX_COMMENTED} more"
+
+
+def _exclusions(proposal: Proposal) -> Iterator[str]:
+    if proposal.patterns:
+        yield "exclude:"
     if proposal.excluded:
-        yield "exclude:  # they seem to belong to other environments, or to repeat other sources"
-        yield from (f"  - {_yaml('a', each).removeprefix('a: ')}" for each in proposal.excluded)
+        yield "  # They seem to belong to other environments, or to repeat other sources."
+    yield from map(_pattern, proposal.excluded)
+    for file, problem in proposal.unreadable_files.items():
+        yield from _problem(problem)
+        yield _pattern(glob.escape(file))
+
+
+def _pattern(text: str) -> str:
+    return f"  - {_yaml('a', text).removeprefix('a: ')}"
+
+
+def _problem(text: str) -> list[str]:
+    return _comment(textwrap.shorten(f"NOT CHECKED: {text}", MAX_QUOTE, placeholder=" ..."), "  ")
+
+
+def _advice(entry: Entry) -> Iterator[str]:
+    yield from _comment(f"TODO: {entry.to_do}", "  ") if entry.to_do else ()
+    yield from _quote(entry.recipe, "  ") if entry.recipe else ()
 
 
 def _item(entry: Entry) -> list[str]:

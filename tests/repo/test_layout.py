@@ -48,6 +48,7 @@ ABOUT_CLUSTERS = (
     "checker/cli/commands/listing.py",
     "checker/reports/cluster_run.py",
     "checker/reports/starter_file.py",
+    "checker/reports/starter_summary.py",
     "checker/reports/starter_workflow.py",
     "checker/running/events/",
     "checker/search/cluster_simulator/",

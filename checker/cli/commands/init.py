@@ -6,40 +6,36 @@ import argparse
 import os
 import shlex
 import sys
-from collections.abc import Iterator, Sequence
-from contextlib import closing, suppress
+from collections.abc import Generator, Iterable, Iterator, Sequence
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 
 from attrs import evolve
 
-from clusterproof.checker.inputs.repository.declared import read_declared
+from clusterproof.checker.inputs.clusters.proposal_trials import Trial, declaration_of, needs_fetch, tried, units_alone
 from clusterproof.checker.inputs.repository.environments import named
-from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal, proposal_for, read_entries
-from clusterproof.checker.inputs.repository.guessing.reach import workloads_in
+from clusterproof.checker.inputs.repository.guessing.proposal import proposal_for
 from clusterproof.checker.inputs.repository.isolation.border import repository_of
-from clusterproof.checker.inputs.repository.units import Rendered
+from clusterproof.checker.inputs.repository.units import COMMAND
 from clusterproof.checker.inputs.repository.workspace import Settings
 from clusterproof.checker.inputs.targets.check_file import read_check_file
 from clusterproof.checker.inputs.targets.check_file_keys import OWN_FILES
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.omissions import summary
-from clusterproof.checker.inputs.targets.request import is_number
+from clusterproof.checker.inputs.targets.request import Request, is_number
+from clusterproof.checker.mistakes.unread import unread_in
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.starter_file import MAX_COMMENTED, check_file_text
+from clusterproof.checker.reports.starter_summary import coverage_lines, obstacle_lines, source_lines
 from clusterproof.checker.reports.starter_workflow import workflow_text
 from clusterproof.checker.stages import stage
-from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_objects
 from clusterproof.paths import relative_path
-from clusterproof.wording import counted, listed
 
 WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
 MAX_ENVIRONMENTS = 4
 """Each one is rendered, so further ones are only named."""
 MAX_QUESTIONS = 3
-MAX_NAMES = 5
 
 
 def run(options: argparse.Namespace) -> int:
@@ -48,71 +44,110 @@ def run(options: argparse.Namespace) -> int:
     if not folder.is_dir():
         raise UsageError(f"{folder} is not a folder; write the folder of your repository")
     existing = next((folder / each for each in OWN_FILES if os.path.lexists(folder / each)), None)
-    if existing and not options.print:
-        if not options.workflow:
-            raise UsageError(f"{existing} exists, and init overwrites nothing; --print shows what it would write")
-        _write_workflow(folder, has_commands=False, has_events=_has_events(existing))
-        return 0
+    if existing and not (options.print or options.workflow):
+        raise UsageError(f"{existing} exists, and init overwrites nothing; --print shows what it would write")
     settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
     with settings.memo.in_use():
-        _propose(folder, options, settings)
+        if existing and not options.print:
+            _add_workflow(folder, existing, settings)
+        else:
+            _propose(folder, options, settings)
     return 0
 
 
 def _propose(folder: Path, options: argparse.Namespace, settings: Settings) -> None:
-    proposals = _proposals(folder, options.environment, settings)
+    trials = _trials(folder, options.environment, settings)
     if options.print:
-        print(check_file_text(proposals, {}), end="")
+        print(check_file_text(trials, {}), end="")
         return
     is_terminal = sys.stdin is not None and sys.stdin.isatty() and sys.stdout.isatty()
-    proposals = _with_answers(proposals) if is_terminal else proposals
-    if not _has_sources(proposals[0]):
-        draft = f"`{_command('init', folder)} --print` shows a draft to finish and save as {OWN_FILES[0]}"
-        charts = _charts_without_values(proposals[0])
-        why = f" (the values of {charts} give no valid objects)" if charts else ""
-        raise UsageError(f"found no source that can be drilled as it is{why}, so nothing was written; {draft}")
+    trials = _with_answers(trials, folder, settings) if is_terminal else trials
+    if not trials[0].is_usable:
+        raise _nothing_to_write(trials, folder)
     scope = _asked_scope() if is_terminal else {}
     has_workflow = os.path.lexists(_root(folder) / WORKFLOW)
     wants_workflow = options.workflow or (is_terminal and not has_workflow and _is_yes("Add a workflow for GitHub?"))
-    _create(folder / OWN_FILES[0], check_file_text(proposals, scope))
-    with closing(ProgressLine()) as progress, progress.stages():
-        lines = [*_summary(folder, proposals, settings)]
-    print(*map(printable, lines), sep="\n")
+    _create(folder / OWN_FILES[0], check_file_text(trials, scope))
+    with _showing_progress():
+        doubtful = [each for each in trials[0].proposal.entries if each.doubt][:MAX_COMMENTED]
+        alone = {each: units_alone(each, folder, settings) for each in doubtful}
+        remote = [needs_fetch(declaration_of(each.proposal, folder), settings) for each in trials]
+    _say(source_lines(folder / OWN_FILES[0], trials[0], alone))
     if wants_workflow:
-        _write_workflow(folder, has_commands=_has_commands(proposals[0]), has_events=True)
+        has_commands = any(COMMAND in each.fields for trial in trials for each in trial.proposal.entries)
+        _write_workflow(folder, has_commands=has_commands, has_events=True, has_remotes=any(remote))
     elif not (has_workflow or is_terminal):
-        print(f"To check each pull request on GitHub: {_command('init', folder)} --workflow")
+        _say([f"To check each pull request on GitHub: {_command('init', folder)} --workflow"])
+    omitted = unread_in(trials[0].manifests, trials[0].inputs.folders).omitted
+    _say(["", *coverage_lines(trials, omitted), "", *_next_steps(folder, has_remotes=remote[0])])
 
 
-def _proposals(folder: Path, wanted: str, settings: Settings) -> list[Proposal]:
-    """The proposal for the default environment, and for the next few."""
-    with closing(ProgressLine()) as progress, progress.stages():
+def _add_workflow(folder: Path, file: Path, settings: Settings) -> None:
+    """Write the workflow for a check file that exists."""
+    has_commands = has_events = has_remotes = False
+    with suppress(ManifestError, UsageError), _showing_progress():  # the workflow's commands will say what is wrong
+        request = read_check_file(file) or Request()
+        has_events = bool(request.events)
+        names = [name for each in request.declarations for name in each.environments]
+        requests = [request, *filter(None, (read_check_file(file, name) for name in names[1:]))]
+        declarations = [each for one in requests for each in one.declarations]
+        has_commands = any(source.kind == COMMAND for each in declarations for source in each.sources)
+        has_remotes = any(needs_fetch(each, settings) for each in declarations)
+    _write_workflow(folder, has_commands=has_commands, has_events=has_events, has_remotes=has_remotes)
+    if has_commands:
+        _say([f"{file} has a command. The workflow fails until you switch on `run-commands` and install its programs."])
+
+
+def _trials(folder: Path, wanted: str, settings: Settings) -> list[Trial]:
+    """The tried proposal for the default environment, and for the next few."""
+    with _showing_progress():
         first = proposal_for(folder, evolve(settings, environment=wanted))
         if wanted and not named(wanted, [*first.environments]):
             raise unknown("environment", wanted, first.environments, "--environment")
         others = [each for each in first.environments if each != first.environment and not wanted]
         rest = [proposal_for(folder, evolve(settings, environment=each)) for each in others[: MAX_ENVIRONMENTS - 1]]
-    rest = [each for each in rest if _has_sources(each)]
-    if not first.environment and any(each.environment == "default" for each in rest):
-        first = evolve(first, environment="unnamed")
-    by_name = {first.environment: first}
-    for each in rest:  # two spellings may lead to one environment
-        by_name.setdefault(each.environment, each)
-    return [*by_name.values()]
+        rest = [each for each in rest if each.active]
+        if not first.environment and any(each.environment == "default" for each in rest):
+            first = evolve(first, environment="unnamed")
+        by_name = {first.environment: first}
+        for each in rest:  # two spellings may lead to one environment
+            by_name.setdefault(each.environment, each)
+        return [tried(each, folder, settings) for each in by_name.values()]
 
 
-def _has_sources(proposal: Proposal) -> bool:
-    return any(not each.doubt for each in proposal.entries)
+def _nothing_to_write(trials: Sequence[Trial], folder: Path) -> UsageError:
+    """The error for a default environment without anything to check. No other one may take its place unasked."""
+    first, init = trials[0], _command("init", folder)
+    where = f" in {first.proposal.environment}" if trials[1:] and first.proposal.environment else ""
+    error = UsageError(f"found no workload that can be checked as it is{where}, so nothing was written")
+    notes = [*obstacle_lines(first), f"`{init} --print` shows a draft to finish and save as {OWN_FILES[0]}."]
+    if other := next((each.proposal.environment for each in trials if each.is_usable), ""):
+        notes.append(f"`{init} --environment {shlex.quote(other)}` writes a file for that environment alone.")
+    for each in notes:
+        error.add_note(printable(each))
+    return error
 
 
-def _with_answers(proposals: Sequence[Proposal]) -> list[Proposal]:
-    """Ask about the first few doubtful units."""
-    doubtful = [each for each in proposals[0].entries if each.is_question][:MAX_QUESTIONS]
+def _next_steps(folder: Path, *, has_remotes: bool) -> Iterator[str]:
+    fetch = " --fetch" if has_remotes else ""
+    check, drill = (_command(f"{name} -f" if folder.parts else name, folder) + fetch for name in ("check", "drill"))
+    yield "The file is a guess. Correct it, then run:"
+    yield f"  {check}  # does every workload recover from every event?"
+    yield f"  {drill}  # what goes down meanwhile, and for how long?"
+
+
+def _with_answers(trials: Sequence[Trial], folder: Path, settings: Settings) -> list[Trial]:
+    """Ask about the first few doubtful units, and try those that are deployed."""
+    doubtful = [each for each in trials[0].proposal.entries if each.is_question][:MAX_QUESTIONS]
     deployed = {each.name for each in doubtful if _is_yes(f"Is {printable(each.name)} deployed?")}
-    return [
-        evolve(each, entries=[evolve(one, doubt="") if one.name in deployed else one for one in each.entries])
-        for each in proposals
-    ]
+    if not deployed:
+        return [*trials]
+    found: list[Trial] = []
+    with _showing_progress():
+        for proposal in (each.proposal for each in trials):
+            entries = [evolve(each, doubt="") if each.name in deployed else each for each in proposal.entries]
+            found.append(tried(evolve(proposal, entries=entries), folder, settings))
+    return found
 
 
 def _asked_scope() -> dict[str, int]:
@@ -141,75 +176,14 @@ def _answer(question: str) -> str:
         return ""
 
 
-def _summary(folder: Path, proposals: Sequence[Proposal], settings: Settings) -> Iterator[str]:
-    """What the written file deploys in its default environment, and what its comments would add."""
-    first = proposals[0]
-    active = [each for each in first.entries if not each.doubt]
-    names = [each.environment or "default" for each in proposals]
-    others = f" (other guessed environments: {', '.join(names[1:])})" if names[1:] else ""
-    where = f" for {names[0]}{others}" if first.environment else ""
-    yield f"Wrote {folder / OWN_FILES[0]} with {counted(len(active), 'source')}{where}:"
-    yield from _read_back(folder / OWN_FILES[0], active, settings)
-    if commented := [each for each in first.entries if each.doubt]:
-        yield "Commented out (the file says why):"
-        for each in commented[:MAX_COMMENTED]:
-            yield f"  {each.source.kind}: {each.name}  {_if_switched_on(each, folder, settings)}"
-        if rest := commented[MAX_COMMENTED:]:
-            yield f"  and {len(rest)} more"
-    consent = " --run-commands" if _has_commands(first) else ""
-    check, drill = (_command(f"{name} -f" if folder.parts else name, folder) + consent for name in ("check", "drill"))
-    yield "This is a guess. Correct the file, then run:"
-    yield f"  {check}  # does every workload recover from every event?"
-    yield f"  {drill}  # what goes down meanwhile, and for how long?"
+@contextmanager
+def _showing_progress() -> Generator[None]:
+    with closing(ProgressLine()) as progress, progress.stages():
+        yield
 
 
-def _read_back(file: Path, entries: Sequence[Entry], settings: Settings) -> Iterator[str]:
-    """The workloads of each source, read from the file as every other command will."""
-    request = read_check_file(file)
-    assert request is not None
-    (declaration,) = request.declarations
-    deployed = read_declared(declaration, settings)
-    units = grouped((each.listed_as, each) for each in deployed.units)
-    to_do = {each.source.text: each.to_do for each in entries}
-    for source in declaration.sources:
-        yield f"  {source.kind}: {source.text}  {_workloads_text(units.get(source, ()))}"
-        if to_do[source.text]:
-            yield f"    TODO: {to_do[source.text]}"
-    if not deployed.resources:  # the lines above say why
-        return
-    try:
-        load_objects([file], folders={str(file): deployed.contents})
-    except ManifestError as error:
-        yield "TODO: `check` fails for this. Correct it, or list the files that are not deployed under `exclude`:"
-        yield f"  {error}"
-
-
-def _if_switched_on(entry: Entry, folder: Path, settings: Settings) -> str:
-    if entry.needs_values:
-        return "its values give no valid objects"
-    try:
-        return _workloads_text(read_entries([entry], (), folder, settings).units)
-    except ManifestError:
-        return "cannot be read as it is"
-
-
-def _workloads_text(units: Sequence[Rendered]) -> str:
-    keys = ((each.kind, each.namespace or "default", each.name) for unit in units for each in workloads_in(unit))
-    names = [name for _, _, name in dict.fromkeys(keys)]
-    parts = [f"{counted(len(names), 'workload')}: {listed(names, MAX_NAMES)}"] if names else []
-    if omitted := [each for unit in units for each in unit.omitted]:
-        parts.append(f"not read: {summary(omitted)}")
-    if errors := sum(len(unit.errors) for unit in units):
-        parts.append(f"{counted(errors, 'file')} with errors")
-    return "; ".join(parts) or "no workloads of its own"
-
-
-def _charts_without_values(proposal: Proposal) -> str:
-    return listed([each.name for each in proposal.entries if each.needs_values], MAX_NAMES)
-
-
-def _has_commands(proposal: Proposal) -> bool:
-    return any("command" in each.fields and not each.doubt for each in proposal.entries)
+def _say(lines: Iterable[str]) -> None:
+    print(*map(printable, lines), sep="\n")
 
 
 def _command(name: str, folder: Path) -> str:
@@ -220,14 +194,7 @@ def _root(folder: Path) -> Path:
     return Path(relative_path(repository_of(folder.resolve()) or folder))
 
 
-def _has_events(file: Path) -> bool:
-    with suppress(ManifestError, UsageError):  # the commands of the workflow will say what is wrong
-        request = read_check_file(file)
-        return request is not None and bool(request.events)
-    return False
-
-
-def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool) -> None:
+def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool, has_remotes: bool) -> None:
     root = _root(folder)
     file = root / WORKFLOW
     if not file.parent.resolve().is_relative_to(root.resolve()):
@@ -236,8 +203,8 @@ def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool) -> No
         raise UsageError(f"{file} exists, and init overwrites nothing")
     options = f"-f {shlex.quote(Path(relative_path(folder, root)).as_posix())}"
     file.parent.mkdir(parents=True, exist_ok=True)
-    _create(file, workflow_text(options, has_commands=has_commands, has_events=has_events))
-    print(printable(f"Wrote {file}. Replace OWNER in it by the account that has your copy of clusterproof."))
+    _create(file, workflow_text(options, has_commands=has_commands, has_events=has_events, has_remotes=has_remotes))
+    _say([f"Wrote {file}. Replace OWNER in it by the account that has your copy of clusterproof."])
 
 
 def _create(file: Path, text: str) -> None:

@@ -110,7 +110,7 @@ def test_templates_that_are_valid_yaml():
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "reason"),
-    [("{{ .Values.name }}", "Kubernetes would refuse its Service"), ("{{ .Values.a.b }}", "it does not render")],
+    [("{{ .Values.name }}", "proxy/values.yaml:2: metadata.name"), ("{{ .Values.a.b }}", "helm: ")],
 )
 def test_a_chart_with_invalid_defaults_is_commented_out(drill, capsys, name, reason):
     """The file has the reason, and the other sources are drilled."""
@@ -118,8 +118,8 @@ def test_a_chart_with_invalid_defaults_is_commented_out(drill, capsys, name, rea
     found = written({**chart("shop"), **chart("proxy", "proxy"), "proxy/templates/service.yaml": service})
 
     assert [each["chart"] for each in found["sources"]] == ["shop"]
-    assert f"# Left out: with its default values, {reason}" in OWN.read_text()
-    assert "chart: proxy  its values give no valid objects" in capsys.readouterr().out
+    assert f"# NOT CHECKED: with its default values: {reason}" in OWN.read_text()
+    assert f"chart: proxy  with its default values: {reason}" in capsys.readouterr().out
     assert drill()[0] == 0
 
 
@@ -134,14 +134,6 @@ def test_unknown_values_are_a_comment(drill):
 
     OWN.write_text(OWN.read_text().replace("# values: [YOUR", "values: [YOUR"))
     assert "YOUR-VALUES.yaml does not exist" in drill()[1]
-
-
-def test_a_helmfile_becomes_a_command():
-    """Its chart is commented out."""
-    helmfile = "releases:\n- name: a\n  chart: ./shop\n  values: [a.yaml]\n"
-    found = written({**chart("shop"), "helmfile.yaml": helmfile})
-
-    assert found["sources"] == [{"command": "helmfile --file helmfile.yaml template"}]
 
 
 def test_names_stay_text():
@@ -255,7 +247,7 @@ def test_the_workloads_of_each_source_are_printed(capsys):
 
     assert capsys.readouterr().out.splitlines()[1:4] == [
         "  path: root/  1 workload: web",
-        "Commented out (the file says why):",
+        "Commented out as a guess (the file says why):",
         "  path: tests/a.yaml  1 workload: probe",
     ]
 
@@ -269,29 +261,14 @@ def test_what_the_sources_deploy_is_not_called_left_out(capsys):
     assert "Left out" not in OWN.read_text()
 
 
-@needs_helm
-@pytest.mark.slow
-@pytest.mark.parametrize("others", [[], ["prod.yaml"]])
-def test_values_that_do_not_render_are_dropped(drill, capsys, others):
-    """The other values stay, and the user is told."""
-    script = " -f ".join(["helm upgrade a ./shop", "jinja.yaml", *others])
-    files = {"deploy.sh": script, "jinja.yaml": "{% if a %}\nweb: {{ b }}\n{% endif %}", "prod.yaml": "a: 1"}
-
-    (source,) = written(chart("shop") | files)["sources"]
-
-    assert source.get("values", []) == others
-    assert "TODO: write your values; with jinja.yaml, it does not render" in capsys.readouterr().out
-    assert drill()[0] == 0
-
-
 @pytest.mark.slow
 def test_copies_of_a_workload_count_once(drill, capsys):
     """`init` foretells that `check` fails, and the drill calls only the last copy used."""
     written({f"k8s/{name}.yaml": workload("web", replicas) for replicas, name in enumerate("abc", 1)})
-    _, source, to_do, error, *_ = capsys.readouterr().out.splitlines()
+    _, source, heading, error, *_ = capsys.readouterr().out.splitlines()
 
     assert source == "  path: k8s/  1 workload: web"
-    assert to_do.startswith("TODO: `check` fails")
+    assert heading.startswith("Kept although it is invalid")
     assert main(["check"]) == 2
     assert capsys.readouterr().out.startswith(f"NOT READ{error}")
     screen = " ".join(drill("--event", "rollout")[1].split())

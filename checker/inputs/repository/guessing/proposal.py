@@ -2,39 +2,36 @@
 
 from __future__ import annotations
 
+import glob
 import os
 import shlex
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
-from functools import cached_property, partial
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 from attrs import Factory, evolve
 
-from clusterproof.checker.inputs.repository.declared import read_declared, refusal_of
 from clusterproof.checker.inputs.repository.deployed import Deployed
-from clusterproof.checker.inputs.repository.gitops import rendered
 from clusterproof.checker.inputs.repository.guessing.chart_values import Supplier
 from clusterproof.checker.inputs.repository.guessing.other_tools import TEMPLATE_ENGINE, Tool
-from clusterproof.checker.inputs.repository.guessing.reach import has_gitops, may_run_pods
+from clusterproof.checker.inputs.repository.guessing.reach import has_environment, has_gitops, may_run_pods
 from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
 from clusterproof.checker.inputs.repository.guessing.search import Search
 from clusterproof.checker.inputs.repository.plain_files import TEMPLATE
-from clusterproof.checker.inputs.repository.sources import UNKNOWN_VALUES, Declaration, DeclaredSource
-from clusterproof.checker.inputs.repository.standalone_charts import release_name, render_chart
+from clusterproof.checker.inputs.repository.sources import UNKNOWN_VALUES, DeclaredSource
+from clusterproof.checker.inputs.repository.standalone_charts import release_name
 from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
-from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
-from clusterproof.models.kubernetes.manifests.load import load_objects
 from clusterproof.paths import relative_path
 
 
-@frozen(kw_only=True, eq=False)
+@frozen(kw_only=True, eq=False, slots=False)
 class Entry:
     """A proposed source."""
 
@@ -43,22 +40,27 @@ class Entry:
     unfinished: Mapping[str, Any] = Factory(dict)
     """Further keys, which are written as comments."""
     doubt: str = ""
-    """Why it is commented out; empty if it is not."""
+    """Why it may not be deployed, or not like this. Then it is commented out."""
+    problem: str = ""
+    """Why it cannot be read, in the words of a program or a file. Then it is commented out, too."""
     to_do: str = ""
     """What the user has to finish or confirm."""
     recipe: Recipe | None = None
     """The repository's own line that deploys it."""
     is_question: bool = False
     """Whether only the user can tell that it is deployed."""
-    needs_values: bool = False
-    """Whether it is commented out because a chart's values give no valid objects."""
+
+    @property
+    def is_active(self) -> bool:
+        """Whether it is not commented out."""
+        return not (self.doubt or self.problem)
 
     @property
     def name(self) -> str:
         """Its path or command."""
         return str(next(iter(self.fields.values())))
 
-    @property
+    @cached_property
     def source(self) -> DeclaredSource:
         """The source that a check file with this entry declares."""
         return DeclaredSource(
@@ -81,18 +83,33 @@ class Proposal:
     excluded: Sequence[str]
     recipes: Sequence[Recipe]
     """The repository's own commands that deploy something, the most likely first."""
+    guessed: Collection[Path] = ()
+    """The plain files and the folders of kustomizations of which nothing shows that they are deployed."""
+    unreadable_files: Mapping[str, str] = Factory(dict)
+    """The files that are excluded from otherwise readable sources, each with its problem."""
+
+    @property
+    def active(self) -> list[Entry]:
+        """The entries that are not commented out."""
+        return [each for each in self.entries if each.is_active]
+
+    @property
+    def patterns(self) -> list[str]:
+        """All that stands under `exclude`."""
+        return [*self.excluded, *map(glob.escape, self.unreadable_files)]
 
 
 def proposal_for(folder: Path, settings: Settings) -> Proposal:
-    """Guess what a folder deploys in one environment."""
+    """Guess what a folder deploys in one environment. Its entries have not been tried yet."""
     with closing(Workspace(folder, settings)) as workspace:
         search = Search.of(workspace)
         try:
             deployed = search.guess()
-            entries = [_checked(each, workspace) for each in _Proposer(search, deployed).entries()]
-            entries = _without_false_doubts(entries, _excluded(deployed), workspace)
+            proposer = _Proposer(search, deployed)
+            entries, guessed = [*proposer.entries()], proposer.guessed()
         except ManifestError as error:  # the user can still write a command
-            deployed, entries = Deployed(units=()), [Entry(fields={"path": "."}, doubt=f"it {error.message}")]
+            deployed, guessed = Deployed(units=()), set()
+            entries = [Entry(fields={"path": "."}, problem=f"it {error.message}")]
         commands = [each for each in search.values.recipes if each.is_command]
         return Proposal(
             environment=deployed.environment or settings.environment,
@@ -100,70 +117,8 @@ def proposal_for(folder: Path, settings: Settings) -> Proposal:
             entries=entries,
             excluded=_excluded(deployed),
             recipes=sorted(commands, key=lambda each: (each.is_documentation, search.values.distance_of(each))),
+            guessed=guessed,
         )
-
-
-def read_entries(entries: Sequence[Entry], excluded: Sequence[str], folder: Path, settings: Settings) -> Deployed:
-    """What a check file with only these entries would deploy. Raises ManifestError."""
-    sources, patterns = [each.source for each in entries], dict.fromkeys(excluded, 1)
-    return read_declared(Declaration(file=folder / "proposal", sources=sources, excluded=patterns), settings)
-
-
-def _without_false_doubts(entries: Sequence[Entry], excluded: Sequence[str], workspace: Workspace) -> list[Entry]:
-    """Drop the entries that would be called left out, although the other sources deploy them."""
-    active = [each for each in entries if not each.doubt]
-    if len(active) == len(entries):
-        return active
-    units = [
-        each
-        for each in read_entries(active, excluded, workspace.given_path, workspace.settings).units
-        if each.resources
-    ]
-    files = {Path(each.file).resolve() for unit in units for each in unit.resources}
-    folders = {each for unit in units for each in unit.folders}
-
-    def is_read(entry: Entry) -> bool:
-        path = workspace.folder / entry.name
-        if "path" not in entry.fields:
-            return path in folders
-        named = {*path.parent.glob(path.name)} if path.stem == "*" else {path}
-        return named <= files
-
-    return [each for each in entries if not (each.doubt and is_read(each))]
-
-
-def _checked(entry: Entry, workspace: Workspace) -> Entry:
-    """Switch an entry off if a drill would refuse the check file for it."""
-    if entry.doubt and not entry.is_question:
-        return entry
-    source = entry.source
-    if why := refusal_of(source, workspace):
-        return evolve(entry, doubt=why, is_question=False)
-    if source.kind != CHART or not (why := _failure_of(source, workspace)):
-        return entry
-    fewer = [tuple(each for each in source.values if each != dropped) for dropped in reversed(source.values)]
-    for kept in dict.fromkeys((*fewer, ())) if source.values else ():
-        if not _failure_of(evolve(source, values=kept), workspace):
-            fields = {key: each for key, each in {**entry.fields, "values": [*kept]}.items() if each}
-            names = ", ".join(each for each in source.values if each not in kept)
-            return evolve(entry, fields=fields, to_do=f"write your values; with {names}, {why}")
-    which = "these" if source.values else "its default"
-    return evolve(entry, doubt=f"with {which} values, {why}", is_question=False, needs_values=True)
-
-
-def _failure_of(chart: DeclaredSource, workspace: Workspace) -> str:
-    """Why a chart gives no valid objects; empty if it does, or if only helm or a download is missing."""
-    unit = Unit(CHART, chart.text, workspace.folder / chart.text)
-    found = rendered(unit, chart.place, partial(render_chart, workspace, chart))
-    workspace.secrets.learn(found.resources)
-    contents = Deployed(units=[found], secrets=workspace.secrets).contents
-    for each in load_objects([chart.text], folders={chart.text: contents}, keep_going=True).omitted:
-        detail = workspace.secrets.masked(each.detail).removeprefix(f"{chart.place}: ")
-        if each.reason is Reason.REFUSED and not chart.values:  # with the user's values, that is a finding
-            return f"Kubernetes would refuse its {each.kind}: {detail}"
-        if each.reason in (Reason.FAILED, Reason.VARIABLE) and not found.resources:
-            return f"it does not render: {detail}"
-    return ""
 
 
 def _excluded(deployed: Deployed) -> list[str]:
@@ -187,10 +142,19 @@ class _Proposer:
             doubt = self._doubt(each)
             for entry in self._entries_of(each.unit, whole_folders=not (doubt or each.assumed_namespace)):
                 fields = {**entry.fields, **({"namespace": each.assumed_namespace} if each.assumed_namespace else {})}
-                proposed = evolve(entry, fields=fields, doubt=entry.doubt or doubt, is_question=bool(doubt))
-                yield self._with_problem(proposed, each)
+                yield evolve(entry, fields=fields, doubt=entry.doubt or doubt, is_question=bool(doubt))
         yield from self._commands()
         yield from self._skipped()
+
+    def guessed(self) -> set[Path]:
+        """The paths of the side units that no command, no environment and no answer of the user vouches for."""
+        found: set[Path] = set()
+        for root in (each for each in self._roots if each in self.deployed.doubtful and each.unit.path):
+            is_vouched_for = root.script or self._command_for(root.unit) or has_environment(root, self.search.tree)
+            if not (is_vouched_for or self._doubt(root)):  # one in doubt is only read if the user says so
+                candidate = self.search.read[root]
+                found.update(candidate.files if root.unit.kind == FILES else [candidate.path])
+        return found
 
     def _skipped(self) -> Iterator[Entry]:
         skipped = [each for each in self.deployed.skipped.items() if each[0].kind in (FILES, KUSTOMIZATION, CHART)]
@@ -236,17 +200,6 @@ class _Proposer:
         """A command without variables that deploys a unit, also in a manual."""
         literal = (e for e in self.search.values.recipes if e.is_command and "$" not in e.text)
         return next((e for e in literal if unit.path and e.names(unit.path, self.search.workspace.folder)), None)
-
-    def _with_problem(self, entry: Entry, root: Rendered) -> Entry:
-        """Add the reason why a unit gave no objects. That of a chart is void once it has other values."""
-        problems = [each for each in root.omitted if each.reason is not Reason.REMOTE and each.kind != "chart"]
-        problems += [each for each in root.omitted if each.kind == "chart" and not (entry.recipe or entry.to_do)]
-        problem = next((each for each in problems if root.unit.kind == FILES or not root.resources), None)
-        if problem is None:
-            return entry
-        if root.unit.kind == FILES:
-            return evolve(entry, to_do=f"{Path(problem.name).name} is a template: write the command that fills it in")
-        return evolve(entry, to_do=problem.detail if problem.reason is Reason.VALUES else problem.advice)
 
     def _entries_of(self, unit: Unit, *, whole_folders: bool) -> Iterator[Entry]:
         assert unit.path is not None

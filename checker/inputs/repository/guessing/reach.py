@@ -26,11 +26,11 @@ def mark_deployers(tree: UnitTree, read: Mapping[Rendered, Candidate], recipes: 
             unit.script = script.place
     deployed = [each for each in tree.parents if _shows_what_is_deployed(each)]
     # A script that deploys outside of the environments, as for a local cluster, says nothing about them.
-    covers_environment = any(each.script is None or _has_environment(each, tree) for each in deployed)
+    covers_environment = any(each.script is None or has_environment(each, tree) for each in deployed)
     starts = set(tree.parents.values())  # somebody has to apply the first objects of Flux or Argo CD by hand
     for unit in tops:
         if deployed and unit.named_by is Deployer.GUESS and unit not in starts:
-            unit.is_unreached = covers_environment or not _has_environment(unit, tree)
+            unit.is_unreached = covers_environment or not has_environment(unit, tree)
 
 
 def has_gitops(tree: UnitTree) -> bool:
@@ -38,7 +38,8 @@ def has_gitops(tree: UnitTree) -> bool:
     return any(each.deployer is not Deployer.SCRIPT and _shows_what_is_deployed(each) for each in tree.parents)
 
 
-def _has_environment(unit: Rendered, tree: UnitTree) -> bool:
+def has_environment(unit: Rendered, tree: UnitTree) -> bool:
+    """Whether the folder of a unit belongs to an environment."""
     path = unit.unit.path
     return path is not None and bool(tree.environments.name_of(path) or tree.environments.chosen_in(path))
 

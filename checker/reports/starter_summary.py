@@ -1,0 +1,140 @@
+"""What `clusterproof init` says about its check file: the sources, what will be checked, and what will not."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+from clusterproof.checker.inputs.clusters.proposal_trials import POSTPONED, Trial
+from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal
+from clusterproof.checker.inputs.repository.guessing.reach import workloads_in
+from clusterproof.checker.inputs.repository.units import CHART, COMMAND, Rendered
+from clusterproof.checker.inputs.targets.omissions import sentence, summary
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.wording import counted, limited, listed
+
+MAX_NAMES = 5
+MAX_PROBLEMS = 8
+MAX_REASON = 240
+
+
+def source_lines(file: Path, trial: Trial, alone: Mapping[Entry, Sequence[Rendered] | None]) -> Iterator[str]:
+    """The sources of the default environment. alone: what the first doubtful entries would deploy, if anything."""
+    proposal = trial.proposal
+    where = f" for {proposal.environment}" if proposal.environment else ""
+    yield f"Wrote {file} with {counted(len(proposal.active), 'source')}{where}:"
+    units = grouped((each.listed_as, each) for each in trial.units)
+    for entry in proposal.active:
+        yield f"  {_title(entry)}  {_contents(units.get(entry.source, ()))}"
+        if entry.to_do:
+            yield f"    TODO: {entry.to_do}"
+    if alone:
+        yield "Commented out as a guess (the file says why):"
+    for entry, own in alone.items():
+        yield f"  {_title(entry)}  {'cannot be read as it is' if own is None else _contents(own)}"
+    if rest := sum(bool(each.doubt) for each in proposal.entries) - len(alone):
+        yield f"  and {rest} more"
+    if problems := _problem_lines(proposal):
+        yield "Left out, because it cannot be read:"
+        yield from problems
+    if mistakes := _mistake_lines(trial.invalid):
+        yield "Kept although it is invalid, because it may well be deployed:"
+        yield from mistakes
+
+
+def obstacle_lines(trial: Trial) -> list[str]:
+    """Why there is nothing to check."""
+    unread = dict.fromkeys((*trial.invalid, *trial.manifests.omitted))
+    return [*_problem_lines(trial.proposal), *_mistake_lines([*unread])]
+
+
+def coverage_lines(trials: Sequence[Trial], omitted: Sequence[Omission]) -> Iterator[str]:
+    """How many workloads will be checked, and what to do about the others. omitted: what the first trial lacks."""
+    first = trials[0]
+    where = f" in {first.proposal.environment}" if first.proposal.environment else ""
+    yield f"{counted(first.workloads, 'workload')} will be checked{where}."
+    postponed = [each for each in omitted if each.reason in POSTPONED]
+    yield from (f"  {line}" for line in _postponed_lines(postponed, first))
+    others = [each for each in omitted if each not in (*postponed, *first.invalid)]
+    if lines := [*_unchecked_lines(first, others)]:
+        yield "Not checked:"
+        yield from (f"  {line}" for line in lines)
+    if trials[1:]:
+        yield "Other environments (--environment NAME):"
+        yield from (f"  {each.proposal.environment or 'default'}: {_environment(each)}" for each in trials[1:])
+
+
+def _postponed_lines(postponed: Sequence[Omission], trial: Trial) -> Iterator[str]:
+    if remote := sum(each.reason is Reason.REMOTE for each in postponed):
+        yield f"--fetch adds those of {counted(remote, 'remote part')}, which init has not downloaded or tried."
+        is_needed = any(each.reason is Reason.REMOTE for each in trial.inputs.errors) or not trial.workloads
+        if is_needed:
+            yield "Without --fetch, as for the pull request of a fork, the commands fail for lack of a whole source."
+    if missing := [each for each in postponed if each.reason is Reason.NO_PROGRAM]:
+        yield f"More after you install a program. Not tried: {summary(missing)}."
+
+
+def _unchecked_lines(trial: Trial, unread: Sequence[Omission]) -> Iterator[str]:
+    """A line for each reason why something is not checked, with what to do about it."""
+    proposal, manifests = trial.proposal, trial.manifests
+    if trial.invalid:
+        count = counted(len(trial.invalid), "invalid object")
+        yield f"{count}: correct or `exclude` each. Until then `check` fails, and the workflow only for new ones."
+    commands = [each for each in proposal.entries if each.problem and each.source.kind == COMMAND]
+    if broken := sum(bool(each.problem) for each in proposal.entries) - len(commands):
+        yield f"{counted(broken, 'source')} that cannot be read: correct each, then remove its comment signs."
+    if files := len(proposal.unreadable_files):
+        yield f"{counted(files, 'file')} that cannot be read: correct each that is deployed, and take it off `exclude`."
+    if commands:
+        yield f"{counted(len(commands), 'command')}: remove its comment sign, and add --run-commands."
+        yield "  The workflow then needs `run-commands`, and a step that installs the command's programs."
+    if doubts := sum(bool(each.doubt) for each in proposal.entries):
+        yield f"{counted(doubts, 'source')} commented out as a guess: switch on each that is deployed."
+    if unread:
+        yield f"{summary(unread)}: `check -v` says more."
+    if jobs := len(manifests.jobs) + len(manifests.cron_jobs):
+        yield f"{jobs} {'Job or CronJob' if jobs == 1 else 'Jobs or CronJobs'}: a Job need not run again."
+
+
+def _environment(trial: Trial) -> str:
+    """What will be checked in an environment that is not the default."""
+    proposal = trial.proposal
+    parts = [counted(trial.workloads, "workload") if trial.is_usable else "commented out, as nothing can be checked"]
+    if remote := sum(each.reason is Reason.REMOTE for each in trial.manifests.omitted):
+        parts.append(counted(remote, "remote part"))
+    if problems := sum(bool(each.problem) for each in proposal.entries) + len(proposal.unreadable_files):
+        parts.append(f"{counted(problems, 'part')} left out (the file says why)")
+    if trial.invalid:
+        parts.append(f"{counted(len(trial.invalid), 'invalid object')}, for which `check` fails")
+    return "; ".join(parts)
+
+
+def _problem_lines(proposal: Proposal) -> list[str]:
+    problems = [(_title(each), each.problem) for each in proposal.entries if each.problem]
+    problems += ((f"file: {file}", problem) for file, problem in proposal.unreadable_files.items())
+    lines = [f"{title}  {textwrap.shorten(why, MAX_REASON, placeholder=' ...')}" for title, why in problems]
+    lines = limited(lines, MAX_PROBLEMS)
+    if any(each.problem and each.source.kind == CHART for each in proposal.entries):
+        lines.append("A chart gets its values from `values` or `set`. For a password, a made-up one is enough.")
+    return [f"  {each}" for each in lines]
+
+
+def _mistake_lines(errors: Sequence[Omission]) -> list[str]:
+    return [f"  {each}" for each in limited([*map(sentence, errors)], MAX_PROBLEMS)]
+
+
+def _title(entry: Entry) -> str:
+    return f"{entry.source.kind}: {entry.name}"
+
+
+def _contents(units: Sequence[Rendered]) -> str:
+    keys = ((each.kind, each.namespace or "default", each.name) for unit in units for each in workloads_in(unit))
+    names = [name for _, _, name in dict.fromkeys(keys)]
+    parts = [f"{counted(len(names), 'workload')}: {listed(names, MAX_NAMES)}"] if names else []
+    if omitted := [each for unit in units for each in unit.omitted]:
+        parts.append(f"not read: {summary(omitted)}")
+    if errors := sum(len(unit.errors) for unit in units):
+        parts.append(f"{counted(errors, 'file')} with errors")
+    return "; ".join(parts) or "no workloads of its own"
