@@ -8,10 +8,12 @@ where and why. It has no line and no message, because those change with unrelate
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.paths import relative_path
 
 if TYPE_CHECKING:
@@ -20,25 +22,34 @@ if TYPE_CHECKING:
 
 
 def unread_names(inputs: Inputs, directory: Path) -> list[str]:
-    """A name for each of the errors, in their order. directory: what the paths in the names are relative to."""
+    """A name for each part that could not be read. directory: what the paths in the names are relative to."""
+    return [name for name, _ in _named_parts(inputs, directory)]
+
+
+def refuse_other_parts(names: Iterable[str], inputs: Inputs, directory: Path) -> None:
+    """Raise UsageError for a part that cannot be read, unless it has one of the names. Each name counts once."""
+    left = Counter(names)
+    for name, part in _named_parts(inputs, directory):
+        if not left[name]:
+            raise UsageError(f"{sentence(part)}; if the test does not need it, add {name!r} to `unread`")
+        left[name] -= 1
+
+
+def _named_parts(inputs: Inputs, directory: Path) -> Iterator[tuple[str, Omission]]:
+    """The errors, and the other parts that fail to render. To add a remote part is an ordinary change."""
+    from clusterproof.models.kubernetes.api.omissions import Reason
 
     def relative(path: str | Path) -> str:
         return Path(relative_path(path, directory)).as_posix()
 
-    units = (unit for each in inputs.folders for unit in each.essential)
-    folders = {each: unit.unit.path for unit in units for each in unit.omitted if each.name == unit.unit.name}
-
-    def part(error: Omission) -> str:
-        if path := error.name if error.kind == "file" else folders.get(error):
-            return f"{error.kind} {relative(path)}"
-        name = "/".join(filter(None, (error.kind, error.namespace, error.name)))
-        return f"{name} in {relative(error.source.file)}" if error.source else name
-
-    return [f"{part(each)}: {each.reason.value}" for each in inputs.errors]
-
-
-def errors_named(names: Iterable[str], inputs: Inputs, directory: Path) -> list[Omission]:
-    """The errors that have some names. If more errors have a name than it is given, it names none of them."""
-    found = unread_names(inputs, directory)
-    surplus = Counter(found) - Counter(names)
-    return [error for error, name in zip(inputs.errors, found, strict=True) if name not in surplus]
+    errors, units = inputs.errors, [unit for each in inputs.folders for unit in each.units]
+    failed = (each for unit in units for each in unit.omitted if each.is_unread and each.reason is not Reason.REMOTE)
+    sources = (unit for unit in units if unit.declared_by is None)  # their names depend on the current directory
+    folders = {each: unit.unit.path for unit in sources for each in unit.omitted if each.name == unit.unit.name}
+    for part in (*errors, *(each for each in failed if each not in errors)):
+        if path := part.name if part.kind == "file" else folders.get(part):
+            name = f"{part.kind} {relative(path)}"
+        else:
+            name = "/".join(filter(None, (part.kind, part.namespace, part.name)))
+            name += f" in {relative(part.source.file)}" if part.source else ""
+        yield f"{name}: {part.reason.value}", part

@@ -40,7 +40,7 @@ def system_from(
     seconds: float = 60.0,
     beside: FilePath = "",
     reductions: bool = True,
-    unread: Iterable[str] = (),
+    unread: Iterable[str] | None = None,
 ) -> System[Any]:
     """Return the system that the command line would build from the same options.
 
@@ -63,7 +63,8 @@ def system_from(
         seconds: the time limit for finding the initial states.
         beside: the file that paths are relative to, usually `__file__`; default: the current directory.
         reductions: False keeps every initial state. Pass it to `check`, too.
-        unread: the parts to go on without if they cannot be read, as `clusterproof pin` names them. Any other raises.
+        unread: the parts to go on without if they cannot be read, as `clusterproof pin` names them. With this
+            argument, any other such part is an error, even a unit of Flux or Argo CD.
 
     Raises:
         UsageError: for wrong options or input, with one line.
@@ -79,7 +80,7 @@ def system_from(
     keys |= {"events": one_or_several(events), "faults": faults, "actions": actions}
     keys |= {"properties": names, "reductions": reductions}
     asked = attrs.evolve(request_from(keys, str(beside)), group=tuple(one_or_several(group or ())), own_properties=own)
-    parts = [*map(str, one_or_several(unread or ()))]
+    parts = None if unread is None else [*map(str, one_or_several(unread))]
     return build_system(asked, seconds, one_or_several(components), unread=parts, beside=str(beside))
 
 

@@ -7,7 +7,7 @@ from contextlib import chdir
 from pathlib import Path
 
 import pytest
-from unit.repository.repositories import budget, workload, write
+from unit.repository.repositories import budget, flux, workload, write
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.errors import UsageError
@@ -64,3 +64,15 @@ def test_a_known_error_excuses_no_namesake():
     write({"k8s/budget.yaml": budget(2, "v1beta1")})
     with pytest.raises(UsageError, match=r"budget\.yaml"):
         test()
+
+
+def test_a_unit_that_stops_rendering_is_no_fix():
+    """Without its budget, which Flux deploys by itself, the drain would pass."""
+    units = {"apps/kustomization.yaml": "resources: [budget.yaml]", "apps/budget.yaml": budget(2)}
+    test = pinned(units | {"k8s/budget.yaml": flux("budgets", "apps")})
+
+    write({"apps/kustomization.yaml": "resources: [budget.yaml, gone.yaml]"})
+    with pytest.raises(UsageError, match="Kustomization budgets"):
+        test()
+    write(units | {"apps/budget.yaml": budget(1)})
+    test()
