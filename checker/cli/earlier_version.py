@@ -20,7 +20,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.running.events.change import EarlierVersion
-from clusterproof.checker.running.preparing import prepare_subject
+from clusterproof.checker.running.preparing import prepare_subject, reading_in_time
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path
 
@@ -51,23 +51,25 @@ def earlier_version(
     with with_old_version(base, options, request, requested) as versions:
         with chdir(versions.directory):
             found = _read(versions, request, progress)
-        yield attrs.evolve(found, compare=partial(_change, versions))
+        yield attrs.evolve(found, compare=partial(_change, versions, progress))
 
 
-def _change(versions: Versions, old: Subject, new: Subject) -> Change:
+def _change(versions: Versions, progress: ProgressLine, old: Subject, new: Subject) -> Change:
     """The change as a drill finds it, which renders a chart again if an upgrade or chance can alter its objects."""
     assert old.inputs is not None
     assert new.inputs is not None
-    return versions.change_between(
-        Side(old.request, old.inputs, Footprint()), Side(new.request, new.inputs, Footprint())
-    )
+    with reading_in_time(new.request, progress):
+        return versions.change_between(
+            Side(old.request, old.inputs, Footprint()), Side(new.request, new.inputs, Footprint())
+        )
 
 
 def _read(versions: Versions, new: Request, progress: ProgressLine) -> EarlierVersion:
     """A revision that cannot be read has nothing, so that the commit that mends it is checked as a whole."""
     version = EarlierVersion(name=versions.name, directory=versions.directory)
     try:
-        old = versions.old and in_environment_of(new, versions.old)
+        with reading_in_time(new, progress):
+            old = versions.old and in_environment_of(new, versions.old)
         if old is None:
             return version
         shared = (each for each in old.manifests if each in new.manifests and Path(each).is_absolute())

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import partial
 
 import attrs
 
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import expanded, is_cluster, resolve
+from clusterproof.checker.inputs.targets.resolving import is_cluster, resolve, with_check_files, with_rendered
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.reports.progress import ProgressLine
@@ -54,10 +54,17 @@ def prepare_subject(asked: Request, request: Request, progress: ProgressLine) ->
 
 
 def expanded_in_time(asked: Request, progress: ProgressLine) -> Request:
-    """Like `expanded`, with progress. A bound on time from the command line ends the rendering."""
-    preparation = Preparation(bounds=Bounds(seconds=asked.bounds.get("seconds")), started=progress.started)
-    with _in_time(preparation, progress, reads_files=True):
-        return expanded(asked)
+    """Like `expanded`, with progress. A bound on time from the command line or a check file ends the rendering."""
+    with reading_in_time(asked, progress):
+        request, typed = with_check_files(asked)
+    with reading_in_time(request, progress):
+        return with_rendered(request, typed)
+
+
+def reading_in_time(request: Request, progress: ProgressLine) -> AbstractContextManager[None]:
+    """A block that reads files, and raises UnbuiltSystemError if the bound on time that the user has given ends."""
+    preparation = Preparation(bounds=Bounds(seconds=request.bounds.get("seconds")), started=progress.started)
+    return _in_time(preparation, progress, reads_files=True)
 
 
 @contextmanager

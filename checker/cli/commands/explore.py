@@ -16,7 +16,6 @@ from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.explore import PROFILES
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.reports.check_report import check_report
 from clusterproof.checker.reports.default_example import with_example_named
 from clusterproof.checker.reports.destinations import check_destinations, deliver
@@ -27,6 +26,7 @@ from clusterproof.checker.results.verdict import FailOn
 from clusterproof.checker.running.checking import with_events_played
 from clusterproof.checker.running.exploring import explore_subject, has_gaps, prepare_scopes
 from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.running.preparing import expanded_in_time
 
 
 def run(options: argparse.Namespace) -> int:
@@ -35,7 +35,9 @@ def run(options: argparse.Namespace) -> int:
         return explain_codes(options.explain)
     asked = request_of(options)
     numbers = {name: _number(options, name) for name in ("examples", "steps", "seed", "show")}
-    workers, request = cores_of(options), expanded(asked)
+    workers = cores_of(options)
+    with closing(ProgressLine(started=options.began)) as progress:
+        request = expanded_in_time(asked, progress)
     check_destinations(options, request)
     seconds = _seconds(request, options.profile)
     search = OneSearch(

@@ -28,6 +28,9 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.setup.workloads import full_name, workloads_of
 from clusterproof.wording import listed
 
+OLD_REVISION = 2
+"""The revision of a release before it is upgraded. A chart may treat the first one as an installation."""
+
 
 @frozen
 class Side:
@@ -123,7 +126,7 @@ class Versions:
         old = earlier or self._old_side(new, ())
         upgrades = _upgrades(old, new)
         if upgrades:  # the old version too, so that only the change makes them differ
-            again = expanded(with_rendering(self.new, upgrades=upgrades))
+            again = expanded(with_rendering(self.new, upgrades=dict.fromkeys(upgrades, OLD_REVISION + 1)))
             new = new_side(attrs.evolve(new.request, rendered=again.rendered, texts=again.texts))
             old = self._old_side(new, upgrades)
         new = in_namespace_of(new, old)
@@ -141,9 +144,10 @@ class Versions:
 
     def _old_side(self, new: Side, upgrades: Collection[ReleaseName]) -> Side:
         """The old version, with the settings of the new one."""
+        revisions = dict.fromkeys(upgrades, OLD_REVISION)
         with chdir(self.directory):
             try:
-                request = self.old and in_environment_of(new.request, with_rendering(self.old, upgrades=upgrades))
+                request = self.old and in_environment_of(new.request, with_rendering(self.old, upgrades=revisions))
                 old = _read(new.request, request) if request else _without_objects(new)
             except (UsageError, ManifestError) as error:
                 if not self.may_fail:

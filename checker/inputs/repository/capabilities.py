@@ -12,21 +12,29 @@ from functools import partial
 from pathlib import Path
 
 from clusterproof.checker.inputs.repository.chart_archives import packed_files
+from clusterproof.checker.inputs.repository.lookups import LOOKUP, calling_lookup, template_name
 from clusterproof.checker.inputs.repository.memo import Memo
-from clusterproof.checker.inputs.repository.units import ChartTraits, NotRenderedError, ReleaseName, Rendered
+from clusterproof.checker.inputs.repository.units import (
+    ChartTraits,
+    NotRenderedError,
+    ReleaseName,
+    Rendered,
+    TemplateName,
+)
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
 from clusterproof.models.kubernetes.manifests.yaml_tree import parse_documents
 
 _API_VERSION = re.compile(r"(?<![\w.-])([\w-]++\.[\w.-]++)/v\d")
-_UPGRADE = re.compile(r"\.Is(?:Upgrade|Install)\b")
-_LOOKUP = re.compile(r"lookup\s+[\"($.]")
+_UPGRADE = re.compile(r"\.(?:IsUpgrade|IsInstall|Revision)\b")
+_PACKED_VERSION = re.compile(r"-v?\d+\.\d.*")
 
 
 def traits_of(chart: Path) -> ChartTraits:
     """Search the text of a chart and its subcharts. Finding too much only costs another call of helm."""
     definitions: list[str] = []
     groups: set[str] = set()
+    templates: dict[TemplateName, str] = {}
     asks_for_kinds = notices_upgrades = looks_up = False
     for path, content in _files(chart):
         text = content.decode(errors="replace")
@@ -34,7 +42,9 @@ def traits_of(chart: Path) -> ChartTraits:
             groups.update(_API_VERSION.findall(text))
             asks_for_kinds |= ".APIVersions" in text
             notices_upgrades |= bool(_UPGRADE.search(text))
-            looks_up |= bool(_LOOKUP.search(text))
+            looks_up |= bool(LOOKUP.search(text))
+            if "templates" in path.parts and "tests" not in path.parts:
+                templates[template_name(path)] = text
         elif "crds" in path.parts:
             definitions.append(text)
     return ChartTraits(
@@ -42,14 +52,16 @@ def traits_of(chart: Path) -> ChartTraits:
         definitions=definitions,
         notices_upgrades=notices_upgrades,
         looks_up=looks_up,
+        lookups=calling_lookup(templates),
     )
 
 
 def _files(chart: Path) -> Iterator[tuple[Path, bytes]]:
     for file in filter(Path.is_file, chart.rglob("*")):
         if file.suffix == ".tgz":
+            folder = file.parent.relative_to(chart) / _PACKED_VERSION.sub("", file.stem)
             with suppress(NotRenderedError):  # helm says what is wrong with it
-                yield from packed_files(file.read_bytes())
+                yield from ((folder / path, content) for path, content in packed_files(file.read_bytes()))
         else:
             yield file.relative_to(chart), file.read_bytes()
 

@@ -49,6 +49,8 @@ class Assembly:
     copy: Path
     folders: dict[tuple[str, ...], Path] = Factory(dict)
     """The original folders of the chart and its subcharts, by the path of aliases from the top chart."""
+    names: dict[str, str] = Factory(dict)
+    """The names of the subcharts that have an alias, by that alias."""
     missing: list[MissingDependency] = Factory(list)
     warnings: list[str] = Factory(list)
     files: set[Path] = Factory(set)
@@ -117,11 +119,13 @@ def _complete(workspace: Workspace, assembly: Assembly, folder: Path, copy: Path
             assembly.missing.append(MissingDependency(aliases, dependency))
             continue
         kept.append(dependency.value())
+        if alias := dependency.text("alias"):
+            assembly.names[alias] = name
         if source is not None:
             target = copy / "charts" / (source.name if name in inside else re.sub(r"[^\w-]", "-", name))
             if not target.exists():
                 _copy(workspace, assembly, source, target)
-            _complete(workspace, assembly, source, target, (*aliases, dependency.text("alias") or name))
+            _complete(workspace, assembly, source, target, (*aliases, alias or name))
     if len(kept) < len(written.items("dependencies")):
         _rewrite(copy / file, written, dependencies=kept)
 
@@ -145,7 +149,7 @@ def _source_of(workspace: Workspace, folder: Path, dependency: Resource) -> Path
         if not (found / CHART_FILE).is_file():
             raise NotRenderedError(Reason.FAILED, f"{dependency.source}: there is no chart in {repository}")
         return found
-    if not workspace.settings.fetch:
+    if not (workspace.settings.fetch and repository):
         return None
     name = dependency.text("name")
     locked = (

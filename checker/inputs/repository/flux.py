@@ -17,6 +17,7 @@ from clusterproof.checker.inputs.repository.git_sources import checkout, folder_
 from clusterproof.checker.inputs.repository.globs import is_ignored
 from clusterproof.checker.inputs.repository.helm import Release, render_release
 from clusterproof.checker.inputs.repository.helm_values import Key, assignments, key_of, merged_values, set_value
+from clusterproof.checker.inputs.repository.hooks import HELM_HOOK
 from clusterproof.checker.inputs.repository.kustomizations import Kustomizations
 from clusterproof.checker.inputs.repository.kustomize import post_rendered, render_kustomization
 from clusterproof.checker.inputs.repository.overlays import components_in, overlay
@@ -116,9 +117,12 @@ class Flux:
             declared=deployer.source,
         )
         render_release(workspace, release, into)
+        spares_hooks = spec.text("postRenderStrategy") == "nohooks"
+        spared = [each for each in into.resources if spares_hooks and each.text("metadata", "annotations", HELM_HOOK)]
+        into.resources = [each for each in into.resources if each not in spared]
         for settings in (each.part("kustomize") for each in spec.items("postRenderers") if each.keys("kustomize")):
             post_rendered(workspace, settings, into)
-        into.resources = [with_metadata(each, spec.part("commonMetadata")) for each in into.resources]
+        into.resources = [*(with_metadata(each, spec.part("commonMetadata")) for each in into.resources), *spared]
 
     def sources(self, deployer: Resource) -> list[Resource]:
         """The objects in the user's files from which a Kustomization or HelmRelease gets its files."""

@@ -28,9 +28,11 @@ def checkout(workspace: Workspace, url: str, revision: str, path: str, *, needs_
         return local
     if not url:
         raise NotRenderedError(Reason.FAILED, f"there is no folder {path}")
-    if not workspace.settings.fetch or url.startswith("oci://"):
+    is_artifact = url.startswith("oci://")
+    if is_artifact or not workspace.settings.fetch:
         hint = f" (if that is this repository: git remote add upstream {quote(url)})"
-        raise NotRenderedError(Reason.REMOTE, url + hint * bool(not local and _root_with(workspace, path)))
+        reason = Reason.NEVER_FETCHED if is_artifact else Reason.REMOTE
+        raise NotRenderedError(reason, url + hint * bool(not local and _root_with(workspace, path)))
     return workspace.downloaded(("git", url, revision), partial(_clone, workspace, url, revision))
 
 

@@ -9,13 +9,14 @@ import re
 import shutil
 from collections.abc import Iterator, Mapping, Sequence
 from functools import reduce
-from pathlib import Path
+from pathlib import Path, PurePath
 
 from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.repository.capabilities import traits_of
 from clusterproof.checker.inputs.repository.charts import (
     CHART_FILE,
+    MAX_DEPTH,
     Assembly,
     MissingDependency,
     assembled,
@@ -25,9 +26,10 @@ from clusterproof.checker.inputs.repository.helm_origins import Templates
 from clusterproof.checker.inputs.repository.helm_values import merged_values
 from clusterproof.checker.inputs.repository.hooks import is_installed_by_helm
 from clusterproof.checker.inputs.repository.isolation.schemas import may_load_more
+from clusterproof.checker.inputs.repository.lookups import looked_up, template_name
 from clusterproof.checker.inputs.repository.memo import digest_of
-from clusterproof.checker.inputs.repository.remote_charts import RemoteChart, pulled
-from clusterproof.checker.inputs.repository.units import CHART, HelmCall, NotRenderedError, Rendered, Unit
+from clusterproof.checker.inputs.repository.remote_charts import RemoteChart, not_fetched, pulled
+from clusterproof.checker.inputs.repository.units import CHART, HelmCall, NotRenderedError, Rendered, TemplateName, Unit
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Source
@@ -43,6 +45,10 @@ API_VERSIONS = (*(f"{version}/{kind}" for version, kind in READERS), "networking
 _SOURCE = re.compile(r"^---\n# Source: (.*)\n", re.MULTILINE)
 _KEY = re.compile(r"(?:[^\\=,]|\\.)+")
 """One key of `--set-file`. Helm would read what follows an unescaped `=` as a path."""
+_MISSING_VALUE = re.compile(r"<[$\w.]*\.Values\.(\w+)[^<>]*>:? nil pointer")
+"""Finds the top-level key of a value that a template has missed."""
+_FIRST_TEMPLATE = Path("templates", *"z" * (2 * MAX_DEPTH + 8), "revision.yaml")
+"""Helm renders the template with the most folders in its path first, also before those of subcharts."""
 _TEMPLATE_LINE = re.compile(r"\btemplates/[\w./-]+(?::\d+)?")
 
 
@@ -118,15 +124,15 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
     try:
         text = _printed(workspace, command, release, assembly, into)
     except NotRenderedError as error:
-        if assembly.missing and re.search(r"no template|not defined|nil pointer", error.detail):  # a dependency has it
-            raise NotRenderedError(Reason.REMOTE, str(_remote((missing or assembly.missing)[0]))) from None
+        if needed := [each for each in (*missing, *assembly.missing) if _may_mend(each, error.detail)]:
+            raise not_fetched(_remote(needed[0])) from None
         raise _without_secrets(error, release) from None
     into.warnings += assembly.warnings
     into.folders |= {*assembly.folders.values()}
     for each in missing:
         unit = Unit(CHART, each.dependency.text("name"))
-        into.omitted.append(NotRenderedError(Reason.REMOTE, str(_remote(each))).omission(unit, each.dependency.source))
-    _add_objects(text, release, templates, into)
+        into.omitted.append(not_fetched(_remote(each)).omission(unit, each.dependency.source))
+    _add_objects(text, release, templates, assembly, into)
     speaking = {
         Path(each).resolve() for each in {one.file for one in into.resources} | {one.file for one in into.errors}
     }
@@ -155,26 +161,39 @@ def _printed(workspace: Workspace, command: Sequence[str], release: Release, ass
     traits = workspace.settings.memo.once(("traits", files), lambda: traits_of(assembly.copy))
     chart = workspace.document(assembly.folders[()] / CHART_FILE).text("name")
 
-    def run(*options: str) -> str:
-        inputs = hashlib.sha256(repr((files, options, arguments)).encode()).hexdigest()
+    def run(revision: int) -> str:
+        options = ["--is-upgrade"] if revision > 1 else []
+        _set_revision(assembly, revision)
+        inputs = hashlib.sha256(repr((files, revision, arguments)).encode()).hexdigest()
         into.releases.append(HelmCall(name=name, chart=chart, traits=traits, inputs=inputs))
         return workspace.run_once(inputs, [*command, *options, *arguments], folder)
 
     if name not in workspace.settings.upgrades:
-        return run()
+        return run(1)
     try:
-        return run("--is-upgrade")
+        return run(workspace.settings.upgrades[name])
     except NotRenderedError as error:
         detail = f"the upgrade fails: {_without_secrets(error, release).detail}"
-    text = run()
+    text = run(1)
     # Many charts look up their passwords in an upgrade, and fail without a cluster.
     reason = Reason.VARIABLE if traits.looks_up else Reason.FAILED
     into.bypassed.append(NotRenderedError(reason, detail).omission(into.unit, release.declared))
     return text
 
 
-def _add_objects(text: str, release: Release, templates: Templates, into: Rendered) -> None:
+def _set_revision(assembly: Assembly, revision: int) -> None:
+    """Let a copied chart see a revision. Helm has no option for it, but all templates share one `.Release`."""
+    file = assembly.copy / _FIRST_TEMPLATE
+    if revision == 1:
+        file.unlink(missing_ok=True)
+    else:
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(f'{{{{- $_ := set .Release "Revision" {revision} -}}}}', encoding="utf-8")
+
+
+def _add_objects(text: str, release: Release, templates: Templates, assembly: Assembly, into: Rendered) -> None:
     workspace = templates.workspace
+    by_template: dict[TemplateName, list[Resource]] = {}
     _, *parts = _SOURCE.split(text)
     for template, printed in zip(parts[::2], parts[1::2], strict=True):
         try:
@@ -187,6 +206,9 @@ def _add_objects(text: str, release: Release, templates: Templates, into: Render
                 for each in placed
                 if release.keeps_hooks or is_installed_by_helm(each)
             )
+            alias, path = template_name(PurePath(template.partition("/")[2]))
+            by_template.setdefault((assembly.names.get(alias, alias), path), []).extend(placed)
+    into.looked_up += looked_up(into.releases[-1].traits.lookups, by_template)
 
 
 def _arguments(workspace: Workspace, release: Release, assembly: Assembly) -> Iterator[str]:
@@ -228,6 +250,19 @@ def _without_secrets(error: NotRenderedError, release: Release) -> NotRenderedEr
 
 def _remote(missing: MissingDependency) -> RemoteChart:
     return RemoteChart(missing.dependency.text("repository"), missing.dependency.text("name"))
+
+
+def _may_mend(missing: MissingDependency, error: str) -> bool:
+    """Whether a dependency may have what Helm's error misses: a named template, or defaults below its own key."""
+    if "execution error" in error:  # the chart has stopped itself, and the rest is its own text
+        return False
+    if "nil pointer" not in error:
+        return re.search(r'no template|template "[^"]*" not defined', error) is not None
+    dependency = missing.dependency
+    key = _MISSING_VALUE.search(error)
+    if key is None or dependency.items("import-values"):
+        return True
+    return key[1] in (*missing.parents, dependency.text("alias") or dependency.text("name"))
 
 
 def _is_enabled(missing: MissingDependency, templates: Templates) -> bool:

@@ -391,7 +391,7 @@ def _release_of(workspace: Workspace, kustomization: Kustomization, chart: Resou
 
     def in_file(text: str) -> list[Resource]:
         if "://" in text:
-            raise NotRenderedError(Reason.REMOTE, text)
+            raise NotRenderedError(Reason.NEVER_FETCHED, text)
         return values_in(workspace, workspace.inside(kustomization.folder / text))
 
     values = in_file(chart.text("valuesFile")) if chart.text("valuesFile") else []

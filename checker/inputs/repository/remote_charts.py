@@ -51,9 +51,16 @@ class RemoteChart:
 
 def pulled(workspace: Workspace, chart: RemoteChart) -> Path:
     """The folder of a downloaded chart. Raises NotRenderedError, also if the user does not allow fetching."""
-    if not workspace.settings.fetch:
-        raise NotRenderedError(Reason.REMOTE, str(chart))
+    if not (workspace.settings.fetch and chart.repository):
+        raise not_fetched(chart)
     return workspace.downloaded(chart, partial(_unpack, workspace, chart))
+
+
+def not_fetched(chart: RemoteChart) -> NotRenderedError:
+    """The error for a chart that was not downloaded."""
+    if chart.repository:
+        return NotRenderedError(Reason.REMOTE, str(chart))
+    return NotRenderedError(Reason.NEVER_FETCHED, f"the chart {chart.name} without a repository")
 
 
 def _unpack(workspace: Workspace, chart: RemoteChart, folder: Path) -> Path:

@@ -24,7 +24,7 @@ def _fields(whole: str = "", **nested: Understood) -> Understood:
 
 
 ARGO_SOURCE = _fields(
-    "chart name path plugin ref repoURL targetRevision",
+    "chart name path plugin ref repoURL tagPrefix targetRevision",
     directory=_fields("exclude include jsonnet recurse"),
     helm=_fields(
         """apiVersions ignoreMissingValueFiles kubeVersion namespace passCredentials releaseName skipCrds
@@ -69,8 +69,8 @@ _SPECS: Mapping[str, Understood] = {
     ),
     "HelmRelease": _fields(
         """chartRef commonMetadata dependsOn driftDetection healthCheckExprs interval maxHistory persistentClient
-        releaseName serviceAccountName storageNamespace suspend targetNamespace test timeout uninstall values
-        waitStrategy""",
+        postRenderStrategy releaseName serviceAccountName storageNamespace suspend targetNamespace test timeout
+        uninstall values waitStrategy""",
         chart=_fields("metadata", spec=_fields(_CHART)),
         install=_fields(f"{_RELEASE} createNamespace disableHooks replace skipCRDs"),
         postRenderers=_fields(kustomize=_fields("images patches patchesJson6902 patchesStrategicMerge")),

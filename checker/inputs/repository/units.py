@@ -80,6 +80,8 @@ class Skipped(Enum):
 
 ReleaseName = tuple[str, str]
 """The namespace and the name of a Helm release."""
+TemplateName = tuple[str, str]
+"""The name of a subchart, which is empty for the top chart, and the path of a template in it."""
 
 
 @frozen(kw_only=True, eq=False)
@@ -94,6 +96,18 @@ class ChartTraits:
     """Whether it may render differently in an upgrade."""
     looks_up: bool
     """Whether it may call `lookup`, which finds nothing without a cluster."""
+    lookups: Mapping[TemplateName, Sequence[str]]
+    """The templates that may do so, each with the kinds of objects that its text has."""
+
+
+@frozen
+class LookedUp:
+    """An object of a chart that may be different in a cluster, where `lookup` finds something."""
+
+    kind: str
+    name: str
+    """Empty if its template has not given it."""
+    template: TemplateName
 
 
 @frozen(kw_only=True, eq=False)
@@ -152,6 +166,8 @@ class Rendered:
     """The charts of the repository that have the name of a published chart which it installs."""
     stand_ins: list[StandIn] = Factory(list)
     """Those of them that are rendered in place of the published chart."""
+    looked_up: list[LookedUp] = Factory(list)
+    """The objects that may depend on `lookup`."""
     declared_by: Resource | None = None
     """The object of Flux or Argo CD that it was rendered for."""
     listed_as: DeclaredSource | None = None

@@ -6,7 +6,7 @@ import os
 import re
 import shutil
 import tempfile
-from collections.abc import Callable, Collection, Generator, Hashable, Mapping, Sequence
+from collections.abc import Callable, Generator, Hashable, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
@@ -22,6 +22,7 @@ from clusterproof.checker.inputs.repository.units import NotRenderedError, Relea
 from clusterproof.checker.signals import interrupted_by_signals
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
 from clusterproof.models.kubernetes.api.yaml_nodes import Node
 from clusterproof.models.kubernetes.manifests.allowance import Allowance
 from clusterproof.models.kubernetes.manifests.dumps import parse_manifests
@@ -51,6 +52,10 @@ def _say_nothing(_: str) -> None:
     """Not a lambda, because the settings are pickled for other processes."""
 
 
+def _default_version() -> str:
+    return DEFAULT_VERSION
+
+
 @frozen(kw_only=True)
 class Settings:
     """The user's options for reading a repository."""
@@ -66,8 +71,8 @@ class Settings:
     """The values files for charts."""
     namespace: str = ""
     """The namespace for charts."""
-    kube_version: Callable[[], str] = str
-    """Gives the version of the cluster, or nothing. Only charts need it, and the file of the nodes may be large."""
+    kube_version: Callable[[], str] = _default_version
+    """Gives the version of the cluster; empty for Helm's own. Only charts need it, and reading nodes may take long."""
     has_stand_ins: bool = True
     """Whether a chart of the repository may be rendered in place of its published copy."""
     components: Mapping[Path, Path] = Factory(dict)
@@ -78,8 +83,8 @@ class Settings:
     """Called with the name of each unit before it is rendered."""
     custom_kinds: Mapping[ReleaseName, Sequence[str]] = Factory(dict)
     """The further `--api-versions` of releases."""
-    upgrades: Collection[ReleaseName] = ()
-    """The releases that Helm upgrades. It installs all others."""
+    upgrades: Mapping[ReleaseName, int] = Factory(dict)
+    """The releases that Helm upgrades, each with the revision that it gets. Helm installs all others."""
     memo: Memo = field(factory=Memo, eq=False, repr=False)
 
 

@@ -15,7 +15,7 @@ from clusterproof.wording import counted, listed
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
-    from clusterproof.checker.inputs.repository.units import Rendered, Unit
+    from clusterproof.checker.inputs.repository.units import LookedUp, Rendered, Unit
     from clusterproof.models.kubernetes.api.omissions import Omission
 
 MAX_KINDS = 5
@@ -173,6 +173,24 @@ def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
         which = "the published chart" if len(pairs) == 1 else "each published chart"
         failed = "; a download failed" if any(each.download_failed for each in stand_ins) else ""
         yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}{failed}")
+    looked_up = [(unit, each) for unit in units for each in unit.looked_up]
+    if others := [(unit, each) for unit, each in looked_up if each.kind != "Secret"]:
+        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}")
+    if secrets := [(unit, each) for unit, each in looked_up if each.kind == "Secret"]:
+        yield f"Helm's `lookup` finds no earlier passwords, which may {_effects(secrets)}"
+
+
+def _effects(objects: Sequence[tuple[Rendered, LookedUp]]) -> str:
+    """What a `lookup` without an answer may do to some objects, the missing ones first."""
+    missing = (f"the {each.kind} of {_template(unit, each)}" for unit, each in objects if not each.name)
+    given = sorted(f"{each.kind}/{each.name}" for _, each in objects if each.name)
+    names = {"leave out": listed(dict.fromkeys(missing), MAX_UNITS), "change": listed(dict.fromkeys(given), MAX_UNITS)}
+    return ", and ".join(f"{verb} {text}" for verb, text in names.items() if text)
+
+
+def _template(unit: Rendered, found: LookedUp) -> str:
+    subchart, path = found.template
+    return f"{path} in {subchart or _name(unit.unit)}"
 
 
 def _guess(deployed: Deployed) -> str:
@@ -203,6 +221,7 @@ def _why(omission: Omission) -> str:
 
     return {
         Reason.REMOTE: "not downloaded (--fetch)",
+        Reason.NEVER_FETCHED: "that cannot be downloaded",
         Reason.NO_PROGRAM: f"because {omission.detail}",
         Reason.NOT_ALLOWED: "because `manifests` starts no program (`sources`, or -f FOLDER)",
         Reason.NO_CONSENT: "without consent (--run-commands)",

@@ -54,7 +54,7 @@ def rendered_for_test(request: Request) -> Request:
     target, request = request.target, with_target(attrs.evolve(request, manifests=tuple(names)))
     if target in request.manifests and Path(target).is_dir():
         names.append(target)
-    return with_own_files(request, [each for each in names if each not in request.texts], _cluster_in)
+    return with_rendered(*with_own_files(request, [each for each in names if each not in request.texts], _cluster_in))
 
 
 def _declared_in(name: str, request: Request) -> Request | None:

@@ -222,7 +222,7 @@ class Request:
 
     @property
     def is_rendered_as_in_0_5(self) -> bool:
-        """Whether it comes from a trace or a pinned test whose charts were rendered without stand-ins."""
+        """Whether it comes from a trace or a pinned test whose charts had no stand-ins, and Helm's own version."""
         return (self.release if MODEL in self.settings else self.stored_by) <= Release.V0_5
 
     @property

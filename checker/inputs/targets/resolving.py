@@ -31,17 +31,25 @@ def expanded(request: Request) -> Request:
 
     Raises UsageError for an unknown target, and ManifestError for a check file that cannot be read.
     """
-    if request.is_rendered:
-        return request
+    return request if request.is_rendered else with_rendered(*with_check_files(request))
+
+
+def with_check_files(request: Request) -> tuple[Request, list[str]]:
+    """The first half of `expanded`: the request with its check files, and the typed manifests that have none."""
     if request.rendering is None:
-        return with_rendered(with_target(request), ())
+        return with_target(request), []
     refuse_links(request)
     request = _with_folder_as_manifests(request)
     return with_own_files(with_target(request), request.manifests, own_request)
 
 
-def with_own_files(request: Request, names: Sequence[str], read: Callable[[str, Request], Request | None]) -> Request:
-    """Render some typed manifests. read: gives the check file of one, whose sources then replace it."""
+def with_own_files(
+    request: Request, names: Sequence[str], read: Callable[[str, Request], Request | None]
+) -> tuple[Request, list[str]]:
+    """The request with the check files of some typed manifests, and those manifests that are left to render.
+
+    read: gives the check file of one, whose sources then replace it.
+    """
     typed = [*names]
     for name in names:
         if found := read(name, request):
@@ -49,7 +57,7 @@ def with_own_files(request: Request, names: Sequence[str], read: Callable[[str, 
                 typed.remove(name)
                 request = attrs.evolve(request, manifests=tuple(each for each in request.manifests if each != name))
             request = merged(found, request)
-    return with_rendered(request, typed)
+    return request, typed
 
 
 def refuse_links(request: Request) -> None:

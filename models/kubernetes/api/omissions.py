@@ -13,6 +13,8 @@ class Reason(Enum):
 
     REMOTE = "remote"
     """It is in another repository, and the user did not allow fetching."""
+    NEVER_FETCHED = "never downloaded"
+    """It is somewhere else, and fetching would not get it, such as an OCI artifact of Flux."""
     NO_PROGRAM = "program missing"
     NOT_ALLOWED = "no programs"
     """It needs a program, and `manifests` in a check file starts none."""
@@ -70,6 +72,11 @@ class Omission:
     """Whether it is an object of Flux whose source is in no file."""
 
     @property
+    def is_remote(self) -> bool:
+        """Whether it is missing only because it is not in the user's files. Its detail is then an address."""
+        return self.reason in (Reason.REMOTE, Reason.NEVER_FETCHED)
+
+    @property
     def is_unread(self) -> bool:
         """Whether its objects are unknown. The others were read, and only some field or pod of theirs is left out."""
         return self.reason not in (Reason.FIELD, Reason.OPERATOR, Reason.INTERRUPTED)
@@ -82,6 +89,7 @@ class Omission:
 
 _ADVICE = {
     Reason.REMOTE: "needs {}; add --fetch to download it",
+    Reason.NEVER_FETCHED: "needs {}, which is never downloaded; render it yourself, and pipe the result into -f -",
     Reason.NOT_ALLOWED: "needs {}, and `manifests` starts no program; write `sources`, or name the folder with -f",
     Reason.NO_CONSENT: "was not run; if you trust this repository, add --run-commands",
     Reason.UNLISTED: "is below a folder of plain files; add it to `sources`, or to `exclude`",

@@ -12,7 +12,7 @@ from typing import Any, cast
 from attrs import Factory, evolve
 
 from clusterproof.data_classes import define
-from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.omissions import Omission
 from clusterproof.models.kubernetes.api.yaml_nodes import Node, ScalarNode
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.kinds import READERS
@@ -110,7 +110,7 @@ class SecretValues:
 
     def masked_omission(self, omission: Omission) -> Omission:
         """An omission without the values. An address stays, although Argo CD keeps those in Secrets, too."""
-        secrets = SecretValues({*self.injected}) if omission.reason is Reason.REMOTE else self
+        secrets = SecretValues({*self.injected}) if omission.is_remote else self
         name, detail = (_PASSWORD_IN_URL.sub(f"{MASK}@", each) for each in (omission.name, omission.detail))
         place = f"{omission.source}: " if detail.startswith(f"{omission.source}: ") else ""
         return evolve(omission, name=name, detail=place + secrets.masked(detail.removeprefix(place)))

@@ -359,3 +359,23 @@ def test_a_folder_on_another_branch(branch, reason):
     found = read({"flux.yaml": source + flux("a", "./team", sourceRef={"kind": "GitRepository", "name": "team"})})
 
     assert omitted(found) == [("Kustomization", "a", reason)]
+
+
+@needs_helm
+@needs_kustomize
+@pytest.mark.slow
+@pytest.mark.parametrize(("strategy", "expected"), [("combined", 3), ("nohooks", 1)])
+def test_the_strategy_says_whether_hooks_are_post_rendered(strategy, expected):
+    """`postRenderStrategy` is applied, and so gives no omission."""
+    hook = workload("hook").replace("  name: hook\n", "  name: hook\n  annotations: {helm.sh/hook: pre-install}\n")
+    patch = {"target": {"kind": "Deployment"}, "patch": "- {op: replace, path: /spec/replicas, value: 3}"}
+    spec = {"postRenderStrategy": strategy, "postRenderers": [{"kustomize": {"patches": [patch]}}]}
+    release = custom(HELM, "HelmRelease", "a", chart={"spec": {"chart": "shop", "sourceRef": OWN}}, **spec)
+    manifests = read(chart("shop") | {"shop/templates/hook.yaml": hook, "release.yaml": release})
+    assert (replicas(manifests), omitted(manifests)) == ({"apps/a-shop": 3, "apps/hook": expected}, [])
+
+
+def test_a_prefix_of_tags_is_understood():
+    """It chooses among revisions, and the user's files are read as they are."""
+    manifests = read({"web/all.yaml": workload("web"), "app.yaml": argo("web", "web", tagPrefix="web/")})
+    assert (replicas(manifests), omitted(manifests)) == ({"web/web": 1}, [])

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from unit.repository.repositories import ARGO, custom, workload, write
+from unit.repository.repositories import ARGO, FLUX, SOURCE, chart, custom, needs_helm, read, workload, write
 
 from clusterproof.checker.cli import main
 
@@ -69,3 +69,33 @@ def test_a_failing_check_and_its_page_count_them_too(last_line):
     write({"app/budget.yaml": BUDGET.replace("maxUnavailable: 0", "maxUnavailable: []")})
     expected = "exit code 2: the verdicts are about only a part of the manifests; 2 parts were not read"
     assert last_line(*CHECK) == (2, expected)
+
+
+@pytest.mark.parametrize("fetch", [False, True])
+def test_fetching_is_not_advised_for_an_artifact(fetch):
+    """An OCI artifact of Flux is never downloaded, with or without the option."""
+    source = custom(SOURCE, "OCIRepository", "extras", url="oci://registry.invalid/team/extras")
+    deployer = custom(
+        FLUX, "Kustomization", "extras", path="prod", sourceRef={"kind": "OCIRepository", "name": "extras"}
+    )
+    (omission,) = read({"sync.yaml": source + deployer}, fetch=fetch).omitted
+    assert omission.advice.startswith("needs oci://registry.invalid/team/extras, which is never downloaded")
+
+
+@needs_helm
+@pytest.mark.parametrize(
+    ("url", "action", "would_help"),
+    [
+        ("https://charts.invalid", 'include "db.name" .', True),
+        ("https://charts.invalid", ".Values.db.auth.user", True),
+        ("https://charts.invalid", "$.Values.mail.server.host", False),
+        ("https://charts.invalid", 'required "the host is not defined" .Values.host', False),
+        ("https://charts.invalid", "misspelt .", False),
+        ("", 'include "db.name" .', False),
+    ],
+)
+def test_fetching_is_advised_if_a_dependency_can_mend_the_chart(url, action, would_help):
+    """A dependency brings named templates and its own defaults, but not the values of its parent."""
+    files = chart(".", more=f"dependencies: [{{name: db, version: 1.0.0, repository: '{url}'}}]")
+    (omission,) = read(files | {"templates/more.yaml": f"# {{{{ {action} }}}}"}).omitted
+    assert ("--fetch" in omission.advice) == would_help, omission.advice

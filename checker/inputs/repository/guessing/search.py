@@ -246,7 +246,7 @@ class Search:
     def _claim(self) -> None:
         """Update the claimed folders. None is claimed if an ApplicationSet failed, because it may deploy any folder."""
         sets = (each for each in self.tree.parents if each.unit.kind == APPLICATION_SET[1])
-        if any(omission.reason is not Reason.REMOTE for each in sets for omission in each.omitted):
+        if any(not omission.is_remote for each in sets for omission in each.omitted):
             self.claimed = set()
             return
         top = self.workspace.folder

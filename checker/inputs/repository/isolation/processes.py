@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.repository.isolation.sandbox import Hidden, con
 from clusterproof.checker.inputs.repository.units import NotRenderedError
 from clusterproof.checker.signals import interrupted_by_signals
 from clusterproof.data_classes import define, frozen
+from clusterproof.deadlines import stop_if_overdue
 from clusterproof.models.kubernetes.api.omissions import Reason
 
 MAX_ERROR_BYTES = 2**16
@@ -60,9 +61,12 @@ def run_program(
 ) -> str:
     """The output of a command that runs in a folder. Raises ProgramError if it cannot start, fails or exceeds a limit.
 
+    The bound on time of the whole command ends it with Overdue.
+
     environment: None for that of this process.
     hidden: what the program does not see. The folder and the program itself are always readable.
     """
+    stop_if_overdue()
     name = Path(words[0]).name
     with interrupted_by_signals(), ExitStack() as stack:
         output, errors = (stack.enter_context(tempfile.TemporaryFile()) for _ in range(2))
@@ -104,20 +108,22 @@ class _Job:
     _has_ended: threading.Event = Factory(threading.Event)
 
     def wait(self) -> int:
-        """Enforce the limits until the process ends, and return its exit code."""
+        """Enforce the limits until the process ends, and return its exit code. Raises Overdue."""
         assert self.process is not None
         self._limit_in_kernel(self.process.pid)
-        watcher = threading.Thread(target=self._watch, daemon=True)
-        watcher.start()
+        threading.Thread(target=self._note_end, daemon=True).start()  # a wait with a timeout would notice it late
+        self._watch()
         code = self.process.wait()
-        self._has_ended.set()
-        watcher.join()
         self._check_output()
         return code
 
+    def _note_end(self) -> None:
+        assert self.process is not None
+        self.process.wait()
+        self._has_ended.set()
+
     def end(self) -> None:
         """Kill whatever still runs."""
-        self._has_ended.set()
         if self.process is not None:
             self._kill()
             self.process.wait()
@@ -139,6 +145,7 @@ class _Job:
     def _watch(self) -> None:
         until = time.monotonic() + self.limits.seconds
         while not (self.exceeded or self._has_ended.wait(_WATCH_SECONDS)):
+            stop_if_overdue()
             if time.monotonic() > until:
                 self.exceeded = f"did not end in {self.limits.seconds} s"
             self._check_output()
