@@ -73,11 +73,21 @@ def server(tmp_path: Path) -> Iterator[Server]:
 
 
 @pytest.fixture
-def drill(capsys):
-    """Return a function that drills one event, and returns the exit code and all that is printed on one line."""
+def run(capsys):
+    """Return a function that runs a command, and gives its exit code and all that it prints on one line."""
 
-    def run(*words, event="rollout"):
-        code = main(["drill", *words, "--event", event, "--cores", "1"])
+    def command(*words):
+        code = main([*words])
         return code, " ".join(" ".join(capsys.readouterr()).split())
 
-    return run
+    return command
+
+
+@pytest.fixture
+def drill(run):
+    """Return a function like `run` that drills one event."""
+
+    def command(*words, event="rollout"):
+        return run("drill", *words, "--event", event, "--cores", "1")
+
+    return command

@@ -22,8 +22,6 @@ from unit.repository.repositories import (
     write,
 )
 
-from clusterproof.checker.cli import main
-
 pytestmark = [needs_helm, pytest.mark.slow]
 
 BUDGET = """\
@@ -67,17 +65,6 @@ def by_reference(**ref):
     source = custom(SOURCE, "OCIRepository", "any", url="oci://registry.invalid/team/shop", ref=ref)
     reference = {"kind": "OCIRepository", "name": "any"}
     return {"k8s/release.yaml": source + custom(HELM, "HelmRelease", "prod", chartRef=reference, values=VALUES)}
-
-
-@pytest.fixture
-def run(capsys):
-    """Return a function that runs a command, and gives its exit code and all that it prints on one line."""
-
-    def command(*words):
-        code = main([*words])
-        return code, " ".join(" ".join(capsys.readouterr()).split())
-
-    return command
 
 
 PUBLISHED = {"repoURL": "https://charts.invalid", "chart": "shop", "targetRevision": "1.0.0"}

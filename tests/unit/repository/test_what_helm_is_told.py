@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 from unit.repository.repositories import ARGO, HELM, OWN, URL, chart, custom, needs_helm, read, workload, write
 
-from clusterproof.checker.cli import main
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
 
 pytestmark = [needs_helm, pytest.mark.slow]
@@ -21,17 +20,6 @@ kind: PodDisruptionBudget
 metadata: {name: web}
 spec: {maxUnavailable: 0, selector: {matchLabels: {app: shop-shop}}}
 """
-
-
-@pytest.fixture
-def run(capsys):
-    """Return a function that runs a command, and gives its exit code and all that it prints on one line."""
-
-    def command(*words):
-        code = main([*words])
-        return code, " ".join(" ".join(capsys.readouterr()).split())
-
-    return command
 
 
 def test_a_chart_gets_the_version_of_the_model(run):
