@@ -116,7 +116,8 @@ def test_the_values_file_of_a_remote_chart(change: Callable[..., Any]) -> None:
 
     _, text, _ = change(objects | {"config/db.yaml": "a: 1\n"}, objects | {"config/db.yaml": "a: 2\n"})
 
-    assert text == "Nothing of this change was read. Not checked: config/db.yaml (Application db was not rendered)."
+    unchecked = "Not checked: config/db.yaml (Application db was not rendered)."
+    assert text == f"Nothing of this change was read. {unchecked} 1 part was not read."
 
 
 @pytest.mark.slow
