@@ -126,7 +126,8 @@ def _is_guessed(unit: Rendered, proposal: Proposal) -> bool:
     if unit.unit.kind == CHART:
         return not unit.values
     if unit.unit.kind == FILES:
-        return all(Path(each).resolve() in proposal.guessed for each in _files_of(unit))
+        files = map(Path, _files_of(unit))
+        return all(each.parent.resolve() / each.name in proposal.guessed for each in files)  # a file may be a link
     return unit.declared_by is None and unit.unit.path in proposal.guessed
 
 
