@@ -12,6 +12,7 @@ from pathlib import Path
 
 from attrs import Factory, evolve, field
 
+from clusterproof.checker.inputs.repository.helm_variables import named_key, printed_keys
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
@@ -22,10 +23,7 @@ from clusterproof.models.kubernetes.manifests.resources import Resource, value_o
 
 _KEY = re.compile(r"( *(?:- +)?)([\w./-]+):(?: +(.*))?$")
 _COMMENT = re.compile(r"{{-? ?/\*.*?(?:\*/|\Z)", re.DOTALL)
-_VALUE = re.compile(r"\.Values((?:\.\w+)+)")
-_WITH = re.compile(r"\s*{{-?\s*with\b")
 _PRINTS = re.compile(r"\s*{{-?+\s*+(?!if\b|else\b|end\b|range\b|with\b|/\*|\$\w+ *:?=)\S")
-_DOT = re.compile(r"(?:toYaml|tpl|{{-?) \.[ )]")
 
 Aliases = tuple[str, ...]
 """A chart, by the names of the subcharts that lead to it."""
@@ -37,8 +35,22 @@ class _Outline:
 
     kind: str = ""
     lines: dict[FieldPath, int] = Factory(dict)
-    keys: dict[FieldPath, FieldPath] = Factory(dict)
-    """The key in the values that each field is set to."""
+    named: dict[FieldPath, FieldPath] = Factory(dict)
+    """The key in the values for each field, if the first line with one names it in full."""
+    followed: dict[FieldPath, set[FieldPath]] = Factory(dict)
+    """The keys of the other lines that set each field, as in two branches; an empty one is unknown."""
+
+    def add(self, path: FieldPath, key: FieldPath, *, is_named: bool) -> None:
+        """Record a line that sets a field."""
+        if is_named and not any(self.followed.get(path, ())):
+            self.named.setdefault(path, key)
+        else:
+            self.followed.setdefault(path, set()).add(key)
+
+    @property
+    def keys(self) -> dict[FieldPath, FieldPath]:
+        """The key in the values that each field is set to. One that was followed counts only if all lines agree."""
+        return {path: key for path, (key, *others) in self.followed.items() if key and not others} | self.named
 
 
 @define
@@ -64,10 +76,11 @@ class Templates:
     def placed(self, node: Node, template: str) -> Resource:
         """An object that Helm printed, with the lines of its template."""
         aliases, file = self._find(template)
-        outline = self._outline(file, Resource(node, "").kind) if file else _Outline()
+        outline, *alike = self._outlines_for(file, Resource(node, "").kind) if file else [_Outline()]
         setters = {
             path: evolve(self._place(aliases, key), is_copied=_is_copy(self.value(aliases, key), node, path))
             for path, key in outline.keys.items()
+            if all(each.keys.get(path) == key for each in alike if path in each.lines)
         }
         if file is None or self.workspace.is_downloaded(file):
             return Resource(_with_lines(node, {}, (), self.declared.line), self.declared.file, setters)
@@ -88,13 +101,15 @@ class Templates:
         file = self.folders[aliases].joinpath(*parts) if aliases in self.folders else None
         return aliases, file if file and self.workspace.border.holds(file) and file.is_file() else None
 
-    def _outline(self, file: Path, kind: str) -> _Outline:
+    def _outlines_for(self, file: Path, kind: str) -> list[_Outline]:
+        """The documents from which an object may come, the largest first."""
         if file not in self._outlines:
             self._outlines[file] = [_Outline()]
             with suppress(ManifestError):
                 text = self.workspace.text(file)
                 self._outlines[file] = self.workspace.settings.memo.once(("outlines", text), lambda: _outlines(text))
-        return max(self._outlines[file], key=lambda each: (each.kind == kind, len(each.lines)))
+        found = sorted(self._outlines[file], key=lambda each: -len(each.lines))
+        return [each for each in found if each.kind == kind] or found[:1]
 
     def _layers(self, aliases: Aliases, key: FieldPath) -> Iterator[tuple[Resource, FieldPath]]:
         """All values in falling precedence, each with the path that a chart's key has there."""
@@ -140,27 +155,24 @@ def _is_copy(value: object, node: Node, path: FieldPath) -> bool:
 def _outlines(text: str) -> list[_Outline]:
     """The documents of a template."""
     found, above = [_Outline()], list[tuple[int, str]]()
-    dot: FieldPath = ()  # the key of the latest `with`
     waiting: FieldPath = ()  # the field whose value has not begun
     text = _COMMENT.sub(lambda comment: "\n" * comment[0].count("\n"), text)  # a licence has lines that look like keys
-    for number, line in enumerate(text.splitlines(), 1):
-        named = _VALUE.search(line)
-        key = tuple(named[1].split(".")[1:]) if named else dot if _DOT.search(line) else ()
+    printed = printed_keys(text)
+    for number, line in enumerate(text.split("\n"), 1):
+        key = named_key(line) or printed.get(number, ())
         if line.startswith("---"):
             found.append(_Outline())
             above = []
-        elif match := _KEY.match(line):
+        elif match := _KEY.match(line.rstrip()):
             above = [*(each for each in above if each[0] < len(match[1])), (len(match[1]), match[2])]
             path = tuple(name for _, name in above)
             found[-1].lines.setdefault(path, number)
             found[-1].kind = match[3] or "" if path == ("kind",) else found[-1].kind
             waiting = () if match[3] else path
-            if key:
-                found[-1].keys.setdefault(path, key)
-        elif _WITH.match(line):
-            dot = key
-        elif waiting and key and _PRINTS.match(line):
-            found[-1].keys.setdefault(waiting, key)
+            if match[3]:
+                found[-1].add(path, key, is_named=bool(named_key(line)))
+        elif waiting and _PRINTS.match(line):
+            found[-1].add(waiting, key, is_named=bool(named_key(line)))
     return found
 
 
