@@ -37,7 +37,7 @@ from clusterproof.checker.results.trace import (
     Why,
     Witness,
 )
-from clusterproof.checker.results.trial import Effect, Trial
+from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 
 __all__ = ["VERSION", "TraceFileError", "from_json", "read_trace", "to_json", "write_trace"]
 
@@ -48,7 +48,19 @@ SPECIFICATION = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 META = "#meta"
 KEYS = {"object_name": "object", "arguments": "args"}
 """The fields of records whose keys have other names."""
-OPTIONAL = ("final", "focus", "events", "outnumbered_pods", "place", "process", "line", "trial", "false_in", "codes")
+OPTIONAL = (
+    "final",
+    "focus",
+    "events",
+    "outnumbered_pods",
+    "place",
+    "process",
+    "line",
+    "trial",
+    "false_in",
+    "codes",
+    "still_refuted",
+)
 """The fields that are left out if they are empty."""
 
 # Other readers of JSON lose digits of larger numbers.
@@ -262,7 +274,10 @@ def _why_from_json(why: Reader) -> Why:
 def _trial_from_json(trial: Reader) -> Trial | None:
     """A trial; None if its effect is unknown to this version."""
     effect = next((each for each in Effect if each.value == trial.text("effect")), None)
-    return effect and trial.record(Trial, effect=effect)
+    cells = (
+        tuple(each.record(RefutedCell) for each in trial.inners("still_refuted")) if "still_refuted" in trial else ()
+    )
+    return effect and trial.record(Trial, OPTIONAL, effect=effect, still_refuted=cells)
 
 
 def _state_from_json(state: Reader, names: set[str]) -> dict[str, Any]:

@@ -21,6 +21,14 @@ class Effect(Enum):
     NOT_TRIED = "not tried"
 
 
+@frozen
+class RefutedCell:
+    """A cell of the table of events."""
+
+    workload: str
+    event: str
+
+
 @frozen(kw_only=True)
 class Trial:
     """The fixes that were tried for a finding, and their effect. No verdict depends on it."""
@@ -34,6 +42,10 @@ class Trial:
     """The properties that are refuted with the changes. If none is, the others that stayed undecided."""
     reason: str = ""
     """What happens in the new counterexample, why there is no verdict, or which outage a cure costs."""
+    events: tuple[str, ...] = ()
+    """The events that the effect is about; empty if it is about all cells of the finding's properties."""
+    still_refuted: tuple[RefutedCell, ...] = ()
+    """The other cells in which these properties are refuted with the changes."""
 
     @property
     def has_failed(self) -> bool:

@@ -26,12 +26,13 @@ from clusterproof.checker.results.reasons import StatesSeen, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
 from clusterproof.checker.results.trace import Trace
-from clusterproof.checker.results.trial import Effect, Trial
+from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck, with_time_left
 from clusterproof.checker.running.preparing import preparation_for
+from clusterproof.checker.running.trial_cells import in_own_cells, in_passed_cells
 from clusterproof.data_classes import define
 from clusterproof.limits import LimitKind
 from clusterproof.suggested_changes import SuggestedChange
@@ -44,6 +45,9 @@ SHARE_OF_STATES = 4
 MAX_CHECKS = 4
 """The number of checks that all short trials together may run. No trial of one finding runs more."""
 _FINE = (Verdict.PROVED, None)
+
+Wanted = dict[PropertyKey, set[CellKey]]
+"""The properties that a finding refutes, each with its cells in a check of events."""
 
 
 class AnyTrials(Protocol):
@@ -196,7 +200,9 @@ def trial_of(
     from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes
     from clusterproof.models.kubernetes.explain.diagnosis.combining import combined
 
-    wanted = {(trace.property_name, trace.object_name) for trace in traces}
+    wanted: Wanted = {}
+    for trace in traces:
+        wanted.setdefault((trace.property_name, trace.object_name), set()).update(trace.cells)
     changes, trial = combined([], _patches(traces)), None
     for _ in range(MAX_CHECKS):
         try:
@@ -218,7 +224,7 @@ def trial_of(
     return trial
 
 
-def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult, wanted: set[PropertyKey]) -> Trial:
+def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult, wanted: Wanted) -> Trial:
     """Judge a fix such as Recreate again, without the outage that it asks the user to accept."""
     from clusterproof.models.kubernetes.explain.diagnosis.diagnose import OUTAGE_PROPERTIES
 
@@ -230,12 +236,13 @@ def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult,
 
 
 def _judged(
-    first: CheckResult, result: CheckResult, wanted: set[PropertyKey], changes: Sequence[str]
+    first: CheckResult, result: CheckResult, wanted: Wanted, changes: Sequence[str]
 ) -> tuple[Trial, list[Trace]]:
     """The effect of some changes on the wanted properties and on the others, and the counterexamples against them."""
     before, after = _by_key(first), _by_key(result)
-    own = [one for key, one in after.items() if key in wanted]
-    held = [one for key, one in after.items() if _has_held(key, before, wanted)]
+    own = [in_own_cells(one, result, wanted[key]) for key, one in after.items() if key in wanted]
+    partly = {key: in_passed_cells(one, first, result) for key, one in after.items()}
+    held = [one if _has_held(key, before, wanted) else partly[key] for key, one in after.items()]
     still, harmed = ([one for one in found if one.verdict is Verdict.REFUTED] for found in (own, held))
     left = [trace for one in (*harmed, *still) for trace in one.traces]
     if harmed or still:
@@ -244,7 +251,8 @@ def _judged(
     elif len(own) == len(wanted) and all(one.verdict is Verdict.PROVED for one in own):
         known = {key for key, one in before.items() if one.verdict is Verdict.REFUTED}
         effect, reason = Effect.PROVED, ""
-        named = [one for key, one in after.items() if one.verdict not in _FINE and key not in known]
+        others = (partly[key] if key in known else one for key, one in after.items())
+        named = [one for one in others if one.verdict not in _FINE]
     elif len(own) == len(wanted) and all(PROVES_NOTHING in parts_of(one.reason) for one in own):
         effect, named, reason = Effect.NOT_FOUND, [], ""
     else:
@@ -256,10 +264,22 @@ def _judged(
             if not isinstance(each, StatesSeen)
         )
     names = tuple(dict.fromkeys(one.name for one in named))
-    return Trial(effect=effect, changes=tuple(changes), properties=names, reason=reason), left
+    trial = Trial(effect=effect, changes=tuple(changes), properties=names, reason=reason)
+    return (trial if trial.has_failed else _with_cells(trial, after, wanted)), left
 
 
-def _has_held(key: PropertyKey, before: Mapping[PropertyKey, PropertyResult], wanted: set[PropertyKey]) -> bool:
+def _with_cells(trial: Trial, after: Mapping[PropertyKey, PropertyResult], wanted: Wanted) -> Trial:
+    """A trial that names its events, unless its verdict holds in all other cells, too."""
+    whole = [one for key, one in after.items() if key in wanted]
+    expected = Verdict.PROVED if trial.effect is Effect.PROVED else Verdict.UNDETERMINED
+    if all(one.verdict in (Verdict.PROVED, expected) for one in whole):
+        return trial
+    refuted = sorted({cell for one in whole for trace in one.traces for cell in trace.cells})
+    events = sorted({event for cells in wanted.values() for _, event in cells})
+    return attrs.evolve(trial, events=tuple(events), still_refuted=tuple(RefutedCell(*each) for each in refuted))
+
+
+def _has_held(key: PropertyKey, before: Mapping[PropertyKey, PropertyResult], wanted: Wanted) -> bool:
     """Whether a property was unbroken, apart from the finding. For a new node, that goes by the other nodes."""
     name, about = key
     if key in before:

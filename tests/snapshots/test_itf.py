@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from clusterproof.checker.render.itf import TraceFileError, from_json, read_trace, to_json, write_trace
 from clusterproof.checker.results.trace import Change, Message, Starved, Trace, TraceStep, Why, Witness
-from clusterproof.checker.results.trial import Effect, Trial
+from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 
 text = st.text(max_size=6)
 texts = st.lists(text, max_size=2).map(tuple)
@@ -50,12 +50,15 @@ def tuples_of(kind: type) -> st.SearchStrategy:
 
 FIELDS[Why] = {"says": text, "witnesses": tuples_of(Witness), "notes": texts, "happened": texts, "change": texts}
 FIELDS[Why]["codes"] = texts
+FIELDS[RefutedCell] = {"workload": text, "event": text}
 FIELDS[Trial] = {
     "effect": st.sampled_from(Effect),
     "changes": texts,
     "untried": texts,
     "properties": texts,
     "reason": text,
+    "events": texts,
+    "still_refuted": tuples_of(RefutedCell),
 }
 FIELDS[Why]["trial"] = st.none() | st.builds(Trial, **FIELDS[Trial])
 FIELDS[TraceStep] = {

@@ -1,0 +1,52 @@
+"""Narrows the verdicts of a trial to some cells, because a property may fail in several events for several reasons."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+import attrs
+
+from clusterproof.checker.results.cell import SIMULATED, CellKey, EventCell
+from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.verdict import Verdict
+
+
+def in_own_cells(one: PropertyResult, result: CheckResult, cells: Collection[CellKey]) -> PropertyResult:
+    """The verdict on a property in the cells of a finding. It is PROVED only if each of these cells says so."""
+    if not cells or one.verdict is Verdict.PROVED:
+        return one
+    parts = _parts(result, one.name)
+    own = [parts[key] for key in cells if key in parts]
+    if len(own) < len(cells) or not all(trace.cells for trace in one.traces):
+        return one
+    if all(each.verdict is Verdict.PROVED for each in own):
+        return attrs.evolve(one, verdict=Verdict.PROVED, reason="", traces=())
+    # A drain that another workload blocks hides these cells, and has the further fix that they need.
+    events = {each.event for each in own if each.verdict is not Verdict.PROVED and not each.found_nothing}
+    if traces := tuple(trace for trace in one.traces if any(event in events for _, event in trace.cells)):
+        return attrs.evolve(one, traces=traces)
+    if any(each.verdict is Verdict.REFUTED for each in own):
+        return one
+    open_parts = [each for each in own if each.event in events] or own
+    reason = joined_reasons(each.reason for each in open_parts)
+    return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=reason, traces=())
+
+
+def in_passed_cells(one: PropertyResult, first: CheckResult, result: CheckResult) -> PropertyResult:
+    """The verdict on a property in the cells that it passed in the first check. PROVED stands for no loss."""
+    before = _parts(first, one.name)
+    passed = {each.key for each in first.cells if _passes(before.get(each.key, each))}
+    now = [each for key, each in _parts(result, one.name).items() if key in passed and one.key in each.keys]
+    if any(each.verdict is Verdict.REFUTED for each in now):
+        return attrs.evolve(one, traces=tuple(each for each in one.traces if not passed.isdisjoint(each.cells)))
+    verdict = Verdict.PROVED if all(map(_passes, now)) else Verdict.UNDETERMINED
+    return attrs.evolve(one, verdict=verdict, traces=())
+
+
+def _parts(result: CheckResult, property_name: str) -> dict[CellKey, EventCell]:
+    return {each.key: part for each in result.cells for part in each.parts if part.property_name == property_name}
+
+
+def _passes(cell: EventCell) -> bool:
+    return cell.verdict is Verdict.PROVED or cell.found_nothing or cell.word == SIMULATED
