@@ -101,6 +101,8 @@ def _why_by_hand(fix: ProposedFix, unit: Rendered | None, result: DrillResult) -
     """Why no file can make a fix; empty if one can."""
     if unit is not None and unit.unit.kind == COMMAND:
         return "a command renders it"
+    if fix.steps:
+        return "the API server refuses it as one update"
     if isinstance(_owner(unit), Unit):
         return "" if values_to_set(fix, result.written) else "no value of the chart was found for it"
     return "" if fix.documents else "kustomize would replace whole lists of a custom kind"

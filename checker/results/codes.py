@@ -107,7 +107,8 @@ _CODES = (
         cases={"rollout": "{name} has a RollingUpdate and a ReadWriteOnce volume"},
         explanation="A disk attaches to one node at a time. In a RollingUpdate, a new pod on another node waits for "
         "the disk, while the old pod waits for the new one.",
-        remedy="Keep the pods on one node. If only one pod mounts the volume, use the strategy Recreate instead.",
+        remedy="Keep the pods on one node. If only one pod mounts the volume, stop the old pod first: "
+        "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate.",
         fixes=("no-surge",),
     ),
     Code(
@@ -161,7 +162,8 @@ _CODES = (
         summary="A quorum cannot form with OrderedReady",
         title="{name} starts its pods with OrderedReady, but needs a quorum",
         explanation="The first pod is not ready without a quorum, so the StatefulSet never creates the second.",
-        remedy="Set podManagementPolicy: Parallel.",
+        remedy="Delete the StatefulSet with kubectl delete --cascade=orphan, which keeps its pods, and then apply it "
+        "with podManagementPolicy: Parallel.",
         fixes=("parallel-start",),
     ),
     Code(

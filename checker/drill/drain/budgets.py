@@ -10,6 +10,7 @@ from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import BudgetStatus
 from clusterproof.models.kubernetes.decisions.disruption import CoveredPod, NoScaleError, disruptions_allowed, sync_pdb
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView
+from clusterproof.models.kubernetes.explain.budget_refusals import why_no_eviction
 from clusterproof.models.kubernetes.manifests.stored import WORKLOADS
 from clusterproof.models.kubernetes.setup.workloads import replicas_of
 
@@ -86,10 +87,10 @@ class LiveBudget:
     def refusal(self) -> Factor:
         """The obstacle for a pod whose eviction it refuses now."""
         view = self.view()
-        counts = f"healthy pods: {view.current_healthy}, needed: {view.desired_healthy}"
-        if not self._status.expected:
-            counts = "its status expects no pods"
-        return Factor(Obstacle.BUDGET, self.ref, self._status.failure or counts)
+        reason = self._status.failure or why_no_eviction(
+            self._budget, healthy=view.current_healthy, needed=view.desired_healthy, expected=self._status.expected
+        )
+        return Factor(Obstacle.BUDGET, self.ref, reason)
 
     def operators(self) -> Iterator[Factor]:
         """The operator that manages it: its owner or, as with Longhorn, that of the pod after which it is named."""

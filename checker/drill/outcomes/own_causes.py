@@ -29,6 +29,7 @@ from clusterproof.models.kubernetes.api.traffic import SENDERS
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.percent import get_scaled_value_from_int_or_percent, resolve_fenceposts
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import required_node_affinity_matches
+from clusterproof.models.kubernetes.explain.budget_refusals import has_number
 from clusterproof.models.kubernetes.explain.catalogue.nodes import tolerates_lost_node
 from clusterproof.models.kubernetes.explain.catalogue.target import Twice
 from clusterproof.models.kubernetes.setup.workloads import replicas_of, template_of
@@ -278,6 +279,8 @@ class Suspect:
 
 def _spared_pods(budget: api.PodDisruptionBudget, pods: int) -> int:
     """The number of pods that a budget keeps from a drain."""
+    if not has_number(budget):
+        return pods
     if budget.max_unavailable is not None:
         return pods - get_scaled_value_from_int_or_percent(budget.max_unavailable, pods, round_up=True)
     return get_scaled_value_from_int_or_percent(budget.min_available or 0, pods, round_up=True)

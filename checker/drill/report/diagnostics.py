@@ -204,7 +204,8 @@ class Describer:
             if single and single.reason:
                 yield "consider", single.reason
             return
-        if _labels_nodes(fix) or fix.rule == "leave-lost-nodes":  # the user has to complete its list
+        is_incomplete = _labels_nodes(fix) or fix.rule == "leave-lost-nodes"  # the user has to complete its list
+        if is_incomplete or fix.steps:
             yield "fix", fix.what_to_do
         if fix.condition:
             yield "fix only if", fix.condition

@@ -170,6 +170,7 @@ def _fix(fix: ProposedFix, result: DrillResult) -> dict[str, Any]:
         "kind": fix.rule,
         "cause": fix.cause,
         "what_to_do": fix.what_to_do,
+        "steps": fix.steps or None,
         "evidence": None,
         "workload": fix.workload,
         "file": source.file,

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView, Handling, evict
+from clusterproof.models.kubernetes.explain.budget_refusals import why_no_eviction
 
 
 @error("The drain does not end", "The drain of {nodes} does not end: {why}.", comes_first=True)
@@ -77,13 +78,16 @@ def _blocking_budgets(facts: Facts, pods: Sequence[PodStatus]) -> Iterator[Note]
         own = (each for each in pods if each.namespace == namespace and matches(budget.selector, each.labels))
         kept = (e for e in own if evict(e.phase, e.is_ready, e.is_terminating, [view]).outcome is Handling.REFUSE)
         if nodes := tuple(sorted({each.node for each in kept})):
+            failure = first_sentence(status.failure)
+            if not (failure or status.expected):  # the counts would explain nothing
+                failure = why_no_eviction(budget, healthy=status.healthy, needed=status.needed, expected=0)
             yield note_on(
                 Ref.to(budget),
-                case="failure" if status.failure else "",
+                case="failure" if failure else "",
                 healthy=status.healthy,
                 expected=status.expected,
                 needed=status.needed,
-                failure=first_sentence(status.failure),
+                failure=failure,
                 nodes=nodes,
             )
 

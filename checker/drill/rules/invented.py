@@ -15,6 +15,7 @@ from clusterproof.checker.mistakes.rule import question
 from clusterproof.models.kubernetes.api import Deployment
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME
+from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREATE
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
 
 
@@ -96,7 +97,7 @@ def node_size(facts: Facts) -> Iterator[Note]:
     },
     {
         "": "Add the claim to the manifests.",
-        "stuck": "If so, use the strategy Recreate. Add the claim to the manifests.",
+        "stuck": f"If so, {TO_RECREATE}. Add the claim to the manifests.",
         "shared": "Add the claim to the manifests.",
     },
 )

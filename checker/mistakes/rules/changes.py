@@ -3,10 +3,12 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.mistakes.changes.appliers import Delivery
+from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, error
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_ON_DELETE, TO_RECREATE
 from clusterproof.models.kubernetes.manifests.updates import RefusedUpdate, keeps_rolling_update
 
 
@@ -17,7 +19,7 @@ def note_on_field(update: RefusedUpdate, written: WrittenObject, case: str = "")
         Ref(PART, update.path),
         source=written.place(update.path),
         case=case,
-        origin=Basis.ASSUMED if case in ("job", "recreate") else Basis.READ,
+        origin=Basis.ASSUMED if case in ("job", "strategy") else Basis.READ,
         instead=update.instead,
     )
 
@@ -34,14 +36,14 @@ def may_be_gone(job: Delivery) -> bool:
         "": "The API server refuses the update of {0:kind}, because {1} cannot be changed.",
         "instead": "The API server refuses the update of {0:kind}, because {1} cannot be changed like this.",
         "job": "{0:Is|Are} {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
-        "recreate": "{0:Is|Are} {0:kind} applied on the server, as by Helm 4 and Flux? Then the default rollingUpdate "
-        "stays, and the API server refuses Recreate as {1}.",
+        "strategy": "{0:Is|Are} {0:kind} applied on the server, as by Helm 4 and Flux? Then the default rollingUpdate "
+        "stays, and the API server refuses the change of {1}.",
     },
     {
         "": "Keep the old value, or delete the object and create it again.",
         "instead": "Write {instead}.",
         "job": "[[If not, write {instead}.]]",
-        "recreate": "[[If so, write rollingUpdate with a maxSurge first, and Recreate in a later release.]]",
+        "strategy": "[[If so, {instead}.]]",
     },
 )
 def refused_update(facts: ManifestFacts) -> Iterator[Note]:
@@ -54,11 +56,21 @@ def refused_update(facts: ManifestFacts) -> Iterator[Note]:
             and may_be_gone(facts.change.old.objects[Ref.to(each.old)])
         )
         yield note_on_field(each, each.new, "job" if is_open else "instead" if each.instead else "")
-    for ref in facts.change.updated if facts.change else ():
-        assert facts.change is not None
-        old, new = facts.change.old.objects[ref].written, facts.change.new.objects[ref]
-        if new.may_apply_on_server and keeps_rolling_update(old, new.written):
-            yield note_on_field(RefusedUpdate(old, new.written, "spec.strategy.type"), new.written, "recreate")
+    for each in _refused_on_the_server(facts.change) if facts.change else ():
+        yield note_on_field(each, each.new, "strategy")
+
+
+def _refused_on_the_server(change: Change) -> Iterator[RefusedUpdate]:
+    """The changes of a strategy that only server-side apply fails to make."""
+    for ref in change.updated:
+        old, new = change.old.objects[ref].written, change.new.objects[ref]
+        if not (new.may_apply_on_server and keeps_rolling_update(old, new.written)):
+            continue
+        if ref.kind == "Deployment":
+            yield RefusedUpdate(old, new.written, "spec.strategy.type", TO_RECREATE)
+        elif new.written.has("spec.updateStrategy.rollingUpdate") and not old.is_stored:
+            # Without a null there, every tool fails. A stored StatefulSet looks the same after the first step.
+            yield RefusedUpdate(old, new.written, "spec.updateStrategy.type", TO_ON_DELETE)
 
 
 _NO_START = "Running pods go on, but no new pod can start."

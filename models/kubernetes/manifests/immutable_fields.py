@@ -230,7 +230,10 @@ IMMUTABLE_FIELDS: Mapping[tuple[str, str], tuple[ImmutableField, ...]] = {
         ImmutableField("spec.serviceName"),
         ImmutableField("spec.podManagementPolicy", "OrderedReady"),
         ImmutableField(
-            "spec.updateStrategy.type", "RollingUpdate", _loses_rolling_update, instead="rollingUpdate: null beside it"
+            "spec.updateStrategy.type",
+            "RollingUpdate",
+            _loses_rolling_update,
+            instead="rollingUpdate with partition 0 first, and OnDelete in a later release",
         ),
         ImmutableField("spec.volumeClaimTemplates", defaults=CLAIM_DEFAULTS),
         ImmutableField("spec.revisionHistoryLimit", 10, mutable_where="MutableRevisionHistoryLimit"),

@@ -74,7 +74,7 @@ def test_volume_of_one_node() -> None:
 
     [question] = found.data["questions"]
     assert found.cell("web", "rollout")["outcome"] == "unfinished"
-    assert (question["what_to_do"], found.data["changes"]) == ("stop the old pod first", [])
+    assert (question["what_to_do"], found.data["changes"]) == (f"stop the old pod first: {question['steps']}", [])
 
 
 PINNED = app("web", pod={"nodeSelector": {HOSTNAME: "worker-1"}})

@@ -32,8 +32,9 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.manifests import by_field
 from clusterproof.models.kubernetes.api.operators import Maker
-from clusterproof.models.kubernetes.api.refs import qualified
+from clusterproof.models.kubernetes.api.refs import Ref, qualified
 from clusterproof.models.kubernetes.api.traffic import Backend
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import Table, table_of
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
@@ -106,6 +107,8 @@ class Application:
     """The names of all PodDisruptionBudgets of the cluster, with their namespaces."""
     memory_uses: Mapping[str, Mapping[str, int]] = Factory(dict)
     """The most bytes that a dump shows for each container, by workload."""
+    written_objects: Mapping[str, WrittenObject] = Factory(dict)
+    """Its workloads as they stand in their files, by their full names."""
     documents: Documents = Factory(Documents)
     """The objects of the cluster, with the patches of the fixes that were applied to this application."""
 
@@ -156,6 +159,8 @@ def applications(
     twice: Collection[str] = (),
     kinds: Table | None = None,
     memory_uses: Mapping[str, Mapping[str, int]] | None = None,
+    *,
+    with_load_generators: bool = False,
 ) -> list[Application]:
     """Group the workloads of manifests into applications, in their order.
 
@@ -165,12 +170,15 @@ def applications(
     nodes, memory_uses: see `Application`.
     twice: the full names of the workloads that may get a second pod.
     kinds: the operator kinds with which the manifests were read; default: the built-in ones.
+    with_load_generators: whether they count, too.
     """
     scaled = scalers(manifests)
     written = with_admitted_pods(with_min_replicas(manifests, scaled))
     served = services_by_workload(written)
     running = [each for each in workloads_of(written) if _wants_pods(each, manifests) and runs_permanently(each)]
-    index = WorkloadIndex(each for each in running if served[full_name(each)] or not is_load_generator(each))
+    index = WorkloadIndex(
+        each for each in running if with_load_generators or served[full_name(each)] or not is_load_generator(each)
+    )
     left_out = {*services_of_members(written), *services_of_peers(written)}
     services = [each for each in written.services if service_name(each) not in left_out]
     selecting: list[Selecting] = [*services, *written.pod_disruption_budgets]
@@ -192,6 +200,7 @@ def applications(
         shared_namespaces=frozenset(name for name, count in users.items() if count > 1),
         budget_names=frozenset(map(name_of, written.pod_disruption_budgets)),
         memory_uses=memory_uses or {},
+        written_objects={str(Ref.to(each)): each for each in manifests.written},
         documents=Documents.of(manifests, kinds or table_of(), ROLLOUTS),
     )
     related = RelatedObjects(written, nodes)
@@ -209,8 +218,10 @@ def _application(common: Application, related: RelatedObjects, objects: Sequence
         return related.simplifier.simplified(without_probes_of_sidecars(listening))
 
     manifests = with_each_workload(attrs.evolve(simulated, services=services), prepared)
-    scaled = {name: common.scalers[name] for name in map(full_name, workloads) if name in common.scalers}
-    return attrs.evolve(common, manifests=manifests, as_written=as_written, scalers=scaled)
+    names = [*map(full_name, workloads)]
+    scaled = {name: common.scalers[name] for name in names if name in common.scalers}
+    written = {name: common.written_objects[name] for name in names if name in common.written_objects}
+    return attrs.evolve(common, manifests=manifests, as_written=as_written, scalers=scaled, written_objects=written)
 
 
 def with_addresses(found: Sequence[Application], backends: Iterable[Backend]) -> list[Application]:

@@ -45,6 +45,7 @@ def target_of(application: Application, name: str) -> Target:
     return Target(
         workload=workload,
         written=written,
+        document=application.written_objects.get(name),
         containers=application_containers(template_of(written).spec),
         ports=sorted((port for each in services.values() for port in each.ports), key=is_side_port),
         budgets=sorted(own_budgets, key=lambda budget: -sum(selects(budget, each) for each in workloads)),
@@ -88,8 +89,9 @@ class CheckedTargets:
 
     @cached_property
     def _applications(self) -> list[Application]:
+        """Unlike a drill, a check judges load generators, so they need fixes."""
         manifests = with_assumed_storage(with_leaders(_last_versions(self.applied)))
-        return applications(manifests, self.once, self.nodes, self.twice)
+        return applications(manifests, self.once, self.nodes, self.twice, with_load_generators=True)
 
 
 def targets_of_check(inputs: Inputs, request: Request) -> CheckedTargets:

@@ -66,8 +66,10 @@ def _changed_budget(target: Target, old: api.PodDisruptionBudget) -> Fix | None:
     if selector != old.selector:
         spec["selector"] = label_selector(selector)
         what_to_do += ", and leave out the pods of Jobs"
-    elif old.max_unavailable is None:
+    elif old.min_available is not None:
         what_to_do += ", with maxUnavailable instead of minAvailable"
+    elif old.max_unavailable is None:
+        what_to_do += ", with maxUnavailable"
     spec = spec if old.min_available is None else {"minAvailable": None, **spec}
     condition = "its only pod may stop during a drain" if replicas_of(target.workload) == 1 and not may_grow else ""
     found = attrs.evolve(object_fix({**head_of_budget(old), "spec": spec}), costs_an_outage=bool(condition))

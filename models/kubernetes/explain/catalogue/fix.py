@@ -6,9 +6,12 @@ from collections.abc import Mapping
 from typing import Any
 
 import attrs
+from attrs import Factory
 
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.explain.catalogue.refusals import steps_for
+from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.setup.workloads import Workload, kind_of
 
 Yaml = Mapping[str, Any]
@@ -27,6 +30,10 @@ class MoreNodes:
     number: int = 1
 
 
+def _steps_of(fix: Fix) -> str:
+    return "; ".join(dict.fromkeys(filter(None, map(steps_for, (*fix.patches, *fix.unwritable)))))
+
+
 @frozen(kw_only=True)
 class Fix:
     """One fix for one workload, or for the nodes."""
@@ -41,7 +48,10 @@ class Fix:
     """The new nodes, in a fix that has no patches."""
     shown: Yaml
     """The part of the patches that a report shows. It is the same for similar workloads."""
+    steps: str = Factory(_steps_of, takes_self=True)
+    """How to apply it, if the API server may refuse it as one update."""
     what_to_do: str = ""
+    """The advice, which ends with these steps."""
     condition: str = ""
     """A clause that follows "only if". The fix does harm unless it holds, so `--write-fixes` skips it."""
     costs_an_outage: bool = False
@@ -59,6 +69,7 @@ class Fix:
 
     def saying(self, what_to_do: str, condition: str = "") -> Fix:
         """The same patches with their words."""
+        what_to_do = ": ".join(filter(None, (what_to_do, self.steps)))
         return attrs.evolve(self, what_to_do=what_to_do, condition=condition)
 
 
@@ -80,11 +91,14 @@ def head_of_service(service: api.Service) -> dict[str, Any]:
     return head_of("v1", "Service", service.metadata.name, service.metadata.namespace)
 
 
-def spec_fix(workload: Workload, spec: Yaml) -> Fix:
-    """A fix of the workload's own spec. spec: the fields to change.
+def spec_fix(target: Target, spec: Yaml) -> Fix:
+    """A fix of the workload's own spec, whose steps depend on what is written there now. spec: the fields to change."""
+    steps = steps_for({**head_of_workload(target.workload), "spec": spec}, target.document)
+    return attrs.evolve(_workload_fix(target.workload, spec), steps=steps)
 
-    A patch of a Rollout's list cannot be written, because kustomize would replace the whole list of a custom kind.
-    """
+
+def _workload_fix(workload: Workload, spec: Yaml) -> Fix:
+    """A patch of a Rollout's list cannot be written, because kustomize would replace a custom kind's whole list."""
     patch = {**head_of_workload(workload), "spec": spec}
     if isinstance(workload, api.Rollout) and _has_list(spec):
         return Fix(unwritable=(patch,), shown={"spec": spec})
@@ -97,7 +111,7 @@ def _has_list(yaml: Any) -> bool:
 
 def pod_fix(workload: Workload, spec: Yaml) -> Fix:
     """A fix of the workload's pod spec. spec: the fields to change."""
-    whole = spec_fix(workload, spec if isinstance(workload, api.Pod) else {"template": {"spec": spec}})
+    whole = _workload_fix(workload, spec if isinstance(workload, api.Pod) else {"template": {"spec": spec}})
     return attrs.evolve(whole, shown=spec)
 
 

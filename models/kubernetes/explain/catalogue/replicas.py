@@ -33,7 +33,7 @@ def _scaled(target: Target) -> tuple[Fix, str]:
     scaler, count = target.scaler, target.pods_needed
     pods = "two pods" if count == 2 else f"{count} pods"
     if scaler is None:
-        return spec_fix(target.workload, {"replicas": count}), f"run {pods}"
+        return spec_fix(target, {"replicas": count}), f"run {pods}"
     head = head_of(scaler.api_version, scaler.kind, scaler.name, target.workload.metadata.namespace)
     spec = {scaler.field: count} | (
         {} if scaler.may_grow and count <= max(scaler.max_replicas, 2) else {scaler.field.replace("min", "max"): count}

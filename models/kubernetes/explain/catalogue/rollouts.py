@@ -21,7 +21,7 @@ def start_first(target: Target) -> Fix | None:
         return None
     is_alone = workload.replicas == 1 and workload.max_surge in (0, "0%") and twice.answer is Twice.UNKNOWN
     condition = _SIDE_BY_SIDE if is_alone or workload.strategy == "Recreate" else ""
-    found = _rolling(workload, surge=1, unavailable=0)
+    found = _rolling(target, surge=1, unavailable=0)
     return found and found.saying("start the new pod first", condition)
 
 
@@ -30,7 +30,7 @@ def start_first_on_each_node(target: Target) -> Fix | None:
     workload = target.workload
     if not isinstance(workload, api.DaemonSet) or workload.strategy != "RollingUpdate":
         return None
-    found = _rolling(workload, surge=1, unavailable=0)
+    found = _rolling(target, surge=1, unavailable=0)
     return found and found.saying("start the new pod first", "two of its pods may run on one node")
 
 
@@ -39,7 +39,7 @@ def start_first_with_probe(target: Target) -> Fix | None:
     probed, rolled = add_readiness_probe(target), start_first(target)
     if probed is None or rolled is None:
         return None
-    return spec_fix(target.workload, {**rolled.shown["spec"], "template": {"spec": probed.shown}}).saying(
+    return spec_fix(target, {**rolled.shown["spec"], "template": {"spec": probed.shown}}).saying(
         "start the new pod first, and wait until it listens", rolled.condition or probed.condition
     )
 
@@ -48,30 +48,32 @@ def stop_first(target: Target) -> Fix | None:
     """Stop the old pod before the new one starts. For a single pod this is the strategy Recreate."""
     workload, what_to_do, condition = target.workload, "stop the old pod first", ""
     if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
-        found, what_to_do = _rolling(workload, surge=0, unavailable=1), "replace the pod of one node at a time"
+        found, what_to_do = _rolling(target, surge=0, unavailable=1), "replace the pod of one node at a time"
         condition = _SIDE_BY_SIDE * (workload.max_unavailable not in (0, 1, "0%"))  # some must all change at once
     elif not isinstance(workload, api.Deployment):
         return None
     elif workload.replicas != 1:
-        found = _rolling(workload, surge=0, unavailable=1)
+        found = _rolling(target, surge=0, unavailable=1)
         if workload.strategy == "Recreate":
             what_to_do, condition = "replace one pod at a time", _SIDE_BY_SIDE
     elif workload.strategy == "Recreate" or target.shares_a_disk:
         return None  # another workload would keep the disk on its node, and the new pod might never start
     else:
-        found = spec_fix(workload, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
+        found = spec_fix(target, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
         found = attrs.evolve(found, costs_an_outage=True)
         condition = "it may be down in each rollout, and after a broken one until you roll back"
     return found and found.saying(what_to_do, condition)
 
 
-def _rolling(workload: api.Deployment | api.DaemonSet, *, surge: int, unavailable: int) -> Fix | None:
+def _rolling(target: Target, *, surge: int, unavailable: int) -> Fix | None:
     """Set a rolling update, unless the workload has this one."""
+    workload = target.workload
+    assert isinstance(workload, api.Deployment | api.DaemonSet)
     if (workload.strategy, workload.max_surge, workload.max_unavailable) == ("RollingUpdate", surge, unavailable):
         return None
     field = "updateStrategy" if isinstance(workload, api.DaemonSet) else "strategy"
     rolling = {"maxSurge": surge, "maxUnavailable": unavailable}
-    return spec_fix(workload, {field: {"type": "RollingUpdate", "rollingUpdate": rolling}})
+    return spec_fix(target, {field: {"type": "RollingUpdate", "rollingUpdate": rolling}})
 
 
 def keep_in_releases(target: Target) -> Fix | None:

@@ -28,9 +28,8 @@ def start_in_parallel(target: Target) -> Fix | None:
         or workload.replicas < 2
     ):
         return None
-    return spec_fix(workload, {"podManagementPolicy": "Parallel"}).saying(
-        "let the StatefulSet create all pods at once",
-        "you can create the StatefulSet anew (kubectl delete --cascade=orphan keeps its pods)",
+    return spec_fix(target, {"podManagementPolicy": "Parallel"}).saying(
+        "let the StatefulSet create all pods at once", "you can create the StatefulSet anew"
     )
 
 

@@ -9,6 +9,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota, WebhookConfiguration
 from clusterproof.models.kubernetes.api.operators import Maker
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.setup.workloads import Workload
 
 
@@ -68,6 +69,8 @@ class Target:
     """It has the fixes that were applied before."""
     written: Workload
     """The same without them, and with the fields that make no difference to a simulation."""
+    document: WrittenObject | None
+    """The same as it stands in its file."""
     containers: Sequence[api.Container]
     """The containers of the application, without its sidecars."""
     ports: Sequence[api.ServicePort]

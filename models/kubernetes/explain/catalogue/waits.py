@@ -24,12 +24,12 @@ def release_lock_first(target: Target) -> Fix | None:
     """Let a rollout stop the pod that has the lock, although no other pod is ready."""
     workload = target.workload
     if isinstance(workload, api.StatefulSet) and workload.strategy == "RollingUpdate":
-        fix = spec_fix(workload, {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}})
+        fix = spec_fix(target, {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}})
         return fix.saying("leave rollouts to yourself", "you delete its pods after each release, the standbys first")
     if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
-        fix = spec_fix(workload, {"updateStrategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": "100%"}}})
+        fix = spec_fix(target, {"updateStrategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": "100%"}}})
     elif isinstance(workload, api.Deployment) and workload.strategy != "Recreate":
-        fix = spec_fix(workload, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
+        fix = spec_fix(target, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
     else:
         return None
     condition = "it may be down in each rollout, and after a broken one until you roll back"

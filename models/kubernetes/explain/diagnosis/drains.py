@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
+from clusterproof.models.kubernetes.explain.budget_refusals import why_no_eviction
 from clusterproof.models.kubernetes.explain.catalogue.budgets import deleting, head_of_budget, one_at_a_time
 from clusterproof.models.kubernetes.explain.catalogue.replicas import more_pods
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
@@ -20,6 +21,9 @@ from clusterproof.models.kubernetes.state.names import BudgetId, JobId, NodeId, 
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
 from clusterproof.wording import listed, series
+
+_COUNT_PODS = "give it only minAvailable, as a whole number below the number of its pods"
+"""Only then does a budget count its pods themselves, and not the replicas of their controllers."""
 
 
 def drains_blocked(c: Cluster, targets: Targets = no_targets, missing: Diagnosis | None = None) -> Iterator[Diagnosis]:
@@ -76,20 +80,25 @@ def _blocked(
 ) -> Diagnosis:
     budget, manifest = c.budgets[b], c.scope.budgets[b]
     name = f"PodDisruptionBudget/{b}"
-    counts = f"healthy pods: {budget.current_healthy}, needed: {budget.desired_healthy}"
-    can_count = wanted_status(c, b) is not None
-    if not can_count:
-        owners = dict.fromkeys(each.controller for each in covered_pods(c, b) if each.controller)
-        unscaled = (each for each in owners if JobId(each) in c.scope.jobs or each.startswith("DaemonSet/"))
-        counts = f"it cannot count its pods, because it also selects those of {listed(unscaled)}"
-    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({counts})"
-    if can_count and budget.desired_healthy < budget.expected_pods:
+    unscaled = _unscaled_owners(c, b)
+    reason = why_no_eviction(
+        manifest, healthy=budget.current_healthy, needed=budget.desired_healthy, expected=budget.expected_pods
+    )
+    if unscaled:
+        reason = f"it cannot count its pods, because it also selects those of {listed(unscaled)}"
+    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({reason})"
+    text: str
+    if not unscaled and budget.desired_healthy < budget.expected_pods:
         if missing and missing.change and all(c.pods[p].ready for p in pods):
             return Diagnosis(
                 happened=(happened, *missing.happened), change=missing.change, about=tuple(pods), codes=missing.codes
             )
         words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
-        text: str = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)
+        text = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)
+    elif any(JobId(each) not in c.scope.jobs for each in unscaled):  # no label tells the pods of a DaemonSet apart
+        text = f"let it select no pods of {listed(unscaled)}, or {_COUNT_PODS}"
+    elif not unscaled and not budget.expected_pods and c.pods[pods[0]].owner is None:
+        text = _COUNT_PODS
     else:
         owner = workload_of(c.scope, pods[0], c.pods[pods[0]].owner)
         target = targets(owner.name) if owner else None
@@ -101,3 +110,11 @@ def _blocked(
         about=tuple(pods),
         codes=(codes.EVICTION_REFUSED,),
     )
+
+
+def _unscaled_owners(c: Cluster, b: BudgetId) -> list[str]:
+    """The Jobs and DaemonSets whose pods keep the controller from computing the status of a budget."""
+    if wanted_status(c, b) is not None:
+        return []
+    owners = dict.fromkeys(each.controller for each in covered_pods(c, b) if each.controller)
+    return [each for each in owners if JobId(each) in c.scope.jobs or each.startswith("DaemonSet/")]

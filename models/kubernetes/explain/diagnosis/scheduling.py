@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import I
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import add_nodes
+from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREATE
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.placement import PLACEMENT_FIXES
@@ -41,7 +42,7 @@ ADD_WORKER = "add a worker, or bring back the nodes that are down or cordoned"
 ADD_NODES = SuggestedChange("or add nodes", adds_nodes=True)
 _BY_REASON = {
     LABEL_MISSING: "label the nodes with the topologyKey of {field}",
-    IN_USE: "let one pod at a time have the volume (in a Deployment strategy.type: Recreate)",
+    IN_USE: f"let one pod at a time have the volume (in a Deployment, {TO_RECREATE})",
     NO_VOLUME: "add a PersistentVolume that fits, or use a StorageClass that makes volumes like this",
 }
 """The advice for each reason that a filter gives."""

@@ -98,8 +98,8 @@ def setting(field: str, text: str, *, adds_nodes: bool = False) -> SuggestedChan
 def edit(head: Yaml, field: str, value: Any, text: str) -> SuggestedChange:
     """Like `setting`, with the patch that gives the field a value. head: the first fields of a patch for the object."""
     text = text.replace("{field}", field)
-    fix = Fix(patches=(field_patch(head, field, value),), shown={}, what_to_do=text)  # its words state it completely
-    return SuggestedChange(text, field, fixes=(fix,))
+    fix = Fix(patches=(field_patch(head, field, value),), shown={}).saying(text)  # its words state it completely
+    return SuggestedChange(fix.what_to_do, field, fixes=(fix,))
 
 
 def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwner | None:

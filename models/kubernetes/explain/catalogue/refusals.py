@@ -1,0 +1,61 @@
+"""The steps by which a patch reaches an existing object, if the API server would refuse it as one update."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+import attrs
+
+from clusterproof.models.kubernetes.api import Manifests, ObjectMeta, Source
+from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION
+from clusterproof.models.kubernetes.api.written import WrittenObject
+from clusterproof.models.kubernetes.api.yaml_nodes import MapNode
+from clusterproof.models.kubernetes.manifests.patches import merged
+from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
+from clusterproof.models.kubernetes.manifests.updates import keeps_rolling_update, refused_updates
+
+TO_RECREATE = "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate"
+TO_ON_DELETE = "set rollingUpdate.partition to 0, apply that, and then use the strategy OnDelete without rollingUpdate"
+
+
+def anew(kind: str) -> str:
+    """The steps for a field that cannot be changed."""
+    if kind in ("DaemonSet", "Deployment", "ReplicaSet", "StatefulSet"):
+        return (
+            f"delete the {kind} with kubectl delete --cascade=orphan, which keeps its pods, and then apply the change"
+        )
+    return f"delete the {kind}, and then apply the change"
+
+
+def steps_for(patch: Mapping[str, Any], existing: WrittenObject | None = None) -> str:
+    """The steps that kubectl, Helm and server-side apply all accept; empty if the patch can simply be applied.
+
+    existing: the object that it is for. Without it, the object is assumed to write none of the patch's fields.
+    """
+    if "$patch" in patch:  # it deletes the object
+        return ""
+    if patch["kind"] == "Pod" and "spec" in patch:  # no fix changes only one of the few fields that may change
+        return anew("Pod")
+    old = existing or _without_fields(patch)
+    new = attrs.evolve(old, node=_node_of(merged(value_of(old.node), patch)), is_stored=False)
+    if keeps_rolling_update(old, new):
+        return TO_RECREATE if new.kind == "Deployment" else TO_ON_DELETE
+    is_refused = any(refused_updates(Manifests(written=(old,)), Manifests(written=(new,)), DEFAULT_VERSION))
+    return anew(new.kind) if is_refused else ""
+
+
+def _without_fields(patch: Mapping[str, Any]) -> WrittenObject:
+    return WrittenObject(
+        api_version=patch["apiVersion"],
+        kind=patch["kind"],
+        metadata=ObjectMeta(name=patch["metadata"]["name"]),
+        node=_node_of({}),
+        source=Source("", 1),
+    )
+
+
+def _node_of(value: Mapping[str, Any]) -> MapNode:
+    node = Resource.of_value(value, Source("", 1)).node
+    assert isinstance(node, MapNode)
+    return node

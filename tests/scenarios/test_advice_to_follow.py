@@ -1,0 +1,168 @@
+"""The advice names the real reason, the steps that the API server accepts, and the cells that it mends."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+from support.kubernetes import dumps
+from support.kubernetes.builder import (
+    apart,
+    as_text,
+    bare_pod,
+    budget,
+    default_class,
+    disk,
+    mounts,
+    quota,
+    service,
+    with_metadata,
+    workload,
+)
+from support.kubernetes.drills import drill
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running import fix_trials
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix
+from clusterproof.models.kubernetes.explain.diagnosis import admission
+from clusterproof.suggested_changes import SuggestedChange
+
+pytestmark = pytest.mark.slow
+
+Check = Callable[..., tuple[int, str]]
+
+STEPS = "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate"
+NO_SURGE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+RECREATE = {"type": "Recreate"}
+NO_NUMBER = "it has neither minAvailable nor maxUnavailable"
+BLANK = {"maxUnavailable": None}
+TWO_EVENTS = "--event=rollout --event=worker-lost"
+
+
+@pytest.fixture
+def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Check:
+    """Return a function that checks objects, and gives the exit code and the screen as one line."""
+    monkeypatch.chdir(tmp_path)
+
+    def run(options: str, *objects: Any) -> tuple[int, str]:
+        Path("k8s.yaml").write_text(as_text(*objects))
+        code = main(["check", "-f", "k8s.yaml", "--cores=1", *options.split()])
+        return code, " ".join(capsys.readouterr().out.split())
+
+    return run
+
+
+def with_disk(**spec: Any) -> list[Any]:
+    """Return one pod with a network disk."""
+    return [workload(pod=mounts("data"), **spec), service(), disk(), default_class()]
+
+
+def test_recreate_comes_with_its_first_step(check: Check) -> None:
+    """All files have the step, and each of the two steps ends the hang."""
+    code, said = check("--event=rollout --json=a.json --html=a.html --comment=a.md", *with_disk())
+
+    assert (code, f"stop the old pod first: {STEPS}" in said) == (1, True)
+    assert all(STEPS in Path(name).read_text() for name in ("a.json", "a.html", "a.md"))
+    assert [check("--event=rollout", *with_disk(strategy=each))[0] for each in (NO_SURGE, RECREATE)] == [0, 0]
+
+
+@pytest.mark.parametrize(("strategy", "steps"), [({}, STEPS), ({"rollingUpdate": {"maxSurge": 1}}, None)])
+def test_the_drill_has_the_step_where_it_is_needed(strategy: Any, steps: str | None) -> None:
+    """A rolling update that the manifest has written is removed by every tool."""
+    found = drill("rollout", *with_disk(strategy=strategy))
+
+    assert (found.fixes["no-surge"]["steps"], STEPS in found.said) == (steps, bool(steps))
+
+
+@pytest.mark.parametrize(
+    ("manager", "rolling", "is_stored", "is_asked"),
+    [
+        ("Helm", None, False, True),
+        ("kubectl", None, False, False),
+        ("Helm", NO_SURGE["rollingUpdate"], False, False),
+        ("Helm", {"maxSurge": "25%", "maxUnavailable": "25%"}, True, True),
+        ("Helm", NO_SURGE["rollingUpdate"], True, False),
+    ],
+)
+def test_a_change_straight_to_recreate(
+    check: Check, manager: str, rolling: Any, is_stored: bool, is_asked: bool
+) -> None:
+    """Only those are asked who may apply on the server, and have not taken the first step."""
+    labels = {"app.kubernetes.io/managed-by": manager}
+    old, new = (with_metadata(workload(strategy=e), labels=labels) for e in ({"rollingUpdate": rolling}, RECREATE))
+    Path("old.yaml").write_text(as_text(with_metadata(old, uid="1", resourceVersion="1") if is_stored else old))
+
+    code, said = check("--event=rollout --from=old.yaml", new)
+
+    assert (code, f"If so, {STEPS}" in said) == (0, is_asked)
+
+
+def test_a_fix_is_judged_by_its_cells(check: Check) -> None:
+    """The fix for a rollout is one, although a lost worker still leaves a pod Pending, and the report says both."""
+    _, said = check(f"{TWO_EVENTS} --workers=2 --out=traces", workload(replicas=2, pod=apart()))
+
+    assert "no fix" not in said
+    assert "PROVED for Deployment/web in rollout; no checked property breaks. It is still REFUTED in worker-lo" in said
+    trace = min(Path("traces").glob("replicas-converge*.json"), key=lambda each: len(each.name))
+    trial = json.loads(trace.read_text())["#meta"]["why"]["trial"]
+    assert trial["still_refuted"] == [{"workload": "Deployment/web", "event": "worker-lost"}]
+    assert main(["replay", str(trace)]) == 0
+    assert check("--event=rollout --workers=2", workload(replicas=2, pod=apart(), strategy=NO_SURGE))[0] == 0
+
+
+def test_a_fix_that_breaks_a_passed_cell_is_none(check: Check, monkeypatch: pytest.MonkeyPatch) -> None:
+    """That holds even if the broken property is the one that the fix mends in its own cell."""
+    harmful = Fix(patches=(workload(replicas=3, strategy=NO_SURGE), quota({"pods": 3})), shown={})
+    monkeypatch.setattr(admission, "edit", lambda *_: SuggestedChange("run three pods", fixes=(harmful,)))
+    monkeypatch.setattr(fix_trials, "MAX_CHECKS", 1)  # a further fix would mend that cell
+
+    _, said = check(f"{TWO_EVENTS} --workers=3", workload(replicas=2, pod=apart()), quota({"pods": 2}))
+
+    assert "Deployment/web REFUTED PROVED" in said
+    assert "no fix" in said
+    assert "replicas-converge would be REFUTED, which does harm" in said
+
+
+AGENT = workload("agent", kind="DaemonSet", labels={"app": "web"}, selector={"agent": "yes"})
+
+
+@pytest.mark.parametrize(
+    ("pods", "flawed", "mended", "reason", "advice"),
+    [
+        ([workload(replicas=2)], BLANK, {"maxUnavailable": 1}, NO_NUMBER, "at a time, with maxUnavailable -->"),
+        ([workload(replicas=2)], {"minAvailable": 2}, {"maxUnavailable": 1}, "pods: 2, needed: 2", "instead of min"),
+        ([workload(replicas=2), AGENT], {"maxUnavailable": 1}, {"minAvailable": 1}, "cannot count", "only minAvail"),
+        ([bare_pod()], {"maxUnavailable": 1}, {"minAvailable": 0}, "controllers, and finds none", "only minAvail"),
+    ],
+)
+def test_a_blocked_drain_has_its_real_reason(
+    check: Check, pods: list[Any], flawed: Any, mended: Any, reason: str, advice: str
+) -> None:
+    """The check and the drill give the same reason, and the advice fits the budget."""
+    code, said = check("--event=upgrade --try-fixes=off", *pods, budget(**flawed))
+
+    assert (code, reason in said, advice in said) == (1, True, True)
+    assert reason in drill("upgrade", *pods, budget(**flawed)).said
+    assert "eviction-refused" not in check("--event=upgrade --try-fixes=off", *pods, budget(**mended))[1]
+
+
+def test_a_dump_of_a_budget_without_a_number(tmp_path: Path) -> None:
+    """The answer about one node, and the warning about the whole cluster, do not show the counts of its status."""
+    status = {"currentHealthy": 2, "desiredHealthy": 0, "expectedPods": 0, "disruptionsAllowed": 0}
+    pods = [*dumps.workload("web"), dumps.pod("web-a", "n1"), dumps.pod("web-b", "n2")]
+    objects = [*map(dumps.node, ("n1", "n2", "n3")), *pods, dumps.budget("web", status)]
+
+    for options in ("--event=upgrade --node=n1", "--event=rollout"):
+        said = drill("", *objects, options=options).said
+        assert NO_NUMBER in said
+        assert "needed" not in said
+
+
+def test_the_budget_of_a_load_generator_gets_a_patch(check: Check) -> None:
+    """It blocks a drain like any other."""
+    code, said = check("--event=upgrade", workload("loadgenerator", replicas=2), budget("loadgenerator", **BLANK))
+
+    assert (code, "+ maxUnavailable: 1" in said, "drain-is-not-blocked is PROVED" in said) == (1, True, True)
