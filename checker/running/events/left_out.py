@@ -34,6 +34,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
+from clusterproof.models.kubernetes.explain.catalogue.refusals import anew
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import quotas_at_risk
 from clusterproof.models.kubernetes.setup.initial.groups import restricted
@@ -236,7 +237,8 @@ def _may_stop_all(question: Question, guess: GuessedWait) -> bool:
 def _advice(guess: GuessedWait) -> str:
     """The words after "if" and the workload. The condition comes first, because it is often false."""
     purpose = Purpose.READINESS
-    needed, fix = "needs a majority of its pods to become ready", "podManagementPolicy: Parallel"
+    needed = "needs a majority of its pods to become ready"
+    fix = f"podManagementPolicy: Parallel ({anew('StatefulSet')})"
     if guess.call:
         purpose, fix = guess.call.purpose, "to let the first pod start without it"
         needed = f"waits in each pod for its own {guess.call.service} ({guess.call.evidence})"
