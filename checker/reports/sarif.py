@@ -81,12 +81,13 @@ def _properties(finding: Answer) -> dict[str, Any]:
 
 
 def _message(text: str) -> dict[str, str]:
-    r"""A message in which nothing is a link (SARIF 2.1.0, section 3.11.6).
+    r"""A message in which nothing is a placeholder or a link (SARIF 2.1.0, sections 3.11.5 and 3.11.6).
 
-    >>> print(_message("[a](b)")["text"])
-    \[a\](b)
+    >>> print(_message("[a](b) {0}")["text"])
+    \[a\](b) {{0}}
     """
-    return {"text": re.sub(r"(\\*)([][])", r"\1\1\\\2", printable(text))}
+    text = printable(text).replace("{", "{{").replace("}", "}}")
+    return {"text": re.sub(r"(\\*)([][])", r"\1\1\\\2", text)}
 
 
 def _level(gap: Gap) -> str:
