@@ -13,7 +13,7 @@ inputs:
   compare:
     description: >-
       "true" lets `drill` or `check` look at what a pull request, a merge queue or a push changes, and fail only on
-      what is new; other events cover everything. The output `comment` names the file with the comment
+      what is new; other events cover everything. The outputs `news` and `comment` name the files for a comment
     default: "false"
   fail-on:
     description: >-
@@ -38,8 +38,11 @@ inputs:
     default: "3.13"
 
 outputs:
+  news:
+    description: The file for `clusterproof comment`, which merges several; empty unless `compare` took effect
+    value: ${{ steps.base.outputs.news }}
   comment:
-    description: The Markdown file with the comment for the pull request; empty unless `compare` took effect
+    description: The Markdown file with this command's own comment; empty unless `compare` took effect
     value: ${{ steps.base.outputs.comment }}
   id:
     description: A checksum of the workflow, the job and `args`, with which each job finds its own comment
@@ -69,7 +72,8 @@ runs:
         python-version: ${{ inputs.python-version }}
         update-environment: false
       id: python
-    # Only clusterproof sees the programs, so that later steps keep their own helm.
+    # Only clusterproof sees the programs and the libraries, so that later steps keep their own helm and Python.
+    # The builds of setup-python find libpython by themselves only in the tool cache of GitHub's own runners.
     - name: Install clusterproof
       shell: bash
       env:
@@ -77,11 +81,15 @@ runs:
         PROGRAMS: ${{ inputs.programs }}
       run: |
         home="$RUNNER_TEMP/clusterproof"
+        libraries="$(dirname "$(dirname "$PYTHON")")/lib"
+        export LD_LIBRARY_PATH="$libraries${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
         "$PYTHON" -I "$GITHUB_ACTION_PATH/.ci/install_programs.py" "$home/programs" "$PROGRAMS"
         "$PYTHON" -I -m venv "$home"
         "$home/bin/python" -I -m pip install --quiet --disable-pip-version-check "$GITHUB_ACTION_PATH"
         mkdir -p "$home/path"
-        printf '#!/usr/bin/env bash\nPATH=%q:"$PATH" exec %q "$@"\n' "$home/programs" "$home/bin/clusterproof" \
+        printf 'export PATH=%q:"$PATH" LD_LIBRARY_PATH=%q"${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"\n' \
+          "$home/programs" "$libraries" > "$home/environment"
+        printf '#!/usr/bin/env bash\nsource %q\nexec %q "$@"\n' "$home/environment" "$home/bin/clusterproof" \
           > "$home/path/clusterproof"
         chmod +x "$home/path/clusterproof"
         echo "$home/path" >> "$GITHUB_PATH"
@@ -92,6 +100,7 @@ runs:
       shell: bash
       env:
         ARGS: ${{ inputs.args }}
+        ID: ${{ steps.job.outputs.id }}
         QUEUED_ON: ${{ github.event.merge_group.base_sha }}
         BEFORE: ${{ github.event.before }}
       run: |
@@ -112,6 +121,8 @@ runs:
         name=comment
         if [[ $ARGS =~ ^[[:space:]]*check ]]; then name=check-comment; fi  # a job may run both commands
         echo "comment=$RUNNER_TEMP/clusterproof-$name.md" >> "$GITHUB_OUTPUT"
+        rm -f "$RUNNER_TEMP/clusterproof-news-$ID.json"  # an earlier step must not answer for one that crashes
+        echo "news=$RUNNER_TEMP/clusterproof-news-$ID.json" >> "$GITHUB_OUTPUT"
     # The words are split here and not by the shell, so that nothing in them is run.
     - name: Run clusterproof
       if: inputs.args != ''
@@ -123,6 +134,7 @@ runs:
         RUN_COMMANDS: ${{ inputs.run-commands }}
         BASE: ${{ steps.base.outputs.revision }}
         COMMENT: ${{ steps.base.outputs.comment }}
+        NEWS: ${{ steps.base.outputs.news }}
       run: |
         if [ "$ARGS" = auto ]; then
           if [ "$COMPARE" != true ] && [ ! -e clusterproof.yaml ] && [ ! -e clusterproof.yml ]; then
@@ -132,7 +144,8 @@ runs:
           ARGS="drill -f ."
         fi
         if [ "$RUN_COMMANDS" = true ]; then ARGS="$ARGS --run-commands"; fi
-        PATH="$RUNNER_TEMP/clusterproof/programs:$PATH" exec "$RUNNER_TEMP/clusterproof/bin/python" -P -c '
+        source "$RUNNER_TEMP/clusterproof/environment"
+        exec "$RUNNER_TEMP/clusterproof/bin/python" -P -c '
         import os, shlex, sys
         from clusterproof.checker.cli import main
         try:
@@ -143,7 +156,7 @@ runs:
         if os.environ.get("FAIL_ON") and words[:1] != ["check"]:
             words += ["--fail-on", os.environ["FAIL_ON"]]
         if os.environ.get("BASE"):
-            words += ["--from", os.environ["BASE"], "--comment", os.environ["COMMENT"]]
+            words += ["--from", os.environ["BASE"], "--comment", os.environ["COMMENT"], "--news", os.environ["NEWS"]]
         sys.exit(main(words))'
     # GitHub never updates a cache, so its key is a checksum of the charts. A failed drill has downloaded them, too.
     - name: List the charts

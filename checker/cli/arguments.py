@@ -24,6 +24,7 @@ GROUPS = {
         "explore": "commands.explore",
         "drill": "commands.drill",
         "validate": "commands.validate",
+        "comment": "commands.comment",
     },
     "describe a repository": {
         "init": "commands.init",
@@ -140,7 +141,7 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     )
     _add_drain(check)
     _add_search_options(check)
-    _add_result_options(check)
+    _add_result_options(check, has_from=True)
     explore = commands.add_parser(
         "explore", help="search for counterexamples at random, where a check takes too long", epilog=help_texts.EXPLORE
     )
@@ -148,11 +149,16 @@ def _add_searches(commands: argparse._SubParsersAction[Parser]) -> None:
     _add_event(explore)
     _add_drain(explore)
     _add_explore_options(explore)
-    _add_result_options(explore)
+    _add_result_options(explore, has_from=False)
     validate = commands.add_parser(
         "validate", help="find out whether a log fits a specification", epilog=help_texts.VALIDATE
     )
     _add_validate_options(validate)
+    comment = commands.add_parser(
+        "comment", help="print one comment on a change, from a check and a drill", epilog=help_texts.COMMENT
+    )
+    add_list(comment, "--check", "FILE", "a file that check --news was to write; may be repeated")
+    add_list(comment, "--drill", "FILE", "the same for a drill")
 
 
 def _add_init(commands: argparse._SubParsersAction[Parser]) -> None:
@@ -369,7 +375,7 @@ def _add_explore_options(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def _add_result_options(parser: argparse.ArgumentParser) -> None:
+def _add_result_options(parser: argparse.ArgumentParser, *, has_from: bool) -> None:
     what = parser.add_argument_group("results")
     what.add_argument("-v", "--verbose", action="store_true", help="show all traces, verdicts, counts and assumptions")
     what.add_argument("--stop-at-first", action="store_true", help="stop when one property is REFUTED")
@@ -379,7 +385,7 @@ def _add_result_options(parser: argparse.ArgumentParser) -> None:
         default="auto",
         help="check the manifests again with the proposed fixes; default: auto, as far as that is quick",
     )
-    add_finding_options(what)
+    add_finding_options(what, has_from=has_from)
     add_list(what, "--explain", "CODE", "explain the code of a finding, such as multi-attach, and check nothing")
     what.add_argument("--out", metavar="DIR", help="save a trace and a picture of each counterexample in this folder")
     what.add_argument("--strict", action="store_true", help="exit code 3 if there are warnings")

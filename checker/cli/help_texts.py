@@ -105,6 +105,20 @@ serve prints how kubectl finds these contexts. They are read-only, and served on
 machine only. Ctrl-C ends it.
 """
 
+COMMENT = """\
+example:
+  clusterproof check --from origin/main --event all --news check.json
+  clusterproof drill --from origin/main --news drill.json
+  clusterproof comment --check check.json --drill drill.json
+
+The comment is Markdown, and has each flaw once. A missing file counts as a missing answer.
+
+exit codes:
+  0  there is no news, so the comment only serves to update an earlier one
+  1  a finding is new, an answer is missing, or the change touches a part that was not read
+  2  wrong arguments
+"""
+
 COMPLETION = """\
 Save the script where your shell looks for it, and open a new shell:
   clusterproof completion bash > ~/.local/share/bash-completion/completions/clusterproof

@@ -32,11 +32,12 @@ def cores_of(options: argparse.Namespace) -> int:
     return cores() if options.cores is None else number_of("cores", "--cores", options.cores, 2)
 
 
-def add_finding_options(parser: argparse._ActionsContainer) -> None:
-    """Add --accept, --baseline, and an option for each kind of report file."""
+def add_finding_options(parser: argparse._ActionsContainer, *, has_from: bool = True) -> None:
+    """Add --accept, --baseline, and an option for each kind of report file. has_from: whether --from exists."""
     examples = '"worker-lost<=60s", "db:any<=2m", "web:multi-attach", "web:replicas-converge" or "web:upgrade"'
     add_list(parser, "--accept", "FINDING", f"accept this finding, such as {examples}")
     since = "fail only on what is new since --json wrote this file; may be repeated for the parts of a check"
     add_list(parser, "--baseline", "FILE", since)
     for name, kind in REPORT_FILES.items():
-        parser.add_argument(f"--{name}", metavar="FILE|-", help=kind.help)
+        if has_from or not kind.needs_earlier:
+            parser.add_argument(f"--{name}", metavar="FILE|-", help=kind.help)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.reports.answers import alerts
-from clusterproof.checker.reports.comment import Item, Summary, item_of, warning_items
+from clusterproof.checker.reports.comment import Item, Summary, conclusion, item_of, warning_items
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.results.cell import NOT_ASKED, UNCHANGED
@@ -16,10 +16,7 @@ from clusterproof.wording import counted, listed
 def change_summary(outcome: ReportData, since: str, gaps: Sequence[Gap]) -> Summary:
     """What is new, what has no answer, and how much was searched."""
     new = alerts(outcome.answers)
-    if new:
-        answer = counted(len(new), "new finding")
-    else:
-        answer = f"no answer, because {outcome.exit_reason}" if outcome.exit_code else "no new finding"
+    answer = conclusion(len(new), "new finding", outcome.why_no_answer, none="no new finding")
     return Summary(
         headline=f"Recovery after the changes since {since}: {answer}.",
         context=" ".join(_extent(outcome)),
@@ -28,18 +25,29 @@ def change_summary(outcome: ReportData, since: str, gaps: Sequence[Gap]) -> Summ
 
 
 def _extent(outcome: ReportData) -> Iterator[str]:
-    cells, request = outcome.result.cells, outcome.subject.request
+    cells = outcome.result.cells
     searched = dict.fromkeys(each.workload for each in cells if each.word not in (UNCHANGED, NOT_ASKED))
-    if outcome.subject.omits_recovery:
-        yield f'This covers only {listed(outcome.subject.named)}; add "recovery" to the properties.'
+    yield from omitted_recovery(outcome)
     if searched:
         yield f"Searched: {listed(searched)}."
     if unchanged := {each.workload for each in cells if each.is_unchanged} - searched.keys():
         yield f"Unchanged, and so not searched: {counted(len(unchanged), 'workload')}."
+    if name := chosen_environment(outcome):
+        yield f"This is only about the environment {name}."
+
+
+def omitted_recovery(outcome: ReportData) -> Iterator[str]:
+    """The sentence for a check whose properties replace recovery."""
+    if outcome.subject.omits_recovery:
+        yield f'This covers only {listed(outcome.subject.named)}; add "recovery" to the properties.'
+
+
+def chosen_environment(outcome: ReportData) -> str:
+    """The environment that was checked; empty if there is no other."""
+    request = outcome.subject.request
     chosen = [each.environment for each in request.declarations if len(each.environments) > 1]
     chosen += (each.environment for each in request.rendered.values() if len(each.environments) > 1)
-    if name := next(filter(None, chosen), ""):
-        yield f"This is only about the environment {name}."
+    return next(filter(None, chosen), "")
 
 
 def _other_items(outcome: ReportData, gaps: Sequence[Gap]) -> Iterator[Item]:

@@ -16,6 +16,7 @@ from clusterproof.checker.reports.diagnostic import (
 )
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.data_classes import frozen
+from clusterproof.wording import counted
 
 MAX_ITEMS = 13
 """The others are counted."""
@@ -37,6 +38,13 @@ class Item:
     text: str
     advice: str = ""
     """The place, and what to do there."""
+
+
+def conclusion(count: int, noun: str, why_no_answer: str, none: str = "no findings") -> str:
+    """The number of findings for a headline. A run without an answer does not deny that there are some."""
+    if count:
+        return counted(count, noun)
+    return f"no answer, because {why_no_answer}" if why_no_answer else none
 
 
 def item_of(label: str, alert: Alert) -> Item:

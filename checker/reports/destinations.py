@@ -34,7 +34,7 @@ SOURCE_ENDINGS = (".yaml", ".yml", ".tpl", ".py", "Kustomization")
 
 def destinations_of(options: argparse.Namespace) -> dict[str, str]:
     """The requested files, by the name of their option."""
-    given = {name: getattr(options, name) for name in REPORT_FILES}
+    given = {name: getattr(options, name, None) for name in REPORT_FILES}
     return {name: STANDARD_OUTPUT if path == "/dev/stdout" else path for name, path in given.items() if path}
 
 
@@ -67,10 +67,15 @@ def deliver(report: Report, options: argparse.Namespace) -> int:
 
 
 def _write(text: str, where: str) -> None:
-    if where != STANDARD_OUTPUT:
+    if where == STANDARD_OUTPUT:
+        write_to_standard_output(text)
+    else:
         write_result(Path(where), text)
-        return
-    with suppress(AttributeError):  # the formats are UTF-8, whatever the terminal is
+
+
+def write_to_standard_output(text: str) -> None:
+    """Print a file for another program. The formats are UTF-8, whatever the terminal is."""
+    with suppress(AttributeError):
         sys.stdout.reconfigure(encoding="utf-8", errors="backslashreplace")  # type: ignore[union-attr]
     sys.stdout.write(text)
 
@@ -83,6 +88,9 @@ def check_destinations(options: argparse.Namespace, request: Request) -> None:
         if path == STANDARD_OUTPUT:
             raise UsageError(f"--{dashed(name)} -: these are several files, so write the name of a folder")
     files = destinations_of(options)
+    for name in files:
+        if REPORT_FILES[name].needs_earlier and options.earlier is None:
+            raise UsageError(f"--{name} needs an earlier version; add --from REVISION, such as origin/main")
     if dump := getattr(options, "save_dump", None):
         files["save-dump"] = dump
     inside = (each for path in folders.values() for each in Path(path).glob("*"))
@@ -149,4 +157,4 @@ def _is_result(content: bytes) -> bool:
         data = json.loads(content)
     except (ValueError, RecursionError):
         return False
-    return isinstance(data, dict) and ("exit_code" in data or "runs" in data)
+    return isinstance(data, dict) and ("exit_code" in data or "runs" in data or "news" in data)

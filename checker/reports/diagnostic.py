@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from enum import Enum
 from textwrap import wrap
 
+from attrs import field
+
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.diff import Diff
@@ -52,6 +54,20 @@ class OtherSubject:
     title: str
 
 
+@frozen
+class FlawKey:
+    """What identifies a flaw in every command."""
+
+    codes: tuple[str, ...]
+    """The codes under which commands may report it."""
+    objects: tuple[str, ...]
+
+    def matches(self, other: "FlawKey") -> bool:
+        """Whether both mean one flaw. One command may name more objects than the other, such as a workload's budget."""
+        own, others = {*self.objects}, {*other.objects}
+        return not {*self.codes}.isdisjoint(other.codes) and (own <= others or others <= own)
+
+
 @frozen(kw_only=True)
 class Diagnostic:
     """One cause. All but `also` is about the subject of the title alone."""
@@ -69,6 +85,8 @@ class Diagnostic:
     listings: tuple[tuple[str, tuple[str, ...]], ...] = ()
     """Headings with lines that must not be wrapped, such as commands."""
     also: tuple[OtherSubject, ...] = ()
+    keys: tuple[FlawKey, ...] = field(default=(), eq=False)
+    """The flaws that it reports. Without any, no diagnostic of another command stands for it."""
 
     @property
     def tag(self) -> str:

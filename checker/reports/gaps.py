@@ -53,6 +53,11 @@ def omission_gaps(
     return sorted((_gap(each, is_strict or each in failing) for each in omitted), key=lambda gap: gap.kind != "refused")
 
 
+def omitted_name(omission: Omission) -> str:
+    """The name of what is missing, as in `Gap.about`."""
+    return f"{omission.kind}/{omission.name}".removesuffix("/")
+
+
 def _gap(omission: Omission, is_strict: bool) -> Gap:
     from clusterproof.models.kubernetes.api.omissions import Reason
 
@@ -62,7 +67,7 @@ def _gap(omission: Omission, is_strict: bool) -> Gap:
         kind="refused" if is_refused else "left out",
         text=sentence(omission),
         fails=is_refused or is_strict,
-        about=f"{omission.kind}/{omission.name}".removesuffix("/"),
+        about=omitted_name(omission),
         file=file,
         line=line,
     )

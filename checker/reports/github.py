@@ -12,11 +12,11 @@ from clusterproof.checker.atomic_files import encoded
 from clusterproof.checker.inputs.targets.errors import Place
 from clusterproof.checker.render.escape import markdown, printable
 from clusterproof.checker.reports.answers import Alert, Answer, alerts
+from clusterproof.checker.reports.comment import conclusion
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.repository import as_uri, in_repository
 from clusterproof.checker.reports.workflow_log import is_github, send_command
-from clusterproof.wording import counted
 
 MAX_ANNOTATIONS = 10
 """GitHub shows this many errors for a step, and as many warnings."""
@@ -43,7 +43,7 @@ def write_for_github(report: Report) -> None:
             if report.summary is not None:
                 file.write(report.summary.markdown() + "\n")
             else:
-                file.write(summary(report.command, found, report.text, report.missing, report.diagram()))
+                file.write(summary(report))
 
 
 def annotation_lines(found: list[Alert], missing: Sequence[Gap]) -> Iterator[str]:
@@ -75,10 +75,13 @@ def _property(text: str) -> str:
     return _data(text).replace(":", "%3A").replace(",", "%2C")
 
 
-def summary(command: str, found: list[Alert], text: str, missing: Sequence[Gap] = (), diagram: str = "") -> str:
+def summary(report: Report) -> str:
     """The summary as Markdown: what is missing, a diagram, the findings with their places, and the whole report."""
-    count = counted(len(found), "finding") if found else "no findings"
-    lines = [f"### clusterproof {command}: {count}{', and the result is incomplete' if missing else ''}", ""]
+    found, text, missing, diagram = alerts(report.answers), report.text, report.missing, report.diagram()
+    answer = conclusion(len(found), "finding", report.why_no_answer)
+    if missing and (found or not report.why_no_answer):
+        answer += ", and the result is incomplete"
+    lines = [f"### clusterproof {report.command}: {answer}", ""]
     if missing:
         lines += [*(f"- {markdown(gap.text)}" for gap in missing), ""]
     if diagram:

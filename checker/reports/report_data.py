@@ -177,6 +177,14 @@ class ReportData:
         return f"{counted(count, 'cell')} {'was' if count == 1 else 'were'} only simulated" if count else ""
 
     @property
+    def why_no_answer(self) -> str:
+        """Why the run cannot deny that there are findings; empty if it can. A random search never decides."""
+        if self.exit_code:
+            return self.exit_reason
+        is_open = combined(self.judgement.verdicts) is Verdict.UNDETERMINED and not self.result.coverage
+        return "something is UNDETERMINED" if is_open else ""
+
+    @property
     def exit_reason(self) -> str:
         """Why the run passes or fails."""
         worst = combined(self.judgement.verdicts)
@@ -188,7 +196,9 @@ class ReportData:
             4: "something is an ERROR",
         }
         reason = reasons[self.exit_code]
-        if self.exit_code == 0 and self.simulated_count and worst is Verdict.PROVED:
+        if self.exit_code == 0 and self.subject.is_emptied:
+            reason = "the change removes the last workload"
+        elif self.exit_code == 0 and self.simulated_count and worst is Verdict.PROVED:
             reason = "every finding is accepted or known" if any(map(is_expected, self.answers)) else NONE_WAS_FOUND
         elif self.exit_code == 0 and self.result.verdict is None and any(e.is_unchanged for e in self.result.cells):
             reason = "nothing that is checked has changed"

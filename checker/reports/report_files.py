@@ -8,9 +8,13 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from attrs import evolve
+
 from clusterproof.checker.reports.answers import Answer, alerts, all_findings
-from clusterproof.checker.reports.comment import Item, Summary, item_of, warning_items
+from clusterproof.checker.reports.comment import Item, Summary, conclusion, item_of, warning_items
+from clusterproof.checker.reports.diagnostic import Level
 from clusterproof.checker.reports.gaps import Gap
+from clusterproof.checker.reports.news import News, NewsItem, news_json, no_answer
 from clusterproof.data_classes import frozen
 from clusterproof.wording import counted
 
@@ -48,6 +52,16 @@ class Report:
     """The differences from an earlier version or run, if the report is about these."""
     comment: Callable[[], Summary] | None = None
     """Returns the comment if there is no `summary`; default: a list of the findings."""
+    news: Callable[[], News] = News
+    """Returns what is new, after --from."""
+    own_reason: str = ""
+    """The command's words for `why_no_answer`."""
+
+    @property
+    def why_no_answer(self) -> str:
+        """Why a run without findings cannot deny that there are some; empty if it can."""
+        is_open = self.exit_code or any(gap.fails for gap in self.missing)
+        return self.own_reason or ("the result is incomplete" if is_open else "")
 
     @property
     def missing(self) -> list[Gap]:
@@ -77,6 +91,8 @@ class ReportFile:
     """The help text of its option."""
     writer: str
     """The function that returns its text, as `module:name` in this package."""
+    needs_earlier: bool = False
+    """Whether it is only written after --from."""
 
     def text(self, report: Report) -> str:
         """The whole file."""
@@ -90,6 +106,9 @@ REPORT_FILES: Mapping[str, ReportFile] = {
     "junit": ReportFile("write every answer as a test case in JUnit's XML, for GitLab and Jenkins", "junit:junit_text"),
     "sarif": ReportFile("write the findings as SARIF, for GitHub code scanning", "sarif:sarif_text"),
     "comment": ReportFile("write a short comment for a pull request, in Markdown", "report_files:comment_text"),
+    "news": ReportFile(
+        "with --from, write what is new for `clusterproof comment`", "report_files:news_text", needs_earlier=True
+    ),
     "json": ReportFile("write the result as JSON; - prints it instead of the report", "report_files:json_text"),
 }
 """By the name of the option. JSON is last, because its exit code depends on whether the others were written."""
@@ -101,15 +120,25 @@ def comment_text(report: Report) -> str:
         return report.comment().markdown()
     found = alerts(report.answers)
     plain = Summary(
-        headline=f"clusterproof {report.command}: {counted(len(found), 'finding') if found else 'no findings'}.",
+        headline=f"clusterproof {report.command}: {conclusion(len(found), 'finding', report.why_no_answer)}.",
         items=[
             *(item_of("finding", each) for each in found),
+            *(Item(each.kind, each.text) for each in report.missing if each.fails),
             *warning_items(report.answers),
             *(Item("limit", each.text) for each in report.limits),
         ],
-        footer=" ".join(gap.text for gap in report.missing[:1]),
+        footer=" ".join(gap.text for gap in report.missing[:1] if not gap.fails),
     )
     return (report.summary or plain).markdown()
+
+
+def news_text(report: Report) -> str:
+    """The file of --news. Whatever has failed the run, the file has an error, so that no failure goes unmentioned."""
+    news = report.news()
+    if report.exit_code and all(each.diagnostic.level is not Level.ERROR for each in news.items):
+        reason = f"The {report.command} has no answer, because {report.why_no_answer} (exit code {report.exit_code})"
+        news = evolve(news, items=[*news.items, NewsItem(diagnostic=no_answer(reason))])
+    return news_json(news)
 
 
 def json_text(report: Report) -> str:

@@ -30,22 +30,23 @@ jobs:
         with:
           args: check -f . --event all
           compare: true
-      # A fork may not post; the summary of the job has the same text.
-      - if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
+      # It also runs after a timeout. A fork may not post; the summary of the job has the findings, too.
+      - if: ${{ always() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}
-          CHECK: ${{ steps.check.outputs.comment }}
-          DRILL: ${{ steps.drill.outputs.comment }}
-          JOB: ${{ steps.drill.outputs.id }}
+          CHECK: ${{ steps.check.outputs.news }}
+          DRILL: ${{ steps.drill.outputs.news }}
+          JOB: ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }}
         run: |
-          issues="repos/$GITHUB_REPOSITORY/issues" mark="<!-- clusterproof $JOB -->"
-          part() { cat "$2" || echo "clusterproof $1 has no answer; see its log."; }
-          body=$(echo "$mark"; part check "$CHECK"; echo; part drill "$DRILL")
+          issues="repos/$GITHUB_REPOSITORY/issues" mark="<!-- clusterproof $(echo "$JOB" | cksum) -->" has_news=no
+          text=$(clusterproof comment --check "$CHECK" --drill "$DRILL") || has_news=yes
+          log="[The whole reports]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID)"
+          body=$(printf '%s\n\n' "$mark" "${text:-**clusterproof has no answer.**}" "$log")
           own=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
           id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$own" | tail -n 1)
           if [ -n "$id" ]; then gh api --silent -X PATCH "$issues/comments/$id" -f body="$body"
-          else gh api --silent "$issues/$NUMBER/comments" -f body="$body"; fi
+          elif [ "$has_news" = yes ]; then gh api --silent "$issues/$NUMBER/comments" -f body="$body"; fi
 """
 """The same text is in docs/ci.md and docs/ci/new-findings.yml."""
 

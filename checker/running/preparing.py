@@ -43,9 +43,12 @@ def prepared(asked: Request, request: Request, preparation: Preparation) -> Subj
         return attrs.evolve(resolve(request, preparation, title=asked.target), asked=asked)
 
 
-def prepare_subject(asked: Request, request: Request, progress: ProgressLine) -> Subject:
-    """The subject for a check, whose system has the time that is left."""
+def prepare_subject(
+    asked: Request, request: Request, progress: ProgressLine, *, had_workloads: bool = False
+) -> Subject:
+    """The subject for a check, whose system has the time that is left. had_workloads: as in `Preparation`."""
     preparation = preparation_for(asked, request, request.all_bounds(), progress.started)
+    preparation.had_workloads = had_workloads
     preparation.on_states = progress.initial_states
     preparation.play_first = play_first
     with _in_time(preparation, progress, reads_files=is_cluster(request)):

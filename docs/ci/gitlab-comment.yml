@@ -11,12 +11,13 @@ clusterproof:
     - git fetch --quiet origin "$base"
     # In the checkout, the merge request could put a link in the place of the comment.
     - own=$(mktemp -d) code=0
-    - clusterproof drill -f . --from "$base" --fail-on breakage --comment "$own/drill.md" || code=$?
-    - clusterproof check -f . --from "$base" --event all --comment "$own/check.md" || code=$?
+    - clusterproof drill -f . --from "$base" --fail-on breakage --news "$own/drill.json" || code=$?
+    - clusterproof check -f . --from "$base" --event all --news "$own/check.json" || code=$?
     - comment=$own/comment
-    - for each in check drill; do cat "$own/$each.md" || echo "The $each has no answer."; echo; done > "$comment"
+    # It posts only if a finding is new, an answer is missing, or the change touches an unread part.
     - >-
-      curl --silent --show-error --fail --header "PRIVATE-TOKEN: $COMMENT_TOKEN" --data-urlencode "body@$comment"
+      clusterproof comment --check "$own/check.json" --drill "$own/drill.json" > "$comment"
+      || curl --silent --show-error --fail --header "PRIVATE-TOKEN: $COMMENT_TOKEN" --data-urlencode "body@$comment"
       "$CI_API_V4_URL/projects/$CI_MERGE_REQUEST_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes"
       || echo "The comment was not posted."
     - exit "$code"

@@ -21,6 +21,7 @@ from support.kubernetes.builder import app, as_text, budget
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.cli.arguments import parse
+from clusterproof.checker.reports.starter_workflow import workflow_text
 from clusterproof.testing import PropertyFailed
 
 # check-jsonschema contains these schemas, so no network is needed.
@@ -104,7 +105,8 @@ def test_little_else_is_used(checkout: Checkout) -> None:
 def shell(script: str, folder: Path, **variables: str) -> subprocess.CompletedProcess[str]:
     """Run a script as a runner does, with this Python as the action's, and with the programs of `stub`."""
     stub(folder, "clusterproof/bin/python", f'exec "{sys.executable}" "$@"')
-    stub(folder, "bin/clusterproof", f'exec "{sys.executable}" -m clusterproof "$@"')
+    (folder / "clusterproof/environment").touch()
+    stub(folder, "bin/clusterproof", f'exec "{sys.executable}" -P -m clusterproof "$@"')
     files = {name: str(folder / name) for name in ("GITHUB_OUTPUT", "GITHUB_STEP_SUMMARY")}
     own = {"RUNNER_TEMP": str(folder), "PATH": f"{folder}/bin:{os.environ['PATH']}", "GITHUB_BASE_REF": "", **files}
     words, environment = ["bash", "-e", "-o", "pipefail", "-c", script], {**os.environ, **own, **variables}
@@ -172,6 +174,7 @@ HISTORY = """
     clone() { git clone -q "$@" "file://$PWD" ../work; cd ../work; }
 """
 """`topic` replaces the ConfigMap `first` by `mine`, while `main` adds `later`."""
+NEEDED = [{"configMapRef": {"name": name}} for name in ("first", "later")]
 
 
 @pytest.mark.slow
@@ -197,6 +200,7 @@ def test_the_action_finds_its_base(
         clone --depth 1 {checked_out}; export {event}; touch "$GITHUB_OUTPUT"
         ({fetch})
         export BASE="$(sed -n s/revision=//p "$GITHUB_OUTPUT")" COMMENT="$(sed -n s/comment=//p "$GITHUB_OUTPUT")"
+        export NEWS="$(sed -n s/news=//p "$GITHUB_OUTPUT")"
         {run}"""
     done = shell(script, tmp_path, ARGS="auto", COMPARE="true", FAIL_ON="breakage", GITHUB_ACTIONS="true")
 
@@ -213,37 +217,100 @@ def test_the_action_finds_its_base(
 def test_gitlab_blames_a_request_for_its_own_commits(
     checkout: Checkout, tmp_path: Path, branch: str, target: str
 ) -> None:
-    """The job posts the comment, also for a merged result, and not a committed file of that name."""
+    """The job posts a comment on a new finding, also for a merged result, and not a committed file of that name."""
     _, *lines = yaml.safe_load((checkout.root / "docs/ci/gitlab-comment.yml").read_text())["clusterproof"]["script"]
     stub(
         tmp_path, "bin/curl", 'for each; do case $each in body@*) cp "${each#body@}" "$RUNNER_TEMP/posted";; esac; done'
     )
     variables = f"CI_MERGE_REQUEST_DIFF_BASE_SHA=$fork CI_MERGE_REQUEST_TARGET_BRANCH_SHA={target}"
     (tmp_path / "origin" / "k8s").mkdir(parents=True)
-    (tmp_path / "origin" / "k8s" / "web.yaml").write_text(app())  # a check needs a workload
+    (tmp_path / "origin" / "k8s" / "web.yaml").write_text(app(container={"envFrom": NEEDED}))
     script = [HISTORY, f"clone -b {branch}; ln -s .git/config comment.md", variables, *lines]
 
-    assert shell("\n".join(script), tmp_path, TMPDIR=str(tmp_path)).returncode == 0
-    assert "1 added, 1 deleted" in (tmp_path / "posted").read_text()
+    assert shell("\n".join(script), tmp_path, TMPDIR=str(tmp_path)).returncode == 1
+    assert (tmp_path / "posted").read_text().count("is deleted") == 1
+    assert "ConfigMap/first is deleted" in (tmp_path / "posted").read_text()
 
 
-@pytest.mark.skipif(not shutil.which("jq"), reason="needs jq on the PATH")
-@pytest.mark.parametrize(
-    ("author", "request_"), [("Bot", "-X PATCH repos/a/b/issues/comments/1"), ("User", "repos/a/b/issues/7/comments")]
-)
-def test_the_workflow_edits_only_its_own_comment(
-    checkout: Checkout, tmp_path: Path, author: str, request_: str
-) -> None:
-    """It passes over the later comment of another job, and over a person's copy of its own."""
-    comments = [(1, author, "<!-- clusterproof 5 -->\nold"), (2, "Bot", "<!-- clusterproof 56 -->")]
-    (tmp_path / "comments").write_text(json.dumps([{"id": n, "user": {"type": t}, "body": b} for n, t, b in comments]))
-    (tmp_path / "comment.md").write_text("$(new)")
-    stub(tmp_path, "bin/gh", 'if [ "$2" = --paginate ]; then jq "$5" comments; else echo "$@"; fi')
-    script = steps(checkout.root / WORKFLOWS[0])[-1]["run"]
-    done = shell(script, tmp_path, GITHUB_REPOSITORY="a/b", NUMBER="7", DRILL="comment.md", CHECK="", JOB="5")
+def test_the_python_of_the_action_finds_its_library(checkout: Checkout, tmp_path: Path) -> None:
+    """A Python that starts only with its `lib` in LD_LIBRARY_PATH installs and runs, and later steps do not see it."""
+    script = f"""
+        [ "$LD_LIBRARY_PATH" = "{tmp_path}/tool cache/lib:/own" ] || exit 127
+        if [ "$3" = venv ]; then cp "$0" "$4/bin/python"; cp "$0" "$4/bin/clusterproof"; fi
+        echo "started $1" """
+    stub(tmp_path, "tool cache/bin/python", script)
+    install, run = (action_script(checkout, name) for name in ("Install clusterproof", "Run clusterproof"))
+    files = {name: str(tmp_path / name) for name in ("GITHUB_PATH", "GITHUB_ENV")}
+    later = '"$(cat "$GITHUB_PATH")/clusterproof" comment; echo "$LD_LIBRARY_PATH"'
+    given = {"PYTHON": f"{tmp_path}/tool cache/bin/python", "LD_LIBRARY_PATH": "/own", "ARGS": "drill", **files}
+    done = shell(f"({install})\n({run})\n{later}", tmp_path, **given)
 
-    body = "<!-- clusterproof 5 -->\nclusterproof check has no answer; see its log.\n\n$(new)"
-    assert done.stdout == f"api --silent {request_} -f body={body}\n"
+    assert (done.returncode, done.stdout.splitlines()[-3:]) == (0, ["started -P", "started comment", "/own"])
+    assert not (tmp_path / "GITHUB_ENV").exists()
+
+
+@pytest.mark.skipif(not shutil.which("actionlint"), reason="needs actionlint on the PATH")
+def test_remote_parts_and_commands_give_a_valid_workflow(tmp_path: Path) -> None:
+    """Both commands get --fetch on the condition that is suggested for commands, and actionlint accepts both."""
+    path = tmp_path / "clusterproof.yml"
+    text = workflow_text("-f 'my k8s'", has_commands=True, has_events=True, has_remotes=True)
+    path.write_text(text.replace("# run-commands", "run-commands"))
+    fetch = yaml.safe_load(text)["jobs"]["drill"]["env"]["FETCH"]
+
+    assert shell(f"actionlint {path}", tmp_path).returncode == 0
+    for step in steps(path)[1:3]:
+        assert step["with"]["args"].endswith("-f 'my k8s' ${{ env.FETCH }}")
+        assert step["with"]["run-commands"].startswith("${{ !github.event.pull_request || ")
+        assert step["with"]["run-commands"].strip("${} ") in fetch
+
+
+GH = """
+    if [ "$2" = --paginate ]; then exec jq "$5" comments; fi
+    for body; do :; done; body=${body#body=}
+    if [ "$3" = -X ]; then change='map(select(.id == $id).body = $body)' id=${5##*/}
+    else change='. + [{id: (length + 1), user: {type: "Bot"}, body: $body}]' id=0; fi
+    jq --arg body "$body" --argjson id "$id" "$change" comments > changed && mv changed comments
+"""
+"""Stands for `gh api`, and keeps the comments of one pull request in a file."""
+needs_jq = pytest.mark.skipif(not shutil.which("jq"), reason="needs jq on the PATH")
+
+
+def posted(workflow: Path, runner: Path, outputs: dict[str, str], job: str = "drill") -> list[str]:
+    """Run the last step of a workflow, and return all comments. outputs: the values of expressions."""
+    if not (runner / "comments").exists():
+        (runner / "comments").write_text("[]")
+    stub(runner, "bin/gh", GH)
+    post = steps(workflow)[-1]
+    variables = {name: outputs.get(value, "") for name, value in post["env"].items()} | {"JOB": job}
+    done = shell(post["run"], runner, **variables)
+    assert done.returncode == 0, done.stderr
+    return [each["body"] for each in json.loads((runner / "comments").read_text())]
+
+
+@pytest.mark.slow
+@needs_jq
+def test_the_workflow_edits_only_its_own_comment(checkout: Checkout, tmp_path: Path) -> None:
+    """A job that is cancelled before its commands says so, and passes over other jobs and a person's copy."""
+    workflow = checkout.root / WORKFLOWS[0]
+    (own,) = posted(workflow, tmp_path, {})
+    assert "some answers about this change are missing" in own
+
+    old = f"{own.splitlines()[0]}\nold"
+    comments = [{"id": number, "user": {"type": by}, "body": old} for number, by in ((1, "Bot"), (2, "User"))]
+    (tmp_path / "comments").write_text(json.dumps(comments))
+    *others, further = posted(workflow, tmp_path, {}, job="another")
+    assert others == [old, old]
+    assert posted(workflow, tmp_path, {}) == [own, old, further]
+
+
+@needs_jq
+def test_a_failed_installation_is_news(checkout: Checkout, tmp_path: Path) -> None:
+    """The workflow posts that there is no answer, even if clusterproof itself does not start."""
+    (tmp_path / "comments").write_text("[]")
+    stub(tmp_path, "bin/gh", GH)
+    shell(f"clusterproof() {{ return 127; }}\n{steps(checkout.root / WORKFLOWS[0])[-1]['run']}", tmp_path)
+
+    assert "clusterproof has no answer" in (tmp_path / "comments").read_text()
 
 
 def test_the_hook_compares_with_head(checkout: Checkout) -> None:
@@ -264,25 +331,26 @@ def commit(repository: Path, **files: str) -> str:
     return shell(script, repository.parent).stdout.strip()
 
 
-def pushed(checkout: Checkout, repository: Path, before: str) -> tuple[dict[str, int], str]:
-    """Run the workflow of a repository. Return the exit code of each command, and the requests that post comments."""
-    runner, codes, comments = repository.parent, {}, {}
-    _, *commands, post = steps(repository / ".github/workflows/clusterproof.yml")
+def pushed(checkout: Checkout, repository: Path, base: str) -> tuple[dict[str, int], list[str]]:
+    """Run the workflow of a repository. Return the exit code of each command, and the comments after the run."""
+    runner, codes, values = repository.parent, {}, {}
+    workflow = repository / ".github/workflows/clusterproof.yml"
     fetch, run = (f"cd {repository.name}\n{action_script(checkout, e)}" for e in ("Fetch the base", "Run clusterproof"))
-    for step in commands:
+    for step in steps(workflow)[1:-1]:
         assert step["with"]["compare"]
         given = {"ARGS": f"{step['with']['args']} --cores 1", "FAIL_ON": step["with"].get("fail-on", "")}
-        shell(fetch, runner, BEFORE=before, **given)
+        shell(fetch, runner, BEFORE=base, ID=step["id"], **given)
         outputs = dict(line.split("=", 1) for line in (runner / "GITHUB_OUTPUT").read_text().splitlines())
-        codes[step["id"]] = shell(run, runner, BASE=outputs["revision"], COMMENT=outputs["comment"], **given).returncode
-        comments[f"${{{{ steps.{step['id']}.outputs.comment }}}}"] = outputs["comment"]
-    stub(runner, "bin/gh", 'if [ "$2" != --paginate ]; then echo "$@"; fi')
-    return codes, shell(post["run"], runner, **{k: comments.get(v, "1") for k, v in post["env"].items()}).stdout
+        files = {"COMMENT": outputs["comment"], "NEWS": outputs["news"]}
+        codes[step["id"]] = shell(run, runner, BASE=outputs["revision"], **files, **given).returncode
+        values[f"${{{{ steps.{step['id']}.outputs.news }}}}"] = outputs["news"]
+    return codes, posted(workflow, runner, values)
 
 
 @pytest.mark.slow
+@needs_jq
 def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """The workflow of `init` fails a harmful commit in one comment, and its trace is a test that the fix mends."""
+    """The workflow of `init` is silent until a push does harm, and then keeps one comment true; its trace is a test."""
     repository = tmp_path / "shop"
     shell("git init -q shop; mkdir shop/k8s; git -C shop remote add origin .", tmp_path)
     monkeypatch.chdir(repository)
@@ -290,11 +358,16 @@ def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: p
     assert main(["init", "--workflow"]) == 0
     sound = commit(repository)
 
-    harmful = commit(repository, budget=as_text(budget(minAvailable=1)))
-    codes, posted = pushed(checkout, repository, sound)
-    assert (codes, posted.count("body=")) == ({"drill": 0, "check": 1}, 1)
-    for part in ("1 new finding", "k8s/budget.yaml:", "not searched: 1 workload", "1 added"):
-        assert part in posted
+    commit(repository, cart=as_text(app("cart", {"image": "cart:2"}, replicas=1)))
+    assert pushed(checkout, repository, sound) == ({"drill": 0, "check": 0}, [])
+    assert "Older findings" in (tmp_path / "clusterproof-comment.md").read_text()  # released workflows post these
+    assert "no new finding" in (tmp_path / "clusterproof-check-comment.md").read_text()
+
+    commit(repository, budget=as_text(budget(minAvailable=1)))
+    codes, (comment,) = pushed(checkout, repository, sound)
+    assert (codes, comment.count("eviction-refused")) == ({"drill": 0, "check": 1}, 1)
+    for part in ("clusterproof: 1 new error.", "--> k8s/budget.yaml:", "+ maxUnavailable: 1"):
+        assert part in comment
 
     assert main(["check", "--from", sound, "--out", "../traces", "--try-fixes=off", "--cores=1"]) == 1
     assert main(["pin", str(next(tmp_path.glob("traces/*.json"))), "tests"]) == 0
@@ -304,5 +377,10 @@ def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: p
 
     commit(repository, budget=as_text(budget(maxUnavailable=1)))
     test()
-    codes, posted = pushed(checkout, repository, harmful)
-    assert (codes, "no new finding" in posted) == ({"drill": 0, "check": 0}, True)
+    codes, (comment,) = pushed(checkout, repository, sound)
+    assert (codes, "clusterproof: no new finding." in comment) == ({"drill": 0, "check": 0}, True)
+
+    (repository / "clusterproof.yaml").write_text("source: [k8s]")
+    commit(repository)
+    codes, (comment,) = pushed(checkout, repository, sound)
+    assert (codes, comment.count("has ended without a result")) == ({"drill": 2, "check": 2}, 2)

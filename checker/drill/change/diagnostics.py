@@ -1,6 +1,6 @@
 """The diagnostics for what a change brings."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 import attrs
 
@@ -14,11 +14,15 @@ from clusterproof.checker.drill.report.coverage import missing_part
 from clusterproof.checker.drill.report.diagnostics import diagnostics_of
 from clusterproof.checker.drill.report.note_diagnostics import note_diagnostic
 from clusterproof.checker.drill.report.notes import joined
+from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import CHANGE
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.reports.answers import Answer, alerts, findings
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject
+from clusterproof.checker.reports.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
+from clusterproof.checker.reports.gaps import omitted_name
+from clusterproof.checker.reports.news import NOT_READ
+from clusterproof.checker.results.codes import CODES, Rank
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.wording import listed
@@ -28,10 +32,8 @@ _SHOWN = (Severity.ERROR, Severity.MISTAKE, Severity.WARNING, Severity.QUESTION)
 
 def review_diagnostics(review: Review) -> list[Diagnostic]:
     """Those of all environments, errors first. One that several environments have stands once."""
-    scope = review.scope
-    failing = {**scope.broken, **(scope.unreadable if scope.is_strict else {})}
-    found = [(Diagnostic(level=Level.ERROR, code="not-read", title=why), name) for name, why in failing.items()]
-    found += ((one, name) for name, each in review.shown.items() for one in _diagnostics(each))
+    failing = unread_environments(review)
+    found = [*failing, *((one, name) for name, each in review.shown.items() for one in change_diagnostics(each))]
     merged: list[Diagnostic] = []
     for diagnostic, names in grouped(found).items():
         where = f" (in {listed(map(environment_name, dict.fromkeys(names)))})"
@@ -41,7 +43,15 @@ def review_diagnostics(review: Review) -> list[Diagnostic]:
     return sorted(merged, key=lambda each: [*Level].index(each.level))
 
 
-def _diagnostics(found: ChangeResult) -> Iterator[Diagnostic]:
+def unread_environments(review: Review) -> list[tuple[Diagnostic, str]]:
+    """A diagnostic for each environment that fails the run because it cannot be read, with its name."""
+    scope = review.scope
+    failing = {**scope.broken, **(scope.unreadable if scope.is_strict else {})}
+    return [(Diagnostic(level=Level.ERROR, code=NOT_READ, title=why), name) for name, why in failing.items()]
+
+
+def change_diagnostics(found: ChangeResult, *, is_joined: bool = True) -> Iterator[Diagnostic]:
+    """Those of one environment. is_joined: as in `diagnostics_of`."""
     result = found.result
     yield from _of_omissions(found)
     notes = (each for each in found.notes if each.severity in _SHOWN and not each.accepted)
@@ -50,27 +60,37 @@ def _diagnostics(found: ChangeResult) -> Iterator[Diagnostic]:
     cells = [each for each in findings(result.answers) if each.name not in rules]
     for alert in alerts(each for each in cells if each.name == CHANGE.name):
         yield _of_applying(alert.first, found)
-    yield from diagnostics_of(result, [each for each in cells if each.name != CHANGE.name])
+    yield from diagnostics_of(result, [each for each in cells if each.name != CHANGE.name], is_joined=is_joined)
 
 
 def _of_omissions(found: ChangeResult) -> Iterator[Diagnostic]:
     result = found.result
     errors = found.change.errors
-    yield from (Diagnostic(level=Level.ERROR, code="refused", title=sentence(each)) for each in result.new_refusals)
+    for each in result.new_refusals:
+        yield Diagnostic(level=Level.ERROR, code="refused", title=sentence(each), keys=_keys("refused", [each]))
     for first, *others in grouped((each.detail, each) for each in errors.new).values():  # units may share a base
         names = (f"{each.kind} {each.name}" for each in others)
         also = tuple(OtherSubject(name, f"{name} does not render") for name in names)
-        yield attrs.evolve(_of_unit("render-error", "does not render", first), also=also)
+        keys = _keys(NOT_READ, [first, *others])
+        yield attrs.evolve(_of_unit("render-error", "does not render", first), also=also, keys=keys)
     yield from (_of_unit("download-failed", "could not be downloaded", each) for each in errors.downloads)
     said = {*result.new_refusals, *errors.new, *errors.downloads}
-    titles = [unread_before(each, found) for each in result.unrendered if each not in said]
+    yield from (_not_read(unread_before(each, found), []) for each in result.unrendered if each not in said)
     failing = result.coverage.omitted if result.is_strict else result.coverage.missing
     failing = [each for each in failing if each not in said and each.reason is not Reason.DOWNLOAD]
     if failing and not result.is_strict and missing_part(result.coverage):
-        titles.append(missing_part(result.coverage).removesuffix("."))
+        yield _not_read(missing_part(result.coverage).removesuffix("."), failing)
     else:
-        titles += map(sentence, failing)
-    yield from (Diagnostic(level=Level.ERROR, code="not-read", title=each) for each in titles)
+        yield from (_not_read(sentence(each), [each]) for each in failing)
+
+
+def _not_read(title: str, omitted: Iterable[Omission]) -> Diagnostic:
+    return Diagnostic(level=Level.ERROR, code=NOT_READ, title=title, keys=_keys(NOT_READ, omitted))
+
+
+def _keys(code: str, omitted: Iterable[Omission]) -> tuple[FlawKey, ...]:
+    """A check knows a part that does not render or download only as NOT_READ."""
+    return tuple(FlawKey((code,), (omitted_name(each),)) for each in omitted)
 
 
 def _of_unit(code: str, what: str, omission: Omission) -> Diagnostic:
@@ -80,7 +100,15 @@ def _of_unit(code: str, what: str, omission: Omission) -> Diagnostic:
         title=f"{omission.kind} {omission.name} {what}",
         place=str(omission.source or ""),
         details=(("reason", omission.detail),),
+        keys=_keys(NOT_READ, [omission]),
     )
+
+
+def _with_defects(key: FlawKey, ordinary: DrillResult) -> FlawKey:
+    """A check installs the new version afresh. If pods never run even then, it reports that, and no stuck rollout."""
+    causes = (each.cause for each in ordinary.harms if each.cause.workload in key.objects)
+    defects = (each.code for each in causes if CODES[each.code].rank is Rank.BROKEN)
+    return attrs.evolve(key, codes=tuple(dict.fromkeys((*key.codes, *defects))))
 
 
 def _of_applying(answer: Answer, found: ChangeResult) -> Diagnostic:
@@ -91,9 +119,9 @@ def _of_applying(answer: Answer, found: ChangeResult) -> Diagnostic:
     for cause in diagnostics_of(found.ordinary, same) if same else ():
         with_fix = "".join(each.with_fix for each in cause.effects[-1:])
         details = tuple(each for each in cause.details if each[0] != "reason" or each[1] not in answer.text)
-        return attrs.evolve(
-            cause, level=level, effects=(Impact("this change", answer.text, with_fix),), details=details
-        )
+        effects = (Impact("this change", answer.text, with_fix),)
+        keys = tuple(_with_defects(each, found.ordinary) for each in cause.keys)
+        return attrs.evolve(cause, level=level, effects=effects, details=details, keys=keys)
     return Diagnostic(
         level=level,
         code="harmful-change",

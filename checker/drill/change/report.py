@@ -7,12 +7,19 @@ from typing import Any
 
 import attrs
 
-from clusterproof.checker.drill.change.diagnostics import review_diagnostics
+from clusterproof.checker.drill.change.diagnostics import change_diagnostics, review_diagnostics, unread_environments
 from clusterproof.checker.drill.change.environments import Review, Scope
 from clusterproof.checker.drill.change.headline import Rollout, environment_name, headline, tried_in
+from clusterproof.checker.drill.change.judging import new_notes
 from clusterproof.checker.drill.change.ledger import Use
 from clusterproof.checker.drill.change.run import ChangeResult
-from clusterproof.checker.drill.change.unchecked import MAX_LISTED, listed_objects, not_checked, why_unread
+from clusterproof.checker.drill.change.unchecked import (
+    MAX_LISTED,
+    listed_objects,
+    not_checked,
+    touched_unread,
+    why_unread,
+)
 from clusterproof.checker.drill.model.outcome import FOREVER, Grade
 from clusterproof.checker.drill.report.coverage import assumed_sources, coverage_text
 from clusterproof.checker.drill.report.notes import says
@@ -28,6 +35,7 @@ from clusterproof.checker.reports.answers import Answer, all_findings, findings
 from clusterproof.checker.reports.baseline import Baseline, differences
 from clusterproof.checker.reports.comment import Item, Summary
 from clusterproof.checker.reports.gaps import Gap
+from clusterproof.checker.reports.news import News, NewsItem, no_answer
 from clusterproof.checker.reports.report_files import Report, json_data
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.groups import grouped
@@ -54,7 +62,10 @@ def baseline_summary(result: DrillResult, baseline: Baseline, paths: Sequence[st
     if unread := unread_count(result.coverage.omitted):
         footer.append(f"{unread}.")
     refused = [Item("refused", sentence(each)) for each in result.new_refusals]
-    return differences(result.answers, earlier, paths, first=refused, footer=" ".join(footer))
+    summary = differences(result.answers, earlier, paths, first=refused, footer=" ".join(footer))
+    if result.exit_code and not summary.items:
+        return attrs.evolve(summary, headline=f"Some answers are missing. The others are as in {', '.join(paths)}.")
+    return summary
 
 
 def review_report(review: Review, reports: Mapping[str, Report], terminal: Terminal, *, verbose: bool) -> Report:
@@ -81,8 +92,21 @@ def review_report(review: Review, reports: Mapping[str, Report], terminal: Termi
         exit_code=review.exit_code,
         text="\n".join(texts),
         summary=summary,
+        news=partial(_review_news, review),
         data=partial(_review_json, review, reports),
     )
+
+
+def _review_news(review: Review) -> News:
+    """The news of all environments. Each workload has its own diagnostic, because a check may report only some."""
+    found = unread_environments(review)
+    for name, each in review.shown.items():
+        # An old question that the change sets off has no new answer.
+        notes = new_notes(each.notes, ((note.rule, [*map(str, note.objects)]) for note in each.earlier.notes))
+        found += ((one, name) for one in change_diagnostics(attrs.evolve(each, notes=notes), is_joined=False))
+        found += ((no_answer(text), name) for text in _unanswered(each.result))
+    items = [NewsItem(diagnostic=e, environments=(environment_name(n),) if review.has_choice else ()) for e, n in found]
+    return News(items=items, unread=touched_unread(review), remarks=_by_environment(review, _assumed))
 
 
 def _in(environment: str, answer: Answer) -> Answer:
@@ -180,14 +204,19 @@ def _limits(found: ChangeResult) -> Iterator[str]:
         yield f"Not rendered (--list-units): {listed(failing)}."
     if namespace := change.old.assumed_namespace or change.new.assumed_namespace:
         yield f"Objects without a namespace are assumed to be in {namespace}."
-    if any(each.event for each in findings(result.answers)):
-        yield from (f"Assumed: {says(each).strip()}" for each in result.notes if each.rule == "defaults")
+    yield from _assumed(found)
     yield from _unanswered(result)
     known = sum(each.state in ("known", "accepted") for each in result.answers)
     holding = {(each.name, each.about) for each in result.answers if each.state == "holds"}
     fixed = sum((each.name, each.about) in holding for each in all_findings(found.earlier.answers))
     if known or fixed:
         yield f"Older findings: {', '.join(f'{n} {word}' for word, n in (('remain', known), ('fixed', fixed)) if n)}."
+
+
+def _assumed(found: ChangeResult) -> Iterator[str]:
+    """The defaults that new outages rest on."""
+    if any(each.event for each in findings(found.result.answers)):
+        yield from (f"Assumed: {says(each).strip()}" for each in found.result.notes if each.rule == "defaults")
 
 
 def _unanswered(result: DrillResult) -> list[str]:

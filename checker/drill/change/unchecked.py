@@ -1,8 +1,11 @@
 """The second line about a change: the environments, files and fields that were not checked."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
+
+from attrs import evolve
 
 from clusterproof.checker.drill.change.environments import Review, Scope
+from clusterproof.checker.drill.change.headline import tried_in
 from clusterproof.checker.drill.change.ledger import Claim, Use
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.inputs.targets.omissions import sentence
@@ -22,12 +25,42 @@ def not_checked(review: Review, limit: int) -> list[str]:
     scope = review.scope
     parts = [f"environment {name} (neither version can be read: {why})" for name, why in scope.unreadable.items()]
     parts += (f"environment {name} (removed)" for name in scope.removed)
-    entries = (each for each in scope.ledger if each.claim.use not in (Use.READ, Use.NO_MANIFEST))
-    files = grouped((why_unread(each.claim, scope), each.file.as_posix()) for each in entries)
-    parts += (f"{listed(names, limit)} ({why})" for why, names in files.items())
+    parts += _files(scope, {*Use} - {Use.READ, Use.NO_MANIFEST}, limit)
     for found in review.shown.values():
         parts += (*_units(found, limit), *_fields(found, limit))
     return [*dict.fromkeys(parts)]
+
+
+def touched_unread(review: Review) -> list[str]:
+    """The parts in which the change may hide a finding, because they are deployed, or may be, and were not read.
+
+    Unlike `not_checked`, it has nothing that every change would bring, and no field that only a container can test.
+    """
+    parts = [*_files(review.scope, (Use.IN_PART, Use.NOT_RENDERED, Use.SKIPPED, Use.UNUSED), MAX_LISTED)]
+    for found in review.shown.values():
+        change = found.change
+        if found.result.new_refusals or change.errors.new:  # their diagnostics say why one version lacks objects
+            change = evolve(change, uncompared=())
+        parts += (*_unread_objects(found), *_units(evolve(found, change=change), MAX_LISTED))
+    return [*dict.fromkeys(parts)]
+
+
+def _files(scope: Scope, uses: Collection[Use], limit: int) -> Iterator[str]:
+    entries = (each for each in scope.ledger if each.claim.use in uses)
+    files = grouped((why_unread(each.claim, scope), each.file.as_posix()) for each in entries)
+    return (f"{listed(names, limit)} ({why})" for why, names in files.items())
+
+
+def _unread_objects(found: ChangeResult) -> Iterator[str]:
+    """The changed objects whose pods are unknown, such as the release of a remote chart, or an operator's object."""
+    change, unrendered = found.change, tried_in(found).unrendered
+    changed = (*change.added, *change.updated, *change.deleted, *change.unread, *unrendered)
+    names = {(ref.kind, ref.name) for ref in changed}
+    failing = (*found.result.new_refusals, *change.errors.new, *change.errors.downloads)
+    omitted = {(each.kind, each.name): each for each in (*change.before.omitted, *change.after.omitted)}
+    yield from (sentence(each) for name, each in omitted.items() if name in names and each not in failing)
+    if rest := [ref for ref in unrendered if (ref.kind, ref.name) not in omitted]:
+        yield f"{listed_objects(rest)}: not all contents were rendered"
 
 
 def why_unread(claim: Claim, scope: Scope) -> str:

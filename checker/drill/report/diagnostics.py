@@ -17,7 +17,7 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.diffs import diffs_of, quoted_field
 from clusterproof.checker.reports.acceptance import FOR_GOOD
 from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, OtherSubject
+from clusterproof.checker.reports.diagnostic import Diagnostic, FlawKey, Impact, OtherSubject
 from clusterproof.checker.results.codes import CODES
 from clusterproof.checker.results.diff import Diff
 from clusterproof.groups import grouped
@@ -31,9 +31,13 @@ SELF_EXPLAINING = ("multi-attach", "pinned")
 """The codes whose title says as much as the message of Kubernetes."""
 
 
-def diagnostics_of(result: DrillResult, answers: Iterable[Answer] | None = None) -> list[Diagnostic]:
-    """A diagnostic for each cause and remedy, the most important first. answers: the only ones to explain."""
-    return [*map(Describer(result).short, alike(findings_of(result, answers)))]
+def diagnostics_of(result: DrillResult, answers: Iterable[Answer], *, is_joined: bool = True) -> list[Diagnostic]:
+    """The diagnostics that explain some answers, the most important first.
+
+    is_joined: whether the workloads with the same cause and remedy share one.
+    """
+    found = findings_of(result, answers)
+    return [*map(Describer(result).short, alike(found) if is_joined else ([each] for each in found))]
 
 
 class Describer:
@@ -64,7 +68,8 @@ class Describer:
         """The first of some findings with its typical effects, and the titles of the others."""
         first = group[0]
         others = {each.name: each for each in map(self._other, group[1:]) if each.name != self._other(first).name}
-        return attrs.evolve(self._diagnostic(first, is_full=False), also=tuple(others.values()))
+        keys = tuple(FlawKey((each.cause.code,), (each.cause.workload, str(each.cause.about))) for each in group)
+        return attrs.evolve(self._diagnostic(first, is_full=False), also=tuple(others.values()), keys=keys)
 
     def _other(self, finding: Finding) -> OtherSubject:
         name = self.subject(finding.cause)

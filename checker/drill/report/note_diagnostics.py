@@ -11,7 +11,7 @@ from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.diffs import diffs_of
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.mistakes.notes import Note, Severity
-from clusterproof.checker.reports.diagnostic import Diagnostic, Impact, Level, OtherSubject
+from clusterproof.checker.reports.diagnostic import Diagnostic, FlawKey, Impact, Level, OtherSubject
 from clusterproof.wording import duration
 
 LEVELS = {
@@ -37,6 +37,7 @@ def note_diagnostic(notes: Sequence[Note], result: DrillResult) -> Diagnostic:
         title=title if re.search(r"[.?] ", title) else title.removesuffix("."),
         place=str(first.source or ""),
         details=(("to answer" if level is Level.QUESTION else "help", advice),) if advice else (),
+        keys=tuple(FlawKey((each.rule,), tuple(map(str, each.objects))) for each in notes),
     )
 
 

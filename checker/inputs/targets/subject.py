@@ -56,6 +56,8 @@ class Subject:
     """The properties that the user named."""
     omits_recovery: bool = False
     """Whether it has events, and the named properties replace the question whether everything recovers."""
+    is_emptied: bool = False
+    """Whether a change has removed its last workload, so that it passes although there is nothing to search."""
     is_cluster: bool = False
     incomplete: str = ""
     """Why not all initial states are known; empty if they are."""
@@ -114,6 +116,11 @@ class Subject:
     def elsewhere(self) -> frozenset[str]:
         """The properties that other parts of the check are about, too."""
         return self.part.elsewhere if self.part else frozenset()
+
+    @property
+    def needs_no_verdict(self) -> bool:
+        """Whether a check passes even if it has checked nothing."""
+        return self.is_emptied or bool(self.elsewhere)
 
     def without_object(self, answered: Iterable[str]) -> dict[str, str]:
         """A sentence for each named property of a cluster that is about no object. answered: those that have one."""
@@ -208,6 +215,8 @@ class Preparation:
     """Why the search was stopped; None if it was not."""
     started: float = field(factory=work_clock.now)
     """The start time, by `work_clock.now`."""
+    had_workloads: bool = False
+    """Whether the version of `--from` has some, so that the manifests need none."""
     enough_workers: bool = False
     """Whether to assume as many workers as the pods need."""
     on_rows: bool = False

@@ -56,7 +56,7 @@ from clusterproof.checker.running.events.room.settling import Room
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Topology
-from clusterproof.models.kubernetes.api.manifests import is_workload
+from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS, is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -78,7 +78,8 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     if all(means_recovery(each, request) for each in request.properties):
         request = attrs.evolve(request, properties=())
     title, request = named_cluster(request, title)
-    inputs = preparation.inputs or read_inputs(builtins.with_manifests(with_questions(request, ())))
+    plain = builtins.with_manifests(with_questions(request, ()))
+    inputs = preparation.inputs or read_inputs(plain, may_be_empty=preparation.had_workloads)
     questions = [*questions_of(request, inputs.applied[0])]
     if not questions:
         why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
@@ -93,6 +94,7 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         inputs=inputs,
         named=tuple(dict.fromkeys(dashed(each) for each in request.properties if not means_recovery(each, request))),
         omits_recovery=_omits_recovery(request, questions),
+        is_emptied=preparation.had_workloads and not any(inputs.applied[0].of_kinds(*WORKLOAD_KINDS)),
         own=whole.own,
         shares_timers=len(groups) > 1 and any(groups_may_lack_moments(cluster.scope, g.constants) for g in plan.groups),
         prepare_changed=partial(_changed_subject, request, inputs, plan),

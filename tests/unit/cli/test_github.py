@@ -128,7 +128,7 @@ def test_names_stay_text() -> None:
     (line,) = annotation_lines(alerts([strange]), [])
 
     assert line == ("::error file=k8s/a%2Cb.yaml,line=7,title=a%2Cb%3Ac::50%25\\n::error::x. Fix: <img> | [x](y)")
-    assert "<img>" not in summary("drill", alerts([strange]), "")
+    assert "<img>" not in summary(Report(command="drill", result=None, answers=[strange]))
 
 
 def test_only_so_many_annotations_are_written() -> None:
@@ -147,14 +147,14 @@ def test_what_is_missing_is_told() -> None:
     """Checks without an answer are one warning, a refused object is an error, and the summary does not look clean."""
     unknown = Answer(name="rollout", about="Service/web", state="no answer", text="too many states")
     refused = Gap(kind="refused", text="no selector", file="db.yaml", line=3)
-    missing = Report(command="drill", result=None, answers=[unknown, unknown], gaps=[refused]).missing
+    report = Report(command="drill", result=None, answers=[unknown, unknown], gaps=[refused])
 
-    assert list(annotation_lines([], missing)) == [
+    assert list(annotation_lines([], report.missing)) == [
         "::error file=db.yaml,line=3,title=Refused::no selector",
         "::warning title=No answer::2 checks without an answer, such as rollout[Service/web]: too many states",
     ]
-    assert summary("drill", [], "", missing).startswith(
-        "### clusterproof drill: no findings, and the result is incomplete\n\n- no selector\n"
+    assert summary(report).startswith(
+        "### clusterproof drill: no answer, because the result is incomplete\n\n- no selector\n"
     )
 
 
@@ -186,7 +186,7 @@ def test_a_command_in_pieces_is_none_either(capsys: pytest.CaptureFixture[str]) 
 
 def test_a_summary_is_never_too_long() -> None:
     """A report that is too long for a GitHub summary (1 MiB) is replaced by a line that points to the log."""
-    text = summary("check", alerts([LOST]), "x" * MAX_BYTES)
+    text = summary(Report(command="check", result=None, answers=[LOST], text="x" * MAX_BYTES))
 
     assert "the log has it" in text
     assert len(text) < 1000

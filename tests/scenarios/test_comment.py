@@ -1,0 +1,190 @@
+"""`clusterproof comment` after a check and a drill of one change: what is news, and that each flaw appears once."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import apart, app, as_text, budget, disk, mounts, thing
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import large_searches
+
+pytestmark = pytest.mark.slow
+
+Files = dict[str, str]
+Commented = Callable[..., tuple[int, str]]
+
+WEB = {"k8s/web.yaml": as_text(app())}
+NEEDY = as_text(*(app(name, {"envFrom": [{"configMapRef": {"name": "settings"}}]}) for name in ("web", "cart")))
+SETTINGS = as_text(thing("ConfigMap", "settings"))
+BLOCKING = {"k8s/budget.yaml": as_text(budget(minAvailable="100%"))}
+ENVIRONMENTS = {
+    "clusterproof.yaml": "{sources: [k8s], environments: {staging: {sources: [a]}, production: {sources: [b]}}}",
+    "a/settings.yaml": SETTINGS,
+    "b/settings.yaml": SETTINGS,
+}
+
+
+def release(version: str) -> Files:
+    """Return the release of a remote chart."""
+    source = thing("HelmRepository", "charts", "source.toolkit.fluxcd.io/v1", spec={"url": "http://127.0.0.1:1"})
+    chart = {"chart": "db", "version": version, "sourceRef": {"kind": "HelmRepository", "name": "charts"}}
+    return {
+        "k8s/db.yaml": as_text(
+            source, thing("HelmRelease", "db", "helm.toolkit.fluxcd.io/v2", spec={"chart": {"spec": chart}})
+        )
+    }
+
+
+@pytest.fixture
+def commented(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> Commented:
+    """A function that runs the commands of the workflow on two versions, and returns the exit code and the comment."""
+
+    def run(old: Files, new: Files, *for_check: str) -> tuple[int, str]:
+        for folder, files in (("old", old), ("new", new)):
+            for name, text in {"clusterproof.yaml": "sources: [k8s]", **files}.items():
+                (tmp_path / folder / name).parent.mkdir(parents=True, exist_ok=True)
+                (tmp_path / folder / name).write_text(text)
+        monkeypatch.chdir(tmp_path / "new")
+        shared = ["-f", ".", "--from", "../old", "--cores=1"]
+        main(["drill", *shared, "--fail-on=breakage", "--news=../drill.json"])
+        main(["check", *shared, "--event=all", "--try-fixes=off", "--news=../check.json", *for_check])
+        capsys.readouterr()
+        code = main(["comment", "--check=../check.json", "--drill=../drill.json"])
+        return code, capsys.readouterr().out.replace("&#91;", "[")
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "tag"),
+    [
+        (WEB, WEB | BLOCKING, "error[eviction-refused]"),
+        (WEB, {"k8s/web.yaml": as_text(app(service={"selector": {"app": "wbe"}}))}, "error[wrong-selector]"),
+        ({"k8s/web.yaml": NEEDY, "k8s/settings.yaml": SETTINGS}, {"k8s/web.yaml": NEEDY}, "error[lost-name]"),
+        (WEB, WEB | {"k8s/cart.yaml": as_text(app("cart", replicas=-2))}, "error[refused]"),
+        (WEB, {"k8s/web.yaml": as_text(app(pod=apart(key="kubernetes.io/os")))}, "error[unschedulable]"),
+        (WEB, {"k8s/web.yaml": as_text(app(pod=apart(key="kubernetes.io/os"), replicas=3))}, "error[missing-replicas]"),
+    ],
+)
+def test_a_flaw_of_both_commands_appears_once(commented: Commented, old: Files, new: Files, tag: str) -> None:
+    """What the check and the drill both find is one error, even if one of them only warns."""
+    code, text = commented(old, new)
+
+    assert (code, text.count("error["), text.count(tag.removeprefix("error"))) == (1, 1, 1)
+    assert text.startswith("**clusterproof: 1 new error")
+    assert tag in text
+
+
+def test_other_flaws_stay(commented: Commented) -> None:
+    """A weakness that only the drill finds stands below the error of the check."""
+    _, text = commented(WEB, WEB | BLOCKING | {"k8s/cart.yaml": as_text(app("cart", replicas=1))})
+
+    assert text.index("error[eviction-refused]") < text.index("warning[single-replica]: cart")
+
+
+@pytest.mark.parametrize(
+    ("folder", "says"), [("k8s", ["(in staging, production)"]), ("b", ["warning", "(in production)"])]
+)
+def test_environments_are_named(commented: Commented, folder: str, says: list[str]) -> None:
+    """A flaw appears once with all its environments, also if the check has not covered them."""
+    old = WEB | ENVIRONMENTS
+    _, text = commented(old, old | {f"{folder}/budget.yaml": BLOCKING["k8s/budget.yaml"]})
+
+    assert text.count("[eviction-refused]") == 1
+    assert [each for each in says if each not in text] == []
+
+
+def test_a_new_image_is_no_news(commented: Commented) -> None:
+    """Old findings, an old question and an unread part that the change does not touch are no reason to post."""
+
+    def version(image: str) -> Files:
+        web = app("web", {"image": image}, replicas=1, pod=mounts("data"))
+        return {"k8s/web.yaml": as_text(web, disk())} | BLOCKING | release("1.0.0")
+
+    assert commented(version("web:1"), version("web:2")) == (0, "**clusterproof: no new finding.**\n")
+
+
+@pytest.mark.parametrize(
+    ("changed", "says"),
+    [(release("1.1.0"), "HelmRelease db"), ({"elsewhere/web.yaml": SETTINGS}, "elsewhere/web.yaml")],
+)
+def test_a_change_of_an_unread_part_is_news(commented: Commented, changed: Files, says: str) -> None:
+    """The comment names a changed release of a remote chart, and a manifest outside all sources."""
+    old = WEB | release("1.0.0")
+    code, text = commented(old, old | changed)
+
+    assert (code, says in text, "no new finding" in text) == (1, True, False)
+
+
+@pytest.mark.parametrize("check_file", ["sources: [k8s]", "{sources: [k8s], undetermined: allow}"])
+def test_an_undecided_cell_is_news(commented: Commented, tmp_path: Path, check_file: str) -> None:
+    """No comment denies findings while a cell is UNDETERMINED, even if the run passes."""
+    new = {"k8s/web.yaml": as_text(app(replicas=3)), "clusterproof.yaml": check_file}
+    code, text = commented(WEB, new, "--bound=states=1", "--comment=../own.md")
+
+    assert (code, "lacks verdicts for Deployment/web" in text) == (1, True)
+    assert "no answer, because" in (tmp_path / "own.md").read_text()
+
+
+def test_a_simulated_cell_is_no_news(commented: Commented, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A search that is left to its simulations is no reason to post, but the comment counts its cell."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 10)
+    new = {"k8s/web.yaml": as_text(app(replicas=4)), "clusterproof.yaml": "{sources: [k8s], large_searches: simulate}"}
+    code, text = commented({"k8s/web.yaml": as_text(app(replicas=3))}, new)
+
+    assert (code, "only simulated, which is no proof" in text) == (0, True)
+
+
+@pytest.mark.parametrize(("routes", "code"), [(False, 0), (True, 1)])
+def test_the_last_workload_may_go(commented: Commented, tmp_path: Path, routes: bool, code: int) -> None:
+    """A change that removes the last workload passes the check, unless something still needs its Service."""
+    backend = {"service": {"name": "web", "port": {"number": 80}}}
+    ingress = thing("Ingress", "shop", "networking.k8s.io/v1", spec={"defaultBackend": backend})
+    rest = {"k8s/rest.yaml": as_text(ingress) if routes else SETTINGS}
+
+    assert commented(WEB | rest, rest)[0] == code
+    assert main(["check", "-f", ".", "--event=all", "--from=../old"]) == code
+    assert main(["check", "-f", ".", "--event=all", f"--from={tmp_path / 'new'}"]) == 2
+
+
+def test_users_text_stays_text(commented: Commented) -> None:
+    """The name of a file brings no link, mention or HTML into the comment."""
+    _, text = commented(WEB, WEB | {"x/<img> @all [a](b)\n# c.yaml": SETTINGS})
+
+    assert "c.yaml" in text
+    assert [each for each in ("<img", "@all", "\n#") if each in text] == []
+
+
+@pytest.mark.parametrize(
+    ("words", "says"),
+    [
+        (["comment"], "write --check FILE --drill FILE"),
+        (["comment", "--check=other.json"], "other.json: this is no file of --news"),
+        (["drill", "-f", "web.yaml", "--news=news.json"], "--news needs an earlier version"),
+    ],
+)
+def test_wrong_input_is_refused(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], words: list[str], says: str
+) -> None:
+    """Missing options and the file of another option give exit code 2, and say what to write."""
+    monkeypatch.chdir(tmp_path)
+    Path("web.yaml").write_text(as_text(app()))
+    Path("other.json").write_text('{"exit_code": 0}')
+
+    assert main(words) == 2
+    assert says in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("replicas", "bound", "code"), [(-1, "states=100000", 2), (2, "states=1", 3)])
+def test_a_whole_check_without_an_answer_says_so(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], replicas: int, bound: str, code: int
+) -> None:
+    """Without --from, too, the comment does not deny findings if an object is refused or a search is cut short."""
+    (tmp_path / "shop.yaml").write_text(as_text(app(), app("cart", replicas=replicas)))
+    words = ["check", "-f", str(tmp_path / "shop.yaml"), "--event=rollout", "--cores=1", f"--bound={bound}"]
+
+    assert main([*words, "--comment=-"]) == code
+    assert capsys.readouterr().out.startswith("**clusterproof check: no answer, because ")
