@@ -6,9 +6,13 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from attrs import evolve
 from support.kubernetes.builder import apart, app, as_text, budget, disk, mounts, thing
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.drill.change.judging import since_version
+from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.running.events import large_searches
 
 pytestmark = pytest.mark.slow
@@ -127,6 +131,19 @@ def test_an_undecided_cell_is_news(commented: Commented, tmp_path: Path, check_f
 
     assert (code, "lacks verdicts for Deployment/web" in text) == (1, True)
     assert "no answer, because" in (tmp_path / "own.md").read_text()
+
+
+def test_an_open_cell_of_a_passing_drill_is_news(commented: Commented, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A fault without an answer fails no drill with `--fail-on breakage`, but the comment names it."""
+
+    def with_open_cell(new: DrillResult, old: DrillResult) -> list[Answer]:
+        answers = since_version(new, old)
+        return [evolve(each, state="no answer") if each.name == "worker-lost" else each for each in answers]
+
+    monkeypatch.setattr("clusterproof.checker.drill.change.run.since_version", with_open_cell)
+    code, text = commented(WEB, {"k8s/web.yaml": as_text(app("web", {"image": "web:2"}))})
+
+    assert (code, "No answer for 1 cell, such as worker-lost" in text) == (1, True)
 
 
 def test_a_simulated_cell_is_no_news(commented: Commented, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -104,7 +104,7 @@ def _review_news(review: Review) -> News:
         # An old question that the change sets off has no new answer.
         notes = new_notes(each.notes, ((note.rule, [*map(str, note.objects)]) for note in each.earlier.notes))
         found += ((one, name) for one in change_diagnostics(attrs.evolve(each, notes=notes), is_joined=False))
-        found += ((no_answer(text), name) for text in _unanswered(each.result))
+        found += ((no_answer(text), name) for text in _unanswered(attrs.evolve(each.result, answers=each.unanswered)))
     items = [NewsItem(diagnostic=e, environments=(environment_name(n),) if review.has_choice else ()) for e, n in found]
     return News(items=items, unread=touched_unread(review), remarks=_by_environment(review, _assumed))
 

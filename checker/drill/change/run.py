@@ -64,6 +64,8 @@ class ChangeResult:
     notes: Sequence[Note]
     """The notes that the old version does not have."""
     differences: Sequence[Difference] = ()
+    unanswered: Sequence[Answer] = ()
+    """The cells that the change leaves without an answer, even if `--fail-on breakage` lets them pass."""
     untouched: int
     """The number of applications that were not simulated, because the change cannot reach them."""
 
@@ -101,7 +103,8 @@ class ChangePlan:
             with suppress(KeyboardInterrupt):  # the answers are complete without fixes
                 found = self._result(new, new.run(runner, has_scenes=has_scenes), earlier, played)
         result = with_weaknesses(attrs.evolve(found.result, is_strict=self.is_strict), self._choice)
-        return attrs.evolve(found, result=result, differences=differing)
+        unanswered = [each for each in found.result.answers if each.state == "no answer"]
+        return attrs.evolve(found, result=result, differences=differing, unanswered=unanswered)
 
     @property
     def _choice(self) -> DrillChoice:
