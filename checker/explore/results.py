@@ -28,7 +28,7 @@ from clusterproof.checker.search.replay.exceptions import with_error_traces
 from clusterproof.checker.search.shared.answers import EngineAnswer
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE, may_claim_more
 from clusterproof.checker.search.shared.memory import peak_mib
-from clusterproof.checker.search.walks.monitor import PropertyStatus
+from clusterproof.checker.search.walks.monitor import PropertyStatus, watches_given
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.instances import PropertyInstance
 
@@ -47,6 +47,7 @@ def result_of(exploration: Exploration, *, profile_name: str) -> CheckResult:
                 taken[name] += tally.taken[instance.number]
     results = _results(exploration)
     mistakes = [*likely_mistakes(first), *unchecked_warnings(first.system, results)]
+    mistakes += _never_given(exploration, results)
     return CheckResult(
         engine="explore",
         timing=first.system.timing,
@@ -70,6 +71,21 @@ def _warnings(lines: Sequence[str]) -> tuple[str, ...]:
     for line in lines:
         first.setdefault((line.partition(": ")[0], line.rpartition(", outside its type ")[2]), line)
     return tuple(first.values())
+
+
+def _never_given(exploration: Exploration, results: Sequence[PropertyResult]) -> list[str]:
+    """A warning for each response that no walk has put to the test.
+
+    Another walk might, so the verdict and the exit code stay those of any search without a counterexample.
+    """
+    statuses = [status for of_key in exploration.findings.statuses.values() for status in of_key]
+    tested = {each.instance.prop.name for each in statuses if each.claims or not watches_given(each.instance)}
+    untested = {each.instance.prop.name for each in statuses} - tested
+    return [
+        f"{each.name} was not tested: `given` was never true in these random runs; `check` tells whether it can be"
+        for each in results
+        if each.name in untested and each.verdict is Verdict.UNDETERMINED
+    ]
 
 
 def _explored(tally: Tally, cut: StopReason | None) -> Explored:
@@ -118,7 +134,7 @@ def _result(exploration: Exploration, key: Key, statuses: Sequence[PropertyStatu
         return _with_traces(exploration, instance, Verdict.REFUTED, found)
     if exploration.error:
         return result_for(instance, Verdict.ERROR, exploration.error)
-    if not claims:
+    if not claims and not watches_given(instance):
         return result_for(instance, None, "made no claim in these walks")
     return result_for(instance, Verdict.UNDETERMINED, _no_counterexample(exploration))
 

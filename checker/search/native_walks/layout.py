@@ -13,6 +13,7 @@ from clusterproof.checker.search.native_walks.history import has_space
 from clusterproof.checker.search.native_walks.tables import VALUE, Table, enlarged, is_full, new_table
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.monitor import watches_given
 from clusterproof.checker.search.walks.schedule import is_disturbance
 from clusterproof.runtime.instances import PropertyInstance
 
@@ -87,6 +88,7 @@ def _sets(context: WalkContext) -> dict[int, Iterable[int]]:
         for number, each in enumerate(context.property_instances, first)
         if each.prop is not NO_DEADLOCK and each.prop.kind != "promise"  # only a complete search follows a promise
     }
+    watched = [number for number, each in enumerate(context.property_instances, first) if watches_given(each)]
     return {
         arrays.DISTURBANCES: [each.number for each in instances if is_disturbance(each)],
         arrays.FAIR: [*context.promised, context.compiled.clock.number],
@@ -95,7 +97,7 @@ def _sets(context: WalkContext) -> dict[int, Iterable[int]]:
         arrays.LAST: [each.number for each in instances if each.last],
         arrays.NO_FAULTS: [each.number for each in instances if not each.fault],
         arrays.CONSTRAINTS: range(first + len(context.property_instances), first + len(properties_of(context))),
-        arrays.OF_STATES: [number for number, kind in kinds.items() if kind in ("always", "reachable")],
+        arrays.OF_STATES: [number for number, kind in kinds.items() if kind in ("always", "reachable")] + watched,
         arrays.OF_STEPS: [number for number, kind in kinds.items() if kind == "step"],
         arrays.OF_ENDINGS: [number for number, kind in kinds.items() if kind in LIVENESS],
         arrays.LASTING: [number for number, kind in kinds.items() if kind == "eventually_always"],

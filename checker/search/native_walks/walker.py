@@ -37,12 +37,12 @@ from clusterproof.checker.search.native_walks.loop import BEGIN, RESTART, go_on
 from clusterproof.checker.search.native_walks.paths import continued, labelled, step_between, visited_path
 from clusterproof.checker.search.native_walks.tables import KEY, RANDOM_LIMIT, VALUE, Table, new_table, size_of
 from clusterproof.checker.search.native_walks.watching import exclude, has
-from clusterproof.checker.search.shared.answers import Counterexample, statement_of
+from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.fair_suffix import liveness_violations, path_to_error
-from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation
+from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation, watches_given
 from clusterproof.checker.search.walks.schedule import Weights
 from clusterproof.checker.search.walks.summaries import Summary
 from clusterproof.checker.search.walks.swarm import STRATEGIES, SwarmConfig
@@ -200,6 +200,9 @@ class NativeWalks:
         status = self._status_of(function)
         if status is not None and not has(self.walk.functions.sets[OF_ENDINGS], function):
             self._note(status.add(judgement))
+        elif status is not None and watches_given(instance) and judgement.given:
+            status.add(judgement)
+            exclude(self.walk.functions.sets[arrays.OF_STATES], function)
         return judgement.good
 
     def _stop_judging(self, status: PropertyStatus) -> None:
@@ -236,8 +239,8 @@ class NativeWalks:
         """Search for fair runs that violate a liveness property, if the loop has not ruled them out."""
         context, at, trail = self.context, self._at, self.walk.trail
         for status in self._open_endings:
-            if not status.claims and status.kind != "promise":
-                status.claims.add(statement_of(status.instance))
+            if status.kind != "promise":
+                status.note_ending()
         if not at[SUSPECT]:
             return
         walked = self._path(at[SUFFIX])

@@ -15,7 +15,7 @@ from attrs import evolve, field
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.lasso import Goal, nearest_within
-from clusterproof.checker.search.shared.answers import Counterexample, lasso_of, statement_of
+from clusterproof.checker.search.shared.answers import Counterexample, lasso_of
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, is_pending
 from clusterproof.checker.search.walks.context import WalkContext
@@ -135,8 +135,6 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
             continue
         if status.kind not in LIVENESS or status.broken or status.error is not None:
             continue
-        if not status.claims:
-            status.claims.add(statement_of(status.instance))
         violation: Counterexample | None = None
         try:
             if may_violate(context, status.instance, tail):
@@ -157,6 +155,7 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
             first = suffix.rows.index(violation.path.rows[0])
             lead = Path(steps=suffix.steps[:first], rows=suffix.rows[: first + 1])
             found.append(with_prefix(walked.joined(lead), violation))
+        status.note_ending()
     return found
 
 

@@ -9,14 +9,16 @@ from collections.abc import Collection, Iterable, Sequence
 
 from attrs import Factory, field
 
+from clusterproof.checker.search.shared.answers import statement_of
 from clusterproof.checker.search.shared.fixed_claims import may_claim_more
 from clusterproof.checker.search.shared.memo import Projection
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, NO_DEADLOCK_CLAIM, JudgeFunction
-from clusterproof.claims import Kind, StepInfo
+from clusterproof.claims import RESPONSES, Kind, StepInfo
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.groups import grouped
 from clusterproof.runtime.evaluation import Judgement
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance, Step
 
 _NO_INSTANCES: set[int] = set()
@@ -29,6 +31,14 @@ class Violation:
     instance: PropertyInstance
     says: str
     """The text of the claim; empty if the property raised an exception."""
+
+
+def watches_given(instance: PropertyInstance) -> bool:
+    """Whether walks evaluate a response in every state until `given` is true. Only then has it made its claim.
+
+    Built-in responses wait for faults that most scopes leave out, so they would only slow the walks down.
+    """
+    return instance.prop.kind in RESPONSES and not is_built_in(instance.prop.function)
 
 
 @define(eq=False)
@@ -57,9 +67,16 @@ class PropertyStatus:
             return False
         return bool(self.claims) and self.claims == self.broken
 
+    def note_ending(self) -> None:
+        """Record that a liveness property was judged at the end of a walk."""
+        if not self.claims and (self.broken or not watches_given(self.instance)):
+            self.claims.add(statement_of(self.instance))
+
     def add(self, judgement: Judgement) -> list[Violation]:
         """Record the claims about a state or step, and return the new violations."""
         found: list[Violation] = []
+        if self.kind in RESPONSES and judgement.given:
+            self.claims.add(statement_of(self.instance))
         wanted = self.kind == "reachable"
         for made, _ in judgement.claims:
             self.claims.add(made.says)
@@ -111,7 +128,8 @@ class WalkMonitor:
         of_states = [
             each
             for each in self.statuses
-            if each.kind in ("always", "reachable") and each.instance.prop is not NO_DEADLOCK
+            if (each.kind in ("always", "reachable") and each.instance.prop is not NO_DEADLOCK)
+            or watches_given(each.instance)
         ]
         self.of_states = _grouped(of_states)
         self.of_steps = _grouped([each for each in self.statuses if each.kind == "step"])
@@ -183,7 +201,7 @@ class WalkMonitor:
         """Evaluate the properties of a group, add new violations to `found`, and return the slots that they read."""
         reads: set[int] = set()
         for status in group.statuses:
-            if status.error is not None:
+            if status.error is not None or (status.claims and status.kind in RESPONSES):
                 continue
             try:
                 judgement = self.judge(status.instance, row, after, by)

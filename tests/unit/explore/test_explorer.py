@@ -32,9 +32,25 @@ from support.systems.small import (
     walk,
 )
 
-from clusterproof import Bounds, Claims, Component, SpecError, System, always, claim, cover, eventually_always, require
+from clusterproof import (
+    Bounds,
+    Claims,
+    Component,
+    SpecError,
+    System,
+    Whenever,
+    always,
+    claim,
+    cover,
+    eventually_always,
+    leads_to,
+    require,
+    weak,
+)
 from clusterproof.checker.explore import PROFILES, ScopeChoice, explore_scopes, explore_system
+from clusterproof.checker.explore.scopes import ScopeContexts
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.search.walks.summaries import PythonWalks
 
 SHORT: dict[str, Any] = {"seed": 1, "examples": 15, "steps": 20}
 
@@ -406,3 +422,31 @@ def test_actions_and_marks_are_counted():
 
     assert coverage.times_taken == {"stairs.up": coverage.steps, "stairs.fly": 0}
     assert coverage.times_marked["in the air"] == 0 < coverage.times_marked["at the top"] < coverage.steps
+
+
+@pytest.mark.parametrize("in_python", [False, True])
+def test_a_given_that_was_never_true_gets_a_warning(in_python, monkeypatch):
+    """A `given` that is true only in the middle of a walk counts, and neither verdict becomes stricter."""
+    if in_python:
+        monkeypatch.setattr(ScopeContexts, "walks_of", lambda contexts, scope: PythonWalks(contexts.of(scope)))
+    counter = Component("counter", fair=weak)
+
+    @counter.action
+    def rise(s: Number) -> None:
+        require(s.value < 3)
+        s.value += 1
+
+    @leads_to
+    def passes_one(s: Number) -> Whenever:
+        return Whenever(given=s.value == 1, then=s.value == 3)
+
+    @leads_to
+    def passes_nine(s: Number) -> Whenever:
+        return Whenever(given=s.value == 9, then=s.value == 3)
+
+    system = System(Number(), components=[counter], properties=[passes_one, passes_nine])
+
+    result = explore_system(system, **SHORT)
+
+    assert set(verdicts(result).values()) == {Verdict.UNDETERMINED}
+    assert [each.partition(":")[0] for each in result.warnings] == ["passes-nine was not tested"]
