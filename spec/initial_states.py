@@ -15,6 +15,7 @@ from clusterproof.errors import SpecError
 from clusterproof.interpreter import INTERPRETER
 from clusterproof.runtime.ordered_sets import has_no_order
 from clusterproof.runtime.recorder import Disabled
+from clusterproof.runtime.source_lines import at, current_line
 
 
 def listed_states(initial: Any) -> Any:
@@ -98,8 +99,15 @@ class InitialRun:
             raise SpecError(f"require({condition!r}) is ambiguous.\n  write the comparison, e.g. require(n > 0)")
         return condition
 
+    def assign(self, owner: Any, name: str, value: Any) -> NoReturn:  # noqa: ARG002
+        """See `Interpreter`."""
+        message = f"the function for the initial states assigns to the field {name}, which only an action may do.\n"
+        message += f"  write {type(owner).__name__}({name}=...), or make a changed copy with evolve(x, {name}=...)"
+        raise SpecError(message + at(current_line()))
+
     def _refuse(self, *_: Any, **__: Any) -> NoReturn:
         message = "the function for the initial states does what only an action may do.\n"
-        raise SpecError(message + "  give each field its value in the call, e.g. return State(n=choose(range(3)))")
+        message += "  give each field its value in the call, e.g. return State(n=choose(range(3)))"
+        raise SpecError(message + at(current_line()))
 
-    require_change = assign = is_due = restart_deadline = _refuse
+    require_change = is_due = restart_deadline = _refuse

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 import attrs
 import pytest
 from support.systems.processes import FIRST_LINE, module_with
 
-from clusterproof import Claims, Component, SpecError, System, always, choose, claim, state
+from clusterproof import Claims, Component, SpecError, System, always, choose, claim, require, state
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
 from clusterproof.checker.explore import explore_system
@@ -87,6 +87,35 @@ def test_a_deadlock_says_where_each_process_waits(tmp_path: Path) -> None:
         f"p[0] waits at {module.__name__}.py:{FIRST_LINE + 2}: require(me == 1)",
         f"p[1] waits at {module.__name__}.py:{FIRST_LINE + 1}: its step changes nothing",
     )
+
+
+@state
+class Desk:
+    """A desk that takes two questions."""
+
+    asked: Literal[0, 1, 2] = 0
+    is_open: bool = False
+
+
+def test_a_deadlock_names_only_the_budget_that_causes_it() -> None:
+    """A spent action that is disabled anyway is not named, and the step beyond the budget leaves no warning."""
+    desk = Component("desk")
+
+    @desk.action
+    def open_up(s: Desk) -> None:
+        require(not s.is_open)
+        s.is_open = True
+
+    @desk.action
+    def ask(s: Desk) -> None:
+        s.asked += 1
+
+    system = System(Desk(), components=[desk], deadlock="forbidden", budgets={open_up: 1, ask: 2})
+
+    result = check_system(system, audit=False)
+
+    assert result.traces[0].why.notes == ("desk.ask would be possible, but its budget of 2 is used up",)
+    assert not result.warnings
 
 
 def test_each_process_has_a_lane(tmp_path: Path) -> None:

@@ -7,6 +7,7 @@ import importlib
 import importlib.util
 import inspect
 import math
+import re
 import sys
 import typing
 from collections.abc import Callable, Collection, Mapping
@@ -25,11 +26,15 @@ from clusterproof.checker.inputs.targets.unused import unused_definitions
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.components import Action
 from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import text_of
 from clusterproof.runtime.records import alternatives
 from clusterproof.signatures import signature_of
 from clusterproof.system import System
 from clusterproof.wording import dashed
+
+_INTEGER = re.compile(r"-?[0-9]{1,4300}")
+"""Python converts no more digits than these."""
 
 
 def python_subject(title: str, request: Request, make: Any) -> Subject:
@@ -204,7 +209,7 @@ def _arguments(
         if choices := _choices(parameter):
             arguments[key] = choices[request.choice(key, *choices)]
         else:
-            arguments[key] = _value(title, request, key, _type_of(parameter))
+            arguments[key] = _value(title, request, key, _type_of(parameter), is_count=is_built_in(make))
     missing = [n for n, p in parameters.items() if p.default is p.empty and n not in arguments and p.kind <= 1]
     if missing:
         raise UsageError(f"{title} needs {missing[0]}; write --set {missing[0]}=VALUE")
@@ -237,12 +242,19 @@ def _type_of(parameter: inspect.Parameter) -> type | None:
     return next((kind for kind in (bool, int, float) if isinstance(parameter.default, kind)), None)
 
 
-def _value(title: str, request: Request, key: str, kind: type | None) -> object:
-    """A setting as a value of its parameter's type. Without a type, digits become a whole number."""
+def _value(title: str, request: Request, key: str, kind: type | None, *, is_count: bool) -> object:
+    """A setting as a value of its parameter's type. Without a type, digits become a whole number.
+
+    is_count: a whole number is the size of something, as in all built-in models.
+    """
     text = request.settings[key]
     if kind is str:
         return text
     if is_number(text):
+        return int(text)
+    if kind in (int, None) and _INTEGER.fullmatch(text):
+        if is_count:
+            raise UsageError.at(request.place_of_setting(key), f"{title} takes a number from 0 to 999999999 here")
         return int(text)
     if kind is bool:
         return request.choice(key, "true", "false") == "true"

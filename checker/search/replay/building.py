@@ -16,7 +16,7 @@ from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Change, FieldHistory, Starved, Trace, TraceStep, Why, Witness, place_of
-from clusterproof.checker.search.replay.deadlocks import waiting_processes
+from clusterproof.checker.search.replay.deadlocks import spent_budgets, waiting_processes
 from clusterproof.checker.search.replay.differences import Differences, objects_present, state_values
 from clusterproof.checker.search.replay.false_claims import false_states
 from clusterproof.checker.search.replay.messages import follow_messages, with_single_messages
@@ -235,8 +235,9 @@ class _TraceBuilder:
             slots = self.compiled.judge(found.instance, found.path.rows[self.loop[0]]).reads
             return self._finished(Why(says=found.says, witnesses=self._witnesses(found.instance.arguments, slots)))
         if prop is NO_DEADLOCK:
-            waiting = tuple(waiting_processes(self.compiled, found.path.rows[-1]))
-            return self._finished(Why(says=found.says, notes=waiting))
+            last = found.path.rows[-1]
+            causes = (*spent_budgets(self.compiled, last), *waiting_processes(self.compiled, last))
+            return self._finished(Why(says=found.says, notes=causes))
         broken = self._broken()
         if not broken:
             return self._finished(Why(says=found.says))

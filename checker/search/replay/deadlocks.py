@@ -1,12 +1,15 @@
-"""Explains a deadlock: where each process waits, and for what."""
+"""Explains a deadlock: where each process waits and for what, and which budget has stopped the run."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from typing import Any
 
+from clusterproof.errors import SpecError, TimeIsRead, UserCodeError
 from clusterproof.processes.process import Process
 from clusterproof.refusals import refusals_of
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.system import System
 
 
 def waiting_processes(compiled: Compiled, row: str) -> Iterator[str]:
@@ -21,3 +24,26 @@ def waiting_processes(compiled: Compiled, row: str) -> Iterator[str]:
         refusals = refusals_of(compiled, row, instance)
         reasons = [str(each) if each.place else f"{action.place}: {each}" for each in refusals]
         yield f"{instance.lane} waits at {' or at '.join(reasons) or f'{action.place}: its step changes nothing'}"
+
+
+def spent_budgets(compiled: Compiled, row: str) -> Iterator[str]:
+    """A line for each budget without which the state would be no deadlock. A fault is never a way out."""
+    values = [compiled.schema.value_at(row, slot) for slot in range(len(row))]
+    limited = {each.budget_slot: each.action for each in compiled.instances if each.budget_slot >= 0 and not each.fault}
+    for slot, action in limited.items():
+        assert action is not None
+        if values[slot] == 0 and _goes_on(compiled.system, [*values[:slot], 1, *values[slot + 1 :]]):
+            yield f"{action} would be possible, but its budget of {compiled.system.budgets[action]} is used up"
+
+
+def _goes_on(system: System[Any], values: Sequence[Any]) -> bool:
+    """Whether a step is known to be possible if the slots have these values.
+
+    Such a step is outside the scope, so neither its warnings nor its errors may reach the report.
+    """
+    apart = Compiled(system)
+    row = "".join(apart.schema.encode(slot, value) for slot, value in enumerate(values))
+    try:
+        return not apart.steps(row).is_stuck(row)
+    except (SpecError, UserCodeError, TimeIsRead):
+        return False

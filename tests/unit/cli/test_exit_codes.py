@@ -64,6 +64,10 @@ Command = Callable[..., Any]
             "--set n=many: philosophers takes a whole number here",
         ),
         (
+            ["check", "philosophers", "--set", "n=-1"],
+            "--set n=-1: philosophers takes a number from 0 to 999999999 here",
+        ),
+        (
             ["check", "--set", "timing=slow"],
             "--set timing=slow: there is no value 'slow'; there are: timed, untimed",
         ),
@@ -142,6 +146,14 @@ def test_user_code_that_raises_is_4(command: Command) -> None:
     assert (raised.code, unbuilt.code) == (4, 4)
     assert "ZeroDivisionError" in raised.out
     assert unbuilt.err == "clusterproof: specification: bridge.py:raises raised KeyError: 'no car'\n"
+
+
+@pytest.mark.parametrize("number", [-1, 2**64])
+def test_a_setting_is_any_integer(command: Command, here: Path, number: int) -> None:
+    """A parameter of the type int gets negative and large numbers, too."""
+    (here / "given.py").write_text("def system(n: int = 0):\n    raise ValueError(repr(n))\n")
+
+    assert f"ValueError: {number}\n" in command("check", "given.py:system", "--set", f"n={number}").err
 
 
 def test_a_file_with_a_syntax_error_is_2(command: Command, here: Path) -> None:
