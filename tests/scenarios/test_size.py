@@ -88,6 +88,28 @@ def test_the_allowance_needs_the_setting(check, words, lines, code, word):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    "further",
+    ["actions: [{scale: deployment/web, replicas: 9}]", "faults: {crash-container: 1}", "scope: {timing: untimed}"],
+)
+def test_the_setting_passes_nothing_that_no_simulation_plays(check, further):
+    """A named action or fault may be the very thing that fails, so its search decides, as without the setting."""
+    run = check(f"--bound states={ALLOWANCE}", LARGE, lines=f"{SETTING}\n{further}")
+
+    assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
+
+
+@pytest.mark.slow
+def test_a_search_without_simulations_has_no_allowance(check, monkeypatch):
+    """The setting takes no verdict from it."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 3)
+    scaling = f"{SETTING}\nactions: [{{scale: deployment/web, replicas: 3}}]"
+
+    assert check("--try-fixes off", workload(), quota({"pods": 2}), lines=scaling).code == 1
+    assert check("", workload(), lines=scaling).cell("web", "rollout") == "PROVED"
+
+
+@pytest.mark.slow
 def test_one_proved_search_does_not_prove_a_cell(check, monkeypatch):
     """A lost worker takes two searches, so some allowance lies between their sizes."""
     sizes = sorted(each["states"] for each in check("--event worker-lost", LARGE, lines="").data["explorations"])

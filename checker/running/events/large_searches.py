@@ -12,6 +12,7 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.check.obligations import Obligations
+from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
@@ -29,9 +30,16 @@ MAX_ADDED_STATES = 100_000
 """Without that setting, the allowance of a search that `--event all` adds for a circular wait."""
 
 
+def _has_allowance(request: Request) -> bool:
+    """Whether the setting applies. The simulations need a clock, and play no fault or action that the user names."""
+    has_more = request.actions or upgrades_of(request) or any(each.budget for each in request.faults.values())
+    is_played = bool(request.events) and not has_more and request.settings.get("timing") != "untimed"
+    return request.simulates_large_searches and is_played
+
+
 def bounds_of_check(request: Request, bounds: Bounds) -> Bounds:
     """The bounds of all searches of a check. A bound on states that the user has given stays."""
-    if request.simulates_large_searches and bounds.states is None:
+    if _has_allowance(request) and bounds.states is None:
         return attrs.evolve(bounds, states=MAX_STATES)
     return bounds
 
@@ -42,7 +50,7 @@ def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[
     There is no such limit if the user's bound ends the search before its allowance does. It is then UNDETERMINED.
     """
     states = math.inf if bounds.states is None else bounds.states
-    if request.simulates_large_searches and states >= MAX_STATES:
+    if _has_allowance(request) and states >= MAX_STATES:
         return bounds, LimitKind.LARGE_SEARCH
     if question.is_added and states > MAX_ADDED_STATES:
         return attrs.evolve(bounds, states=MAX_ADDED_STATES), LimitKind.ONLY_SIMULATED
