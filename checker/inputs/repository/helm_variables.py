@@ -19,6 +19,7 @@ _STRING = r'"(?:[^"\\]|\\.)*+"|`[^`]*+`'
 _ACTION = re.compile(rf"{{{{-?((?>{_STRING}|.)*?)-?}}}}", re.DOTALL)
 _WORD = re.compile(rf"{_STRING}|:=|[=|(),]|[^\s=|(),:]+")
 _VALUE = re.compile(r"\.Values((?:\.\w+)+)")
+_FALLBACK = re.compile(r"\bdefault\s+[.$][\w.]*")
 _CHANGES_ITS_ARGUMENT = ("set", "unset", "merge", "mergeOverwrite", "mustMerge", "mustMergeOverwrite")
 _KEEPS_KEYS = ("(", ")", "|", "deepCopy", "default", "dict", "omit")
 _PRINTS_AS_IT_IS = ("(", ")", "|", "default", "indent", "int", "nindent", "quote", "required", "toYaml", "tpl", "trim")
@@ -41,8 +42,9 @@ class _Block:
 
 
 def named_key(text: str) -> FieldPath:
-    """The first key that a text names in full; empty if there is none."""
-    found = _VALUE.search(text)
+    """The first key that a text names in full; empty if there is none. A fallback counts only beside no other name."""
+    rest = _FALLBACK.sub("", text)
+    found = _VALUE.search(rest if re.search(r"\$\w|\.Values\b", rest) else text)
     return tuple(found[1].split(".")[1:]) if found else ()
 
 
@@ -130,7 +132,8 @@ class _Scopes:
         meaning = self._meaning_of([each for each in words if self._meaning(each) != ()], _PRINTS_AS_IT_IS)
         if meaning and meaning[0] == "Values":
             return meaning[1:]
-        is_whole_dot = _DOT in words and all(each in _PRINTS_AS_IT_IS for each in words if each[0].isalpha())
+        is_printed = _DOT in words and ("default", _DOT) not in pairwise(words)
+        is_whole_dot = is_printed and all(each in _PRINTS_AS_IT_IS for each in words if each[0].isalpha())
         return next(each.first_key for each in reversed(self._blocks) if _DOT in each.names) if is_whole_dot else ()
 
     def _meaning_of(self, words: Sequence[str], functions: Sequence[str]) -> Meaning:

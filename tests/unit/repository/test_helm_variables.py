@@ -44,6 +44,9 @@ A = "{{ $x := .Values.a }}"
         (A + '{{ $y := $x }}{{ $_ := set $y "n" 2 }}', "$x.n", ""),
         ('{{ define "part" }}' + A, "$x.n", ""),
         (A, "sub $x.n 1", ""),
+        (A + "{{ with .Values.b }}", "$x.n | default .", ""),
+        (A + "{{ with $x.n | default .Values.b }}", ".", ""),
+        ("{{ with default .Values.b .Values.a }}", ".", "a"),
         (A, "default $x.fallback $x.n", ""),
         (A, 'include "part" $x', ""),
         (A, "if .Values.c }}{{ $x.n }}{{ else }}1{{ end", ""),
@@ -71,15 +74,24 @@ def test_the_value_behind_a_variable_is_the_one_to_change() -> None:
 
 
 @needs_helm
+def test_a_fallback_is_not_the_value_to_change() -> None:
+    """It has no effect while the other value is set."""
+    files = with_template(workload("web", "{{ default .Values.other.replicas .Values.web.replicas }}"))
+
+    assert place(read(files), "web", replicas=2) == "web.replicas shop/values.yaml:2"
+
+
+@needs_helm
 @pytest.mark.parametrize(
     "text",
     [
+        workload("web", "{{ $web.replicas | default .Values.other.replicas }}"),
         workload("web", "{{ $other.replicas }}\n  {{- else }}\n  replicas: {{ $web.replicas }}\n  {{- end }}").replace(
             "  replicas:", "  {{- if $other.on }}\n  replicas:", 1
         ),
         workload("other", "{{ $other.replicas }}") + "---\n" + workload("web", "{{ $web.replicas }}"),
     ],
-    ids=["two branches", "two objects"],
+    ids=["a fallback", "two branches", "two objects"],
 )
 def test_a_field_with_two_possible_values_points_to_the_template(text: str) -> None:
     """Equal values do not tell which of them was used."""
