@@ -147,8 +147,10 @@ def _with_reason(outcome: ReportData, verdict: Verdict, names: str, reason: str)
 
 def _above_table(outcome: ReportData) -> Iterator[str]:
     """The answer in one line, if nothing has failed."""
-    if {one.verdict for _, one in outcome.judgement.answered} - {None} == {Verdict.PROVED}:
-        names = [*outcome.verdicts_by_property]
+    answered = [one for _, one in outcome.judgement.answered if one.verdict is not None]
+    if {one.verdict for one in answered} == {Verdict.PROVED}:
+        # A property about nodes may be proved in some cells, and only simulated in others.
+        names = [*outcome.verdicts_by_property] or [*dict.fromkeys(one.name for one in answered)]
         text = f"{properties(len(names))}{', within the limits below' if outcome.has_limits else ''}"
         if any(each.is_unchanged for each in outcome.result.cells):
             text = f"for the changed workloads, {text}"
