@@ -145,9 +145,12 @@ class Trials:
 
     def _own_bound(self) -> int | None:
         """The bound on the states of a short trial; None if only that of the check applies."""
+        from clusterproof.checker.running.events.large_searches import bounds_of_check  # loads the model
+
+        of_check = bounds_of_check(self.subject.request, self.subject.system.bounds).states
         is_by_chance = _stops(self.first) & {StoppedBy.REFUTATION, StoppedBy.SECONDS}  # a faster machine counts more
         states = MIN_STATES + (0 if is_by_chance else self.first.states // SHARE_OF_STATES)
-        return states if self.is_short and states < (self.subject.system.bounds.states or math.inf) else None
+        return states if self.is_short and states < (of_check or math.inf) else None
 
     def _check(self, changes: Sequence[SuggestedChange], cells: frozenset[CellKey]) -> CheckResult:
         """Check the changed manifests, in the time that the first check has left."""
@@ -252,7 +255,7 @@ def _judged(
         known = {key for key, one in before.items() if one.verdict is Verdict.REFUTED}
         effect, reason = Effect.PROVED, ""
         others = (partly[key] if key in known else one for key, one in after.items())
-        named = [one for one in others if one.verdict not in _FINE]
+        named = [one for one in others if one.verdict not in _FINE or one.is_simulated]
     elif len(own) == len(wanted) and all(PROVES_NOTHING in parts_of(one.reason) for one in own):
         effect, named, reason = Effect.NOT_FOUND, [], ""
     else:

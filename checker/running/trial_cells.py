@@ -7,7 +7,7 @@ from collections.abc import Collection
 import attrs
 
 from clusterproof.checker.results.cell import SIMULATED, CellKey, EventCell
-from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 
@@ -23,7 +23,7 @@ def in_own_cells(one: PropertyResult, result: CheckResult, cells: Collection[Cel
     if all(each.verdict is Verdict.PROVED for each in own):
         return attrs.evolve(one, verdict=Verdict.PROVED, reason="", traces=())
     # A drain that another workload blocks hides these cells, and has the further fix that they need.
-    events = {each.event for each in own if each.verdict is not Verdict.PROVED and not each.found_nothing}
+    events = {each.event for each in own if not _passes(each)}
     if traces := tuple(trace for trace in one.traces if any(event in events for _, event in trace.cells)):
         return attrs.evolve(one, traces=traces)
     if any(each.verdict is Verdict.REFUTED for each in own):
@@ -45,7 +45,14 @@ def in_passed_cells(one: PropertyResult, first: CheckResult, result: CheckResult
 
 
 def _parts(result: CheckResult, property_name: str) -> dict[CellKey, EventCell]:
-    return {each.key: part for each in result.cells for part in each.parts if part.property_name == property_name}
+    """What each cell says about a property. A cell has no part for one that was only simulated."""
+    simulated = {
+        each.key: EventCell(workload=each.workload, event=each.event, reason=ONLY_SIMULATED, limits=each.limits)
+        for each in result.cells
+        if each.is_simulated
+    }
+    parts = (part for each in result.cells for part in each.parts)
+    return simulated | {each.key: each for each in parts if each.property_name == property_name}
 
 
 def _passes(cell: EventCell) -> bool:

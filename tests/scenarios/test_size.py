@@ -7,9 +7,23 @@ from pathlib import Path
 from typing import NamedTuple
 
 import pytest
-from support.kubernetes.builder import as_text, budget, claim, cron_job, disk, job, mounts, quota, read, thing, workload
+from support.kubernetes.builder import (
+    apart,
+    as_text,
+    budget,
+    claim,
+    cron_job,
+    disk,
+    job,
+    mounts,
+    quota,
+    read,
+    thing,
+    workload,
+)
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.running import fix_trials
 from clusterproof.checker.running.events import large_searches
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
@@ -160,6 +174,36 @@ def test_a_simulation_without_an_end_passes_nothing(check, monkeypatch):
     run = check("", LARGE)
 
     assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
+
+
+@pytest.mark.slow
+def test_the_first_line_names_a_property_that_only_some_cells_prove(check):
+    """A drain is about nodes, so the property has no verdict of its own."""
+    run = check("--event upgrade --property drain-is-not-blocked", workload(replicas=8), SMALL, budget())
+
+    assert "reads simulated, 1 property, within the limits below: drain-is-not-blocked" in run.screen
+
+
+@pytest.mark.slow
+def test_a_fix_whose_cell_is_simulated_is_still_one(check, monkeypatch):
+    """That another event fails says nothing against it, and no option is promised to search further."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 20)
+    monkeypatch.setattr(fix_trials, "MIN_STATES", 40)
+
+    run = check("--event rollout --event worker-lost --workers 3", workload(replicas=3, pod=apart()))
+
+    assert "fix Deployment/web: stop the old pod first -->" in run.screen
+    assert "not decided: only simulated, because the search is large. It is still REFUTED in worker-lost" in run.screen
+
+
+@pytest.mark.slow
+def test_a_trial_rules_out_no_harm_that_it_has_only_simulated(check, monkeypatch):
+    """The drain is proved with the new budget, but the rollout is too large."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 400)
+
+    run = check("--event rollout --event upgrade", LARGE, budget(minAvailable=6))
+
+    assert "is PROVED for Deployment/web; whether it breaks replicas-converge is not decided" in run.screen
 
 
 @pytest.mark.slow
