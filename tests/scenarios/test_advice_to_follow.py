@@ -17,6 +17,7 @@ from support.kubernetes.builder import (
     default_class,
     disk,
     mounts,
+    postgres,
     quota,
     service,
     with_metadata,
@@ -166,3 +167,13 @@ def test_the_budget_of_a_load_generator_gets_a_patch(check: Check) -> None:
     code, said = check("--event=upgrade", workload("loadgenerator", replicas=2), budget("loadgenerator", **BLANK))
 
     assert (code, "+ maxUnavailable: 1" in said, "drain-is-not-blocked is PROVED" in said) == (1, True, True)
+
+
+def test_the_budget_of_an_operator_is_not_patched(check: Check) -> None:
+    """The fix is a second instance, because the operator would undo a change of its budget."""
+    code, screen = check("--event=upgrade", postgres(1))
+
+    assert code == 1
+    assert "fix Cluster/db: let the operator run a second instance" in screen
+    assert "drain-is-not-blocked is PROVED" in screen
+    assert check("--event=upgrade", postgres(2))[0] == 0

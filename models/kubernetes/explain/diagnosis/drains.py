@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.components.disruption_controller import budgets_of, covered_pods, wanted_status
 from clusterproof.models.kubernetes.explain.budget_refusals import why_no_eviction
 from clusterproof.models.kubernetes.explain.catalogue.budgets import deleting, head_of_budget, one_at_a_time
-from clusterproof.models.kubernetes.explain.catalogue.replicas import more_pods
-from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
+from clusterproof.models.kubernetes.explain.catalogue.replicas import more_instances, more_pods
+from clusterproof.models.kubernetes.explain.catalogue.target import Target, Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, pods_text, workload_of
 from clusterproof.models.kubernetes.state import Cluster, DrainState
@@ -102,11 +103,26 @@ def _blocked(
     else:
         owner = workload_of(c.scope, pods[0], c.pods[pods[0]].owner)
         target = targets(owner.name) if owner else None
+        if target and target.maker and manifest.source == target.workload.source:
+            return _of_operator(target, happened, pods)
         fix = (one_at_a_time(target) or more_pods(target)) if target else None
         text = advice(fix, of=name) or "let it allow an eviction"
     return Diagnosis(
         happened=(happened,),
         change=(change(manifest.source, name, text),),
+        about=tuple(pods),
+        codes=(codes.EVICTION_REFUSED,),
+    )
+
+
+def _of_operator(target: Target, happened: str, pods: Sequence[PodId]) -> Diagnosis:
+    """The operator would undo any change of a budget that it makes, so the fix is for its custom object."""
+    assert target.maker is not None
+    name = str(Ref(target.maker.kind, target.maker.metadata.name, target.maker.metadata.namespace))
+    text = advice(more_instances(target), of=name) or "let the operator make a budget that allows an eviction"
+    return Diagnosis(
+        happened=(happened,),
+        change=(change(target.workload.source, name, text),),
         about=tuple(pods),
         codes=(codes.EVICTION_REFUSED,),
     )
