@@ -15,6 +15,7 @@ from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, trace_names
 from clusterproof.checker.reports.expected import JudgedResult
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, SIMULATED
 from clusterproof.checker.results.result import CheckResult
@@ -168,7 +169,8 @@ class ReportData:
     @property
     def exit_counts(self) -> list[str]:
         """What the reason for the exit code does not cover, each as a clause with a number."""
-        return [each for each in (self.simulated_count, unread_count(self.subject.omitted)) if each]
+        unread = unread_count({*errors_of(self.subject), *self.subject.omitted})
+        return [each for each in (self.simulated_count, unread) if each]
 
     @property
     def simulated_count(self) -> str:

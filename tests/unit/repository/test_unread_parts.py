@@ -99,3 +99,13 @@ def test_fetching_is_advised_if_a_dependency_can_mend_the_chart(url, action, wou
     files = chart(".", more=f"dependencies: [{{name: db, version: 1.0.0, repository: '{url}'}}]")
     (omission,) = read(files | {"templates/more.yaml": f"# {{{{ {action} }}}}"}).omitted
     assert ("--fetch" in omission.advice) == would_help, omission.advice
+
+
+def test_a_second_copy_of_an_object_is_counted(last_line):
+    """The check calls it NOT READ, so its last line counts it."""
+    write({**OWN, "app/zz.yaml": workload("web", 3)})
+
+    assert last_line(*CHECK) == (
+        2,
+        "exit code 2: the verdicts are about only a part of the manifests; 1 part was not read",
+    )
