@@ -295,3 +295,12 @@ def test_files_that_are_no_manifests_are_no_sources():
 
     assert found["sources"] == [{"path": "*.yaml"}]
     assert "json" not in OWN.read_text()
+
+
+@needs_helm
+def test_values_that_fit_several_charts_must_name_one():
+    """The values of a remote chart often have the same keys as all local charts."""
+    values = "web: {replicas: 3}"
+    files = {**chart("shop"), **chart("blog", "blog"), "budget/values.yaml": values, "config/blog-values.yaml": values}
+
+    assert [each.get("values") for each in written(files)["sources"]] == [["config/blog-values.yaml"], None]

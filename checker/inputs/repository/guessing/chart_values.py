@@ -7,6 +7,8 @@ from collections.abc import Callable, Sequence
 from functools import cached_property
 from pathlib import Path
 
+from attrs import field
+
 from clusterproof.checker.inputs.repository.charts import CHART_FILE
 from clusterproof.checker.inputs.repository.environments import PRODUCTION, Environments, stage_of
 from clusterproof.checker.inputs.repository.guessing.candidates import is_test, values_of
@@ -44,6 +46,7 @@ class ChartValues:
     is_fixture: Callable[[Path], bool]
     files: Sequence[Path] = ()
     """All YAML files of the folder."""
+    _fits: dict[Path, dict[Path, set[str]]] = field(init=False, factory=dict)
 
     @cached_property
     def recipes(self) -> list[Recipe]:
@@ -79,15 +82,37 @@ class ChartValues:
         return found[:1]
 
     def _beside(self, chart: Path) -> list[Path]:
-        """The file outside any chart that fits a chart best, among those that have mostly its keys."""
-        text_of = self.workspace.text_or_nothing
-        known = {*_TOP_KEY.findall(text_of(chart / "values.yaml")), *_DEPENDENCY.findall(text_of(chart / CHART_FILE))}
-        fitting = {file: keys & known for file, keys in self._loose.items() if len(keys & known) > len(keys) / 2}
+        """The file outside any chart that fits a chart best, among those that have mostly its keys.
+
+        Most charts have the keys of `helm create`. So a file that fits several must name the chart or the environment,
+        or stand in a folder above the chart.
+        """
+        fitting = self._fitting(chart)
+        others = (each.parent for each in self.files if each.name == CHART_FILE and each.parent != chart)
+        ambiguous = {file for each in others if chart not in each.parents for file in self._fitting(each)}
 
         def order(file: Path) -> tuple[int, bool, int]:
             return self.distance(self._relative(file)), chart.name not in self._relative(file), -len(fitting[file])
 
-        return sorted(fitting, key=order)[:1]
+        def is_meant(file: Path) -> bool:
+            name = self._relative(file)
+            return (
+                file not in ambiguous or file.parent in chart.parents or chart.name in name or not self.distance(name)
+            )
+
+        return sorted(filter(is_meant, fitting), key=order)[:1]
+
+    def _fitting(self, chart: Path) -> dict[Path, set[str]]:
+        """The files outside charts that have mostly the keys of a chart, each with these keys."""
+        if chart not in self._fits:
+            text_of = self.workspace.text_or_nothing
+            known = {
+                *_TOP_KEY.findall(text_of(chart / "values.yaml")),
+                *_DEPENDENCY.findall(text_of(chart / CHART_FILE)),
+            }
+            shared = {file: keys & known for file, keys in self._loose.items()}
+            self._fits[chart] = {file: keys for file, keys in shared.items() if len(keys) > len(self._loose[file]) / 2}
+        return self._fits[chart]
 
     @cached_property
     def _loose(self) -> dict[Path, set[str]]:
