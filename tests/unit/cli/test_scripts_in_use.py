@@ -50,6 +50,7 @@ def test_the_script_of_another_workload_is_no_sign(start):
         "cp -r /scripts/. /work",
         'sh "/scripts/$ROLE"',
         'sh "$HERE/$ROLE"',
+        'exec "./$ROLE"',
         'sh "${ROLE}".sh',
         "sh $(cat $(role)).sh",
     ],
@@ -74,6 +75,12 @@ def test_a_script_may_call_another(start):
 def test_a_container_may_run_a_script(container):
     """If the manifest does not choose among the scripts, the image does."""
     assert is_guessed(container=container)
+
+
+@pytest.mark.parametrize("start", ["import follow", "python3 -m scripts.follow", "from .follow import join"])
+def test_a_script_may_be_a_module(start):
+    """Python names it without its suffix, and perhaps after its package."""
+    assert is_guessed(start, files={"follow.py": FOLLOWS})
 
 
 def test_arguments_choose_a_script_for_the_entry_point():

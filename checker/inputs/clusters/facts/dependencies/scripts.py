@@ -65,10 +65,12 @@ def _words(text: str) -> Iterable[str]:
 def _may_mean(word: str, script: Setting) -> bool:
     """Whether a word names a script, a pattern of its name, or a directory that contains it."""
     directory, _, name = word.rpartition("/")
-    if name.lstrip("-") in (script.name, script.name.removesuffix(".py")):  # as in ${START:-a.sh}, or an import
+    if name.lstrip("-") == script.name:  # also in ${START:-a.sh}
         return True
-    if "*" in name and (re.search(r"\w", name) or directory.endswith("*")) and fnmatchcase(script.name, name):
-        return True  # as in start-$ROLE.sh or $DIR/*, but not a variable alone
+    if script.name in (f"{part}.py" for part in name.split(".")):  # a module, as in an import
+        return True
+    if "*" in name and (re.search(r"\w", name) or directory.endswith(("*", "."))) and fnmatchcase(script.name, name):
+        return True  # as in start-$ROLE.sh, $DIR/* or ./$ROLE, but not a variable alone
     end = word.strip("/*.")
     if "/" not in word or not end:
         return False
