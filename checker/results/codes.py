@@ -108,7 +108,8 @@ _CODES = (
         explanation="A disk attaches to one node at a time. In a RollingUpdate, a new pod on another node waits for "
         "the disk, while the old pod waits for the new one.",
         remedy="Keep the pods on one node. If only one pod mounts the volume, stop the old pod first: "
-        "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate.",
+        "set maxSurge to 0 and maxUnavailable to 1, apply that, "
+        "and then use the strategy Recreate without rollingUpdate.",
         fixes=("no-surge",),
     ),
     Code(

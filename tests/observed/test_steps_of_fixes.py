@@ -64,7 +64,10 @@ def fix_for(make: Any, manifest: Any) -> Any:
         (
             stop_first,
             "Deployment",
-            "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate",
+            (
+                "set maxSurge to 0 and maxUnavailable to 1, apply that, "
+                "and then use the strategy Recreate without rollingUpdate"
+            ),
             {"strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}},
         ),
         (

@@ -35,7 +35,9 @@ pytestmark = pytest.mark.slow
 
 Check = Callable[..., tuple[int, str]]
 
-STEPS = "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate"
+STEPS = (
+    "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate without rollingUpdate"
+)
 NO_SURGE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 RECREATE = {"type": "Recreate"}
 NO_NUMBER = "it has neither minAvailable nor maxUnavailable"

@@ -116,7 +116,7 @@ ADVICE = {
     ),
     "a volume that the new pod cannot have": Advice(
         (claim(), deployment(strategy="{}", spec=USED, container=PROBE)),
-        "and then use the strategy Recreate (spec.strategy: {type: Recreate, rollingUpdate: null})",
+        "then use the strategy Recreate without rollingUpdate (spec.strategy: {type: Recreate, rollingUpdate: null})",
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE)),
         {**ROLLOUT, "workers": 2},
     ),

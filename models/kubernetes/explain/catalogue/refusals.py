@@ -15,7 +15,9 @@ from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
 from clusterproof.models.kubernetes.manifests.updates import keeps_rolling_update, refused_updates
 
-TO_RECREATE = "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate"
+TO_RECREATE = (
+    "set maxSurge to 0 and maxUnavailable to 1, apply that, and then use the strategy Recreate without rollingUpdate"
+)
 TO_ON_DELETE = "set rollingUpdate.partition to 0, apply that, and then use the strategy OnDelete without rollingUpdate"
 
 
