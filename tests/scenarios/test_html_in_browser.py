@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import os
 import re
-import shutil
-import subprocess
 from pathlib import Path
 from threading import Thread
 
 import pytest
+from support.harness.browser import shown
 from support.kubernetes.builder import as_text, budget, workload
 
 from clusterproof.checker.cli import main
@@ -19,30 +17,6 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import resolve
 
 pytestmark = pytest.mark.slow
-
-CHROMIUM = next(filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None)
-QUIET = (
-    "--headless",
-    "--disable-gpu",
-    "--disable-quic",
-    "--no-first-run",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-)
-WAIT = ("--virtual-time-budget=10000",)
-"""Time for the page to finish its requests."""
-
-
-def shown(address: str, profile: Path) -> str:
-    """Return the text of a page as the browser shows it."""
-    if CHROMIUM is None:
-        pytest.skip("there is no Chromium here")
-    as_root = ["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
-    command = [CHROMIUM, *QUIET, *as_root, f"--user-data-dir={profile}", *WAIT, "--dump-dom", address]
-    done = subprocess.run(command, capture_output=True, text=True, check=True, timeout=60)
-    body = re.sub(r"<head.*?</head>|<script.*?</script>", "", done.stdout, flags=re.DOTALL)
-    return " ".join(re.sub(r"<[^>]+>", " ", body).split())
 
 
 def test_a_story_opens_in_a_browser(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

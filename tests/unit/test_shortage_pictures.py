@@ -6,7 +6,8 @@ from xml.etree.ElementTree import fromstring
 
 import pytest
 
-from clusterproof.checker.render.drawing.shapes import MAX_HEIGHT, MAX_WIDTH, PALE_RED, Box, Label, width_of
+from clusterproof.checker.render.drawing.measure import width_of
+from clusterproof.checker.render.drawing.shapes import MAX_HEIGHT, MAX_WIDTH, PALE_RED, Box, Label
 from clusterproof.checker.render.drawing.svg import svg_text
 from clusterproof.checker.render.itf import TraceFileError, from_json, to_json
 from clusterproof.checker.render.shortages.layout import shortage_layout

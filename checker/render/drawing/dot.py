@@ -6,20 +6,23 @@ Every label is an HTML-like label made from escaped text, so names cannot contai
 from __future__ import annotations
 
 import html
-from collections.abc import Iterable
+import math
+from collections.abc import Iterable, Sequence
 
 import graphviz  # type: ignore[import-untyped]
 
-from clusterproof.checker.render.drawing.shapes import WHITE, Box, Label, Layout, Line, wrapped
+from clusterproof.checker.render.drawing.measure import MAX_LINES, width_of, wrapped
+from clusterproof.checker.render.drawing.shapes import WHITE, Box, Label, Layout, Line
 from clusterproof.checker.render.escape import printable
 
 POINTS_PER_INCH = 72
 MAX_CELL = 65535  # Graphviz refuses wider cells
 FONT = "Arial"
 """It is as wide as Helvetica, for which Graphviz takes a wider font on many systems."""
+EMPTY_ROW = '<TR><TD HEIGHT="10"></TD></TR>'
 
 
-def markup(text: str, ink: str, size: int, *, is_bold: bool = False) -> str:
+def _markup(text: str, ink: str, size: int, *, is_bold: bool = False) -> str:
     """A line of text for an HTML-like label."""
     # Graphviz also expands \N, \G and others in HTML-like labels, after the entities. A doubled backslash stays one.
     words = html.escape(printable(text)).replace("\\", "&#92;&#92;") or "&#160;"
@@ -27,9 +30,24 @@ def markup(text: str, ink: str, size: int, *, is_bold: bool = False) -> str:
     return f"<B>{words}</B>" if is_bold else words
 
 
-def markup_lines(texts: Iterable[str], ink: str, size: int, width: int, *, is_bold: bool = False) -> list[str]:
-    """Texts as lines of about this width."""
-    return [markup(line, ink, size, is_bold=is_bold) for text in texts for line in wrapped(text, width, size)]
+def text_rows(
+    texts: Iterable[str], ink: str, size: int, width: int, limit: int = MAX_LINES, *, is_bold: bool = False
+) -> list[str]:
+    """Texts as rows for `table`, of at most this width.
+
+    Graphviz measures the font that it finds, but an SVG may be shown in a wider one. So each row states its width.
+    """
+    rows = []
+    for line in (line for text in texts for line in wrapped(text, width, size, limit, is_bold=is_bold)):
+        room = math.ceil(width_of(line, size, is_bold=is_bold))
+        cell = f'<TD ALIGN="LEFT" WIDTH="{room}">{_markup(line, ink, size, is_bold=is_bold)}</TD>'
+        rows.append(f"<TR><TD></TD>{cell}</TR>")  # the empty cell keeps a label off its arrow
+    return rows
+
+
+def table(rows: Sequence[str]) -> str:
+    """The HTML-like label with these rows."""
+    return f'<<TABLE BORDER="0" CELLSPACING="2" CELLPADDING="0">{"".join(rows) or EMPTY_ROW}</TABLE>>'
 
 
 def layout_dot(layout: Layout) -> graphviz.Digraph:
@@ -74,7 +92,7 @@ def _add_box(graph: graphviz.Digraph, name: str, box: Box) -> None:
 
 
 def _add_label(graph: graphviz.Digraph, name: str, label: Label, right: float) -> None:
-    words = markup(label.text, label.ink, label.size, is_bold=label.is_bold)
+    words = _markup(label.text, label.ink, label.size, is_bold=label.is_bold)
     x = label.x
     if not label.is_centred:  # Graphviz centres every node, so the text gets a cell that reaches the right edge
         cell = f'<TD ALIGN="LEFT" WIDTH="{min(right - x, MAX_CELL):.0f}">{words}</TD>'

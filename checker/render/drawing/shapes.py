@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from textwrap import wrap
 from typing import NamedTuple
 
-from clusterproof.checker.render.escape import printable
 from clusterproof.data_classes import frozen
 
 INK, GREY, SILVER, PALE, WHITE = "#1f2933", "#5f6c7b", "#b8c1cc", "#f3f5f8", "#ffffff"
@@ -16,9 +14,6 @@ BLUE, AMBER, YELLOW = "#1f5fbf", "#92600a", "#fdecb3"
 
 MAX_WIDTH, MAX_HEIGHT = 1600, 1000
 """The screen that a picture should fit."""
-LETTER = 0.54
-"""The width of an average letter, as a part of the size of the font."""
-_LETTERS = dict.fromkeys(" !'(),-./:;I[]fijlrt{|}", 0.31) | dict.fromkeys("%@MWmw", 0.88)
 
 Point = tuple[float, float]
 
@@ -72,21 +67,3 @@ class Layout:
     """The top and the bottom of the headings, which a browser keeps in view."""
     rows: Sequence[tuple[float, float]] = ()
     """The top and the bottom of the row of each state, if the picture has one for each."""
-
-
-def width_of(text: str, size: int) -> float:
-    """About how wide a text is in Helvetica."""
-    return size * sum(map(_width_of_letter, text))
-
-
-def _width_of_letter(letter: str) -> float:
-    if not letter.isascii():
-        return 1
-    return _LETTERS.get(letter, 0.72 if letter.isupper() else 0.57)
-
-
-def wrapped(text: str, width: float, size: int, limit: int = 5) -> list[str]:
-    """A user's text as printable lines of about this width."""
-    letters = int(width / (LETTER * size))
-    lines = wrap(printable(text), letters, break_on_hyphens=False)
-    return lines if len(lines) <= limit else [*lines[: limit - 1], f"{lines[limit - 1][: letters - 3]}..."]

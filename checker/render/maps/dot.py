@@ -7,7 +7,7 @@ from math import ceil, sqrt
 
 import graphviz  # type: ignore[import-untyped]
 
-from clusterproof.checker.render.drawing.dot import FONT, markup, markup_lines
+from clusterproof.checker.render.drawing.dot import EMPTY_ROW, FONT, table, text_rows
 from clusterproof.checker.render.drawing.shapes import (
     AMBER,
     GREEN,
@@ -22,7 +22,7 @@ from clusterproof.checker.render.drawing.shapes import (
 )
 from clusterproof.checker.render.maps.service_map import Box, Level, ServiceMap
 
-TITLE_WIDTH, BOX_WIDTH = 600, 310
+TITLE_WIDTH, BOX_WIDTH = 660, 400
 COLOURS: Mapping[Level, tuple[str, str]] = {
     "ok": (GREEN, PALE_GREEN),
     "some": (AMBER, WHITE),
@@ -38,12 +38,11 @@ COLOURS: Mapping[Level, tuple[str, str]] = {
 def map_graph(drawn: ServiceMap, title: str, warning: str = "") -> graphviz.Digraph:
     """Addresses on the left, and their dependencies to the right. Boxes without links form a grid."""
     graph = graphviz.Digraph("clusterproof")
-    lines = markup_lines([title], INK, 14, TITLE_WIDTH, is_bold=True)
-    lines += markup_lines(drawn.legend(), GREY, 10, TITLE_WIDTH) + markup_lines([warning], RED, 10, TITLE_WIDTH)
-    label = "<" + '<BR ALIGN="LEFT"/>'.join([*lines, markup("", GREY, 10)]) + ">"
+    lines = text_rows([title], INK, 14, TITLE_WIDTH, is_bold=True)
+    lines += text_rows(drawn.legend(), GREY, 10, TITLE_WIDTH) + text_rows([warning], RED, 10, TITLE_WIDTH)
     graph.attr("graph", rankdir="LR", fontname=FONT, bgcolor=WHITE, pad="0.3", nodesep="0.18", ranksep="0.55")
-    graph.attr("graph", label=label, labelloc="t", labeljust="l")
-    graph.attr("node", shape="box", fontname=FONT, margin="0.14,0.07")
+    graph.attr("graph", label=table([*lines, EMPTY_ROW]), labelloc="t", labeljust="l")
+    graph.attr("node", shape="box", fontname=FONT, margin="0.11,0.04")
     graph.attr("edge", color=GREY, arrowsize="0.7")
     ids, shared = {box.name: f"b{number}" for number, box in enumerate(drawn.boxes)}, drawn.shared()
     links = [link for link in drawn.links if link.needed not in shared]
@@ -67,10 +66,10 @@ def map_graph(drawn: ServiceMap, title: str, warning: str = "") -> graphviz.Digr
 
 def _add_box(graph: graphviz.Digraph, name: str, box: Box, details: Sequence[str]) -> None:
     line, fill = COLOURS[box.worst.level]
-    lines = markup_lines([box.label], INK, 11, BOX_WIDTH, is_bold=True) + markup_lines(details, INK, 10, BOX_WIDTH)
+    lines = text_rows([box.label], INK, 11, BOX_WIDTH, is_bold=True) + text_rows(details, INK, 10, BOX_WIDTH)
     graph.node(
         name,
-        label=f"<{'<BR/>'.join(lines)}>",
+        label=table(lines),
         color=line,
         fillcolor=fill,
         style="filled,rounded" if box.role == "address" else "filled",

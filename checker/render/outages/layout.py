@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby, pairwise
 from typing import NamedTuple
 
+from clusterproof.checker.render.drawing.measure import width_of, wrapped
 from clusterproof.checker.render.drawing.shapes import (
     BLUE,
     GREY,
     INK,
-    LETTER,
     MAX_WIDTH,
     PALE,
     PALE_RED,
@@ -22,7 +23,6 @@ from clusterproof.checker.render.drawing.shapes import (
     Layout,
     Line,
     Shape,
-    wrapped,
 )
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.outages.text import how_long, outage_title, time_of
@@ -41,10 +41,13 @@ POD_COLOURS: Mapping[PodStatus, tuple[str, str]] = {
 BROKEN = ("#52606d", WHITE)
 
 MIN_WIDTH = 760
-MAX_COLUMN, MIN_COLUMN = 164, 112
-MARGIN, HEADINGS = 28, 136
+MAX_COLUMN, MIN_COLUMN = 184, 116
+MIN_HEADINGS, MAX_HEADINGS = 136, 260
+MARGIN = 28
 BAR, GAP, LINE = 30, 6, 17
-FOR_EVER = 440
+INSET = 8
+"""The space on each side of the box of a step, for the arrows."""
+FOR_EVER = 490
 """The width of the last column, if it has the causes."""
 
 
@@ -98,8 +101,13 @@ class _Canvas:
         count = len(outage.moments)
         self.narrow = count - 1 if outage.moments[-1].is_for_ever else count
         """The number of columns before the wide one."""
-        room = MAX_WIDTH - 2 * MARGIN - HEADINGS - (count - self.narrow) * FOR_EVER
-        self.column = max(MIN_COLUMN, min(MAX_COLUMN, room // max(1, self.narrow)))
+        room = MAX_WIDTH - 2 * MARGIN - (count - self.narrow) * FOR_EVER
+        names = (
+            width_of(printable(each), 14, is_bold=each in outage.events) for each in (*outage.events, *outage.pods)
+        )
+        wanted = math.ceil(max(names, default=0)) + 2 * GAP
+        self.headings = max(MIN_HEADINGS, min(MAX_HEADINGS, wanted, room - self.narrow * MIN_COLUMN))
+        self.column = max(MIN_COLUMN, min(MAX_COLUMN, (room - self.headings) // max(1, self.narrow)))
         self.width = max(MIN_WIDTH, self._left(count) + MARGIN)
         self.y: float = MARGIN
         self.shapes: list[Shape] = []
@@ -132,15 +140,15 @@ class _Canvas:
         return Layout(outage_title(outage), self.width, self.y + MARGIN - GAP, self.shapes)
 
     def _left(self, column: float) -> float:
-        return MARGIN + HEADINGS + min(column, self.narrow) * self.column + max(0, column - self.narrow) * FOR_EVER
+        return MARGIN + self.headings + min(column, self.narrow) * self.column + max(0, column - self.narrow) * FOR_EVER
 
     def _paragraph(self, text: str, size: int, ink: str, *, is_bold: bool = False) -> None:
-        for line in wrapped(text, self.width - 2 * MARGIN, size):
+        for line in wrapped(text, self.width - 2 * MARGIN, size, is_bold=is_bold):
             self.shapes.append(Label(MARGIN, self.y + size / 2, line, size, ink, is_bold, is_centred=False))
             self.y += size * 1.5
 
     def _heading(self, text: str, height: float, ink: str = GREY) -> None:
-        lines = wrapped(text, HEADINGS - GAP, 14, limit=2)
+        lines = wrapped(text, self.headings - GAP, 14, limit=2, is_bold=ink != GREY)
         for number, line in enumerate(lines):
             y = self.y + height / 2 + (number - (len(lines) - 1) / 2) * (LINE - 1)
             self.shapes.append(Label(MARGIN, y, line, 14, ink, is_bold=ink != GREY, is_centred=False))
@@ -152,25 +160,30 @@ class _Canvas:
         for cell, same in groupby(cells):
             count = len([*same])
             width = self._left(column + count) - self._left(column) - 3
-            fits = len(cell.text + cell.more) * LETTER * 12 < width
             if cell.text:
-                text = cell.text + cell.more if fits else cell.text
-                left = self._left(column)
-                self.shapes.append(Box(left, self.y, width, BAR, cell.fill))
-                middle = left + width / 2
-                if is_crossed and len(text) * LETTER * 12 < self.column + 8:
-                    middle = left + self.column / 2
-                self.shapes.append(Label(middle, self.y + BAR / 2, text, 13, cell.ink, cell.fill == RED))
+                self._cell(cell, Box(self._left(column), self.y, width, BAR, cell.fill), is_crossed=is_crossed)
             column += count
         self.y += BAR + GAP
 
+    def _cell(self, cell: _Cell, box: Box, *, is_crossed: bool) -> None:
+        is_bold, room, middle = cell.fill == RED, box.width - 4, box.x + box.width / 2
+        fits = width_of(cell.text + cell.more, 13, is_bold=is_bold) <= room
+        text = cell.text + cell.more if fits else cell.text
+        if is_crossed and width_of(text, 13, is_bold=is_bold) <= self.column - 7:
+            middle = box.x + (self.column - 3) / 2
+        self.shapes.append(box)
+        lines = wrapped(text, room, 13, limit=2, is_bold=is_bold)
+        for number, line in enumerate(lines):
+            y = box.y + BAR / 2 + (number - (len(lines) - 1) / 2) * 13
+            self.shapes.append(Label(middle, y, line, 13, cell.ink, is_bold))
+
     def _caption(self, moment: Moment, ink: str) -> list[Label]:
         """The lines of a step, which are not placed yet."""
-        room = (FOR_EVER if moment.is_for_ever else self.column) - 26
-        text = [Label(0, 0, line, 13, ink, is_bold=True) for line in wrapped(moment.text, room, 13)]
+        room = (FOR_EVER if moment.is_for_ever else self.column) - 2 * INSET - 4
+        text = [Label(0, 0, line, 13, ink, is_bold=True) for line in wrapped(moment.text, room, 13, is_bold=True)]
         if moment.cause:
-            return text + [Label(0, 0, line, 13, RED) for line in wrapped(moment.cause, room, 12, limit=8)]
-        return text + [Label(0, 0, line, 12, GREY) for line in wrapped(moment.why, room, 11, limit=7)]
+            return text + [Label(0, 0, line, 13, RED) for line in wrapped(moment.cause, room, 13)]
+        return text + [Label(0, 0, line, 12, WHITE if ink == WHITE else GREY) for line in wrapped(moment.why, room, 12)]
 
     def _write(self, lines: Sequence[Label], column: int, middle: float) -> None:
         for number, line in enumerate(lines):
@@ -189,11 +202,13 @@ class _Canvas:
         for column, lines in captions.items():
             fill = colour if column == first else WHITE
             top = middle - heights[column] / 2
-            self.shapes.append(Box(self._left(column) + 9, top, self.column - 18, heights[column], fill, colour))
+            left, right = self._left(column) + INSET, self._left(column + 1) - INSET
+            self.shapes.append(Box(left, top, right - left, heights[column], fill, colour))
             self._write(lines, column, middle)
             self.bottoms[column] = top + heights[column]
         for earlier, later in pairwise(steps):
-            self.shapes.append(Line((self._left(earlier + 1) - 9, middle), (self._left(later) + 8, middle), colour))
+            start, end = self._left(earlier + 1) - INSET, self._left(later) + INSET - 1
+            self.shapes.append(Line((start, middle), (end, middle), colour))
         self.y += height + 2 * GAP
 
     def _consequences(self, top: float) -> None:
@@ -219,7 +234,7 @@ class _Canvas:
             if len(turns) > 1:
                 cells[-1] = _Cell(f"{series(turns)} in turn", *BROKEN)
             self._bar(name, cells, is_crossed=True)
-            for line in wrapped(self.outage.moments[-1].pods[number].cause, FOR_EVER - 16, 12, limit=6):
+            for line in wrapped(self.outage.moments[-1].pods[number].cause, FOR_EVER - 16, 13):
                 self.shapes.append(Label(self._left(self.narrow) + 8, self.y + 3, line, 13, RED, is_centred=False))
                 self.y += LINE
         self.shapes += arrows

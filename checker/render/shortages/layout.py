@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import cycle
 
+from clusterproof.checker.render.drawing.measure import shortened, width_of, wrapped
 from clusterproof.checker.render.drawing.shapes import (
     GREY,
     INK,
@@ -18,7 +19,6 @@ from clusterproof.checker.render.drawing.shapes import (
     Layout,
     Line,
     Shape,
-    width_of,
 )
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.shortages.text import amount_text, free_text, resource_name, shortage_title
@@ -42,13 +42,8 @@ def shortage_layout(shortage: Shortage) -> Layout:
     return _Canvas(shortage).layout()
 
 
-def _fitted(text: str, width: float, size: int = TEXT) -> str:
-    """A user's text, printable and at most about this wide. Its end stays, because the names of nodes differ there."""
-    text = printable(text)
-    if width_of(text, size) <= width:
-        return text
-    kept = max(int(len(text) * width / width_of(text, size)) - 3, 2) // 2
-    return f"{text[:kept]}...{text[-kept:]}"
+def _why_closed(node: FilledNode) -> list[str]:
+    return wrapped(node.closed, NOTE, TEXT)
 
 
 def _shown_nodes(shortage: Shortage) -> list[FilledNode]:
@@ -64,7 +59,7 @@ class _Canvas:
         self.shortage = shortage
         self.nodes, self.waiting = _shown_nodes(shortage), shortage.waiting[:MAX_WAITING]
         self.resources = shortage.resources[:MAX_RESOURCES]
-        self.bar, self.row = (30, 38) if len(self.nodes) <= MAX_NODES // 2 else (19, 24)
+        self.bar, self.row = (30, 38) if len(self.nodes) <= MAX_NODES // 2 else (19, 23)
         names = (*(each.name for each in self.nodes), *(each.pod for each in self.waiting), "fits no node")
         self.name_width = min(max(width_of(printable(each), 14) for each in names), MAX_NAME)
         self.bar_width = BARS / len(self.resources)
@@ -87,9 +82,13 @@ class _Canvas:
     def layout(self) -> Layout:
         """The title, the waiting pods, the nodes, and what is not drawn."""
         width = self._left(self.resources[-1]) + self.bar_width + GAP + NOTE + MARGIN
-        title = _fitted(shortage_title(self.shortage), width - 2 * MARGIN, 20)
-        shapes: list[Shape] = [Label(MARGIN, 32, title, 20, is_bold=True, is_centred=False)]
-        y = 68.0
+        title = printable(shortage_title(self.shortage))
+        shapes: list[Shape] = []
+        y = 32.0
+        for line in wrapped(title, width - 2 * MARGIN, 20, is_bold=True):
+            shapes.append(Label(MARGIN, y, line, 20, is_bold=True, is_centred=False))
+            y += 26
+        y += 10
         shapes += self._headings(y, "fits no node", "requested")
         for pod in self.waiting:
             shapes += self._waiting_pod(pod, y + GAP)
@@ -98,21 +97,21 @@ class _Canvas:
         shapes += self._headings(y, "node", "allocatable")
         for node in self.nodes:
             shapes += self._node(node, y + GAP)
-            y += self.row
+            y += self.row + GAP * len(_why_closed(node)[1:])
         y += GAP
-        for note in self._notes():
+        for line in (line for note in self._notes() for line in wrapped(note, width - 2 * MARGIN, TEXT)):
             y += GAP + 4
-            shapes.append(Label(MARGIN, y, _fitted(note, width - 2 * MARGIN), TEXT, GREY, is_centred=False))
+            shapes.append(Label(MARGIN, y, line, TEXT, GREY, is_centred=False))
         return Layout(title, width, y + MARGIN - 6, shapes)
 
     def _headings(self, y: float, first: str, which: str) -> Iterator[Shape]:
         yield Label(MARGIN, y, first, TEXT, GREY, is_centred=False)
         for resource in self.resources:
-            text = _fitted(f"{which} {resource_name(resource)}", self.bar_width)
+            text = shortened(f"{which} {resource_name(resource)}", self.bar_width, TEXT)
             yield Label(self._left(resource), y, text, TEXT, GREY, is_centred=False)
 
     def _name(self, name: str, top: float, ink: str) -> Label:
-        return Label(MARGIN, top + self.bar / 2, _fitted(name, self.name_width, 14), 14, ink, is_centred=False)
+        return Label(MARGIN, top + self.bar / 2, shortened(name, self.name_width, 14), 14, ink, is_centred=False)
 
     def _waiting_pod(self, pod: Demand, top: float) -> Iterator[Shape]:
         yield self._name(pod.pod, top, RED)
@@ -120,7 +119,7 @@ class _Canvas:
             amount, left = pod.requests.get(resource, 0), self._left(resource)
             width = max(amount * self.scales[resource], 2)
             yield Box(left, top, width, self.bar, RED)
-            text = _fitted(amount_text(resource, amount), NOTE)
+            text = shortened(amount_text(resource, amount), NOTE, TEXT)
             yield Label(left + width + GAP / 2, top + self.bar / 2, text, TEXT, RED, is_centred=False)
 
     def _node(self, node: FilledNode, top: float) -> Iterator[Shape]:
@@ -138,12 +137,12 @@ class _Canvas:
                 start = left + size - node.free(resource) * scale
                 yield Box(start, top + 3, max(pod.requests[resource] * scale, 2), self.bar - 6, PALE_RED, RED)
                 yield Line((left + size, top - 1), (left + size, top + self.bar + 1), INK, has_head=False)
-            text = _fitted(f"{free_text(node, resource)} free", NOTE)
+            text = shortened(f"{free_text(node, resource)} free", NOTE, TEXT)
             look = RED if node.lacks(resource, pod) else GREY
             yield Label(left + self.bar_width + GAP, middle, text, TEXT, look, is_centred=False)
-        if node.closed:
-            left = self._left(self.resources[0]) + self.bar_width + GAP
-            yield Label(left, middle, _fitted(node.closed, NOTE), TEXT, ink, is_centred=False)
+        left = self._left(self.resources[0]) + self.bar_width + GAP
+        for number, line in enumerate(_why_closed(node)):
+            yield Label(left, middle + GAP * number, line, TEXT, ink, is_centred=False)
 
     def _parts(self, node: FilledNode, resource: str, top: float) -> Iterator[Shape]:
         """A part for each workload, the largest first. Those that are too narrow to see are joined in the last one."""

@@ -6,15 +6,15 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-from clusterproof.checker.render.drawing.shapes import width_of, wrapped
+from clusterproof.checker.render.drawing.measure import width_of, wrapped
 from clusterproof.checker.render.phrases import change_cells
 from clusterproof.checker.results.trace import FieldHistory, Trace
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.instances import text_of
 from clusterproof.wording import counted, limited, listed
 
-SIZE, PADDING = 13, 16
-MAX_CELL, MAX_LINES = 340, 4
+SIZE, PADDING = 13, 14
+MAX_CELL, MAX_LINES = 370, 4
 MAX_LISTED = 12
 
 
@@ -26,14 +26,16 @@ class Column:
     name: str
     cells: Sequence[Sequence[str]]
     is_read: bool = False
+    is_bold: bool = False
     changed: frozenset[int] = frozenset()
     """The rows in which the value is new."""
 
     @cached_property
     def width(self) -> float:
         """The room that it needs."""
-        texts = (width_of(line, SIZE) for cell in self.cells for line in cell)
-        return PADDING + max(width_of(self.name, SIZE + 1), width_of(self.owner, SIZE - 2) - PADDING / 2, *texts)
+        texts = (width_of(line, SIZE, is_bold=self.is_bold) for cell in self.cells for line in cell)
+        name, owner = width_of(self.name, SIZE, is_bold=True), width_of(self.owner, SIZE - 2)
+        return PADDING + max(name, owner - PADDING / 4, *texts)
 
 
 def columns_of(trace: Trace, rows: Sequence[int], room: float) -> tuple[list[Column], list[tuple[str, str]]]:
@@ -88,7 +90,7 @@ def _column(field: FieldHistory, rows: Sequence[int]) -> Column:
 
 def _new_value(before: str, after: str) -> list[str]:
     """The value; for a collection that needs several lines, the members that came and went."""
-    if len(wrapped(after, MAX_CELL, SIZE)) <= 1 or after[0] not in "({" or before[:1] != after[0]:
+    if len(wrapped(after, MAX_CELL, SIZE, 2)) <= 1 or after[0] not in "({" or before[:1] != after[0]:
         return [after]
     old, new = _members(before), _members(after)
     if after[0] == "(" and old.total() == new.total():  # the positions matter
@@ -115,5 +117,7 @@ def _changes(trace: Trace, rows: Sequence[int], room: float) -> Column:
     cells = []
     for number in rows:
         texts = [str(change_cells(each)) for each in trace.steps[number - 1].changes] if number else trace.initial
-        cells.append([line for text in limited(texts, MAX_LINES + 1) for line in wrapped(text, room, SIZE, 3)])
+        cells.append(
+            [line for text in limited(texts, MAX_LINES + 1) for line in wrapped(text, room - PADDING, SIZE, MAX_LINES)]
+        )
     return Column(name="changes", cells=cells)

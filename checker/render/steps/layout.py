@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate, groupby
 
 from clusterproof.checker.render import phrases
+from clusterproof.checker.render.drawing.measure import width_of, wrapped
 from clusterproof.checker.render.drawing.shapes import (
     BLUE,
     GREEN,
@@ -25,8 +26,6 @@ from clusterproof.checker.render.drawing.shapes import (
     Line,
     Point,
     Shape,
-    width_of,
-    wrapped,
 )
 from clusterproof.checker.render.steps.columns import MAX_CELL, MAX_LISTED, SIZE, Column, columns_of
 from clusterproof.checker.render.steps.rows import arrow_text, caption, lane_of, lanes_of, rows_of
@@ -35,10 +34,13 @@ from clusterproof.wording import limited, listed
 
 MARGIN, LINE, SMALL = 28, 16, 12
 MIN_WIDTH, MIN_COLUMNS = 820, 440
-MAX_CAPTION, ALL_LANES = 440, 700
+MAX_CAPTION, CAPTION_LINES, ALL_LANES = 480, 5, 700
 MIN_ROW, MAX_ROW, AROUND_ROWS = 22, 34, 170
 BESIDE_CROSS = 18
 """The indent of a step without a lane, which leaves room for the cross of a lost message."""
+BEND = 40
+"""How far an arrow to its own sender leaves the lane."""
+READS = "the claim reads"
 MAX_ROWS = 200
 """Of a longer trace, the picture has the start and the last rows."""
 
@@ -63,6 +65,14 @@ def _notes(trace: Trace) -> Iterator[tuple[str, str]]:
         yield "in flight", listed(texts, MAX_LISTED)
 
 
+def _heading(lane: str) -> list[str]:
+    return wrapped(lane, MAX_CELL, SIZE, 2, is_bold=True)
+
+
+def _label(message: Message) -> str:
+    return "".join(wrapped(arrow_text(message), MAX_CAPTION, SMALL, 1))
+
+
 def _overlap(one: Box, other: Box) -> float:
     across = min(one.x + one.width, other.x + other.width) - max(one.x, other.x)
     down = min(one.y + one.height, other.y + other.height) - max(one.y, other.y)
@@ -78,7 +88,7 @@ class _Canvas:
         self.rows = [[0], *rows[1:][-MAX_ROWS:]]
         self.row_of = {number: place for place, row in enumerate(self.rows) for number in row}
         self.steps = [trace.steps[row[-1] - 1] for row in self.rows[1:]]
-        self.captions = [[], *(wrapped(caption(trace, row), MAX_CAPTION, SIZE) for row in self.rows[1:])]
+        self.captions = [[], *(wrapped(caption(trace, row), MAX_CAPTION, SIZE, CAPTION_LINES) for row in self.rows[1:])]
         self.messages = [each for each in trace.messages if (each.ended or each.sent) in self.row_of]
         self.margin = [each for each in self._margin() if any(each.cells)]
         self.left = MARGIN + sum(each.width for each in self.margin) + 10
@@ -86,14 +96,15 @@ class _Canvas:
         self.right = self._place_lanes()
         mark = "reached" if trace.kind in phrases.WITNESS_KINDS else "FALSE"
         marked = [len(trace.steps)] if trace.kind in phrases.WITNESS_KINDS else trace.false_in
-        self.claim = Column(name="claim", cells=[[mark] if row[-1] in marked else [] for row in self.rows])
+        cells = [[mark] if row[-1] in marked else [] for row in self.rows]
+        self.claim = Column(name="claim", cells=cells, is_bold=True)
         room = max(MIN_COLUMNS, MAX_WIDTH - MARGIN - self.right - self.claim.width)
         columns, notes = columns_of(trace, [row[-1] for row in self.rows], room)
         self.columns = [self.claim, *columns] if marked else columns
         self.notes = [*_notes(trace), *notes]
         if len(rows) > len(self.rows):
             self.notes.append(("no room", f"steps 1 to {self.rows[1][0] - 1}; the trace has all"))
-        self.width = round(max(MIN_WIDTH, self.right + sum(each.width for each in self.columns) + MARGIN))
+        self.width = round(max(MIN_WIDTH, self.right + self._width_of_table() + MARGIN))
         self.further = [*map(self._further_lines, range(len(self.rows)))]
         height = MAX_HEIGHT - AROUND_ROWS - sum(self.further) - (SIZE + 6) * len(self.notes)
         self.row_height = max(MIN_ROW, min(MAX_ROW, height // len(self.rows)))
@@ -110,6 +121,12 @@ class _Canvas:
         yield Column(name="time", cells=[[], *(phrases.time_text(each.at_seconds).split() for each in self.steps)])
         yield Column(name="line", cells=[[], *(wrapped(each.place, MAX_CELL, SIZE, 1) for each in self.steps)])
 
+    def _width_of_table(self) -> float:
+        """The heading above the fields that were read may reach beyond the last column."""
+        lefts = [*accumulate((each.width for each in self.columns), initial=0.0)]
+        read = [left for left, each in zip(lefts, self.columns, strict=False) if each.is_read]
+        return max([lefts[-1], *(left + 6 + width_of(READS, SIZE - 2) for left in read[:1])])
+
     def _place_lanes(self) -> float:
         """Return where the lanes end. A row has one caption, so a long one may reach across the next lanes."""
         names = lanes_of(self.trace)
@@ -122,12 +139,24 @@ class _Canvas:
         right = x + BESIDE_CROSS + captions[""]
         for lane in names:
             self.lanes[lane] = x
-            heading = max([50, *(width_of(line, SIZE + 1) + 16 for line in wrapped(lane, MAX_CELL, SIZE, 2))])
+            heading = max([50, *(width_of(line, SIZE, is_bold=True) + 12 for line in _heading(lane))])
             right = max(right, x + max(heading, captions[lane]))
-            if any(each.sender == each.to == lane for each in self.messages):
-                right = max(right, x + min(labels, MAX_CAPTION))
             x += max(heading, min(max(labels, captions[lane]), ALL_LANES / len(names)))
-        return right
+        return max([right, *map(self._right_of, self.messages)])
+
+    def _right_of(self, message: Message) -> float:
+        """How far to the right the label of a message needs room."""
+        width = 0 if self._is_in_caption(message) else width_of(_label(message), SMALL)
+        beside = self._beside_arrow(message)
+        return (self.left if beside is None else beside) + width + 10
+
+    def _beside_arrow(self, message: Message) -> float | None:
+        """Where the label of a message begins, if it cannot stand on its arrow."""
+        start, end = self.lanes[message.sender], self.lanes[message.to]
+        if start == end:
+            return start + BEND + 6
+        would_hide_it = message.sent == message.ended and width_of(_label(message), SMALL) + 40 > abs(end - start)
+        return max(start, end) + 8 if would_hide_it else None
 
     def layout(self) -> Layout:
         """Draw everything."""
@@ -146,11 +175,12 @@ class _Canvas:
         self._lanes()
         self._arrows()
         self._ending()
+        indent = max((width_of(heading, SIZE, is_bold=True) for heading, _ in self.notes), default=0) + 14
         for heading, notes in groupby(self.notes, key=lambda each: each[0]):
             ink = RED if heading == "for ever" else GREY
             self._write(MARGIN, self.y, [heading], ink, is_bold=True)
             for text in limited([text for _, text in notes], MAX_LISTED):
-                self._paragraph(text, MARGIN + 90, SIZE, INK)
+                self._paragraph(text, MARGIN + indent, SIZE, INK)
         places = (self.row_of.get(number, 0) for number in range(len(trace.steps) + 1))
         rows = [(self.tops[row], self.tops[row + 1]) for row in places]
         shapes = [*self.shapes, *self.covers, *self.labels]
@@ -190,7 +220,7 @@ class _Canvas:
         )
 
     def _paragraph(self, text: str, x: float, size: int, ink: str, *, is_bold: bool = False) -> None:
-        for line in wrapped(text, self.width - x - MARGIN, size):
+        for line in wrapped(text, self.width - x - MARGIN, size, is_bold=is_bold):
             self._write(x, self.y, [line], ink, size, is_bold=is_bold)
             self.y += size + 6
 
@@ -199,7 +229,7 @@ class _Canvas:
         read = [each for each in columns if each.is_read]
         for column in columns:
             if column in read[:1]:
-                self._write(x + 6, top - 46, ["the claim reads"], RED, SIZE - 2)
+                self._write(x + 6, top - 46, [READS], RED, SIZE - 2)
                 end = x + sum(each.width for each in read) - 6
                 self.shapes.append(Line((x + 6, top - 37), (end, top - 37), RED, 1, has_head=False))
             self._write(x + 6, top - 27, [column.owner], GREY, SIZE - 2)
@@ -212,12 +242,12 @@ class _Canvas:
                     ink = INK
                     height = LINE * max(1, len(lines)) + 4
                     self.shapes.append(Box(x, self._middle(row) - 10, column.width - 4, height, YELLOW))
-                self._write(x + 6, self._middle(row), lines, ink, is_bold=column is self.claim)
+                self._write(x + 6, self._middle(row), lines, ink, is_bold=column.is_bold)
             x += column.width
 
     def _lanes(self) -> None:
         for lane, x in self.lanes.items():
-            name = wrapped(lane, MAX_CELL, SIZE, 2)
+            name = _heading(lane)
             self._write(x - 4, self.tops[0] + 4 - LINE * len(name), name, INK, is_bold=True)
             self.shapes.append(Line((x, self.tops[0]), (x, self.tops[-1]), SILVER, 1, has_head=False))
         for row, step in enumerate(self.steps, start=1):
@@ -232,7 +262,8 @@ class _Canvas:
     def _cover(self, text: str, middles: Sequence[Point], ink: str, size: int) -> None:
         """Write a text over the lines, at the first of the places where it hides the least of other texts."""
         width = width_of(text, size) + 4
-        boxes = [Box(max(self.left, x - width / 2), y - 7, width, 14, self._background(y)) for x, y in middles]
+        corners = ((max(self.left, min(x - width / 2, self.right - width)), y) for x, y in middles)
+        boxes = [Box(x, y - 7, width, 14, self._background(y)) for x, y in corners]
         box = min(boxes, key=lambda one: sum(_overlap(one, each) for each in self.covers))
         self.covers.append(box)
         self._write(box.x + 2, box.y + 7, [text], ink, size)
@@ -255,18 +286,17 @@ class _Canvas:
         """A lost message stops short of its receiver, in a cross."""
         is_lost = message.fate == "lost"
         ink = RED if is_lost else BLUE
-        text = "".join(wrapped(arrow_text(message), MAX_CAPTION, SMALL, 1))
+        text = _label(message)
         start, end = self.lanes[message.sender], self.lanes[message.to]
         parts = (0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8)
         middles = [(start + (end - start) * part, top + (bottom - top) * part) for part in parts]
         middles = [(x, y + lower) for x, y in middles for lower in (0, 4, 9)]
+        if (beside := self._beside_arrow(message)) is not None:
+            middles = [(beside + width_of(text, SMALL) / 2, y if start == end else top) for _, y in middles]
         if start == end:
-            bend = start + 40, (top + bottom) / 2
+            bend = start + BEND, (top + bottom) / 2
             self.shapes.append(Line((start, top), bend, ink, 1.2, has_head=False, is_dashed=message.is_copy))
             start, top = bend
-            middles = [(start + 6 + width_of(text, SMALL) / 2, y) for _, y in middles]
-        elif top == bottom and width_of(text, SMALL) + 40 > abs(end - start):  # it would hide its arrow
-            middles = [(max(start, end) + 8 + width_of(text, SMALL) / 2, top)]
         if is_lost:
             end += 18 if end < start else -18
             self.shapes += (Line((end - 5, bottom - d), (end + 5, bottom + d), ink, has_head=False) for d in (-5, 5))
