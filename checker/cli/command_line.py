@@ -13,7 +13,7 @@ from clusterproof.checker.cli.arguments import COMMANDS, parse
 from clusterproof.checker.inputs.targets.errors import Place, UsageError, one_line, shown
 from clusterproof.checker.reports.output import NOT_WRITTEN, standard_output
 from clusterproof.checker.reports.workflow_log import guarded_log, is_github, send_command
-from clusterproof.checker.running.errors import USAGE_ERROR, message_and_code, place_of
+from clusterproof.checker.running.errors import INTERNAL_ERROR, USAGE_ERROR, message_and_code, place_of
 from clusterproof.checker.signals import interrupted_by_signals
 
 INTERRUPTED = 3
@@ -58,7 +58,12 @@ def _run(argv: Sequence[str] | None, began: float) -> int:
     except Exception as error:  # noqa: BLE001  (users see any error in one line)
         if options.debug or os.environ.get("CLUSTERPROOF_DEBUG"):
             traceback.print_exc()
-        return complain(*message_and_code(error), place_of(error))
+        text, code = message_and_code(error)
+        if getattr(options, "news", None) and code != INTERNAL_ERROR:  # the text of a crash may quote anything
+            from clusterproof.checker.reports.destinations import deliver_failure
+
+            deliver_failure(text, options.news)
+        return complain(text, code, place_of(error))
     return code
 
 

@@ -22,6 +22,7 @@ from clusterproof.checker.inputs.targets.live import is_saved_dump
 from clusterproof.checker.inputs.targets.programs import KUSTOMIZE
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.reports.github import write_for_github
+from clusterproof.checker.reports.news import News, NewsItem, news_json, no_answer, read_news
 from clusterproof.checker.reports.output import NOT_WRITTEN, is_written
 from clusterproof.checker.reports.report_files import REPORT_FILES, Report
 from clusterproof.wording import dashed
@@ -64,6 +65,22 @@ def deliver(report: Report, options: argparse.Namespace) -> int:
     if is_for_people:
         is_written(partial(write_for_github, report))  # the summary only repeats the log
     return report.exit_code
+
+
+def deliver_failure(message: str, where: str) -> None:
+    """Write the error that has ended a command as its news, so that the comment can say what to correct.
+
+    The inputs are not known by then. So only earlier news are replaced, which would otherwise answer for this run.
+    """
+    from clusterproof.models.kubernetes.manifests.errors import ManifestError
+
+    news = News(items=[NewsItem(diagnostic=no_answer(message.partition("\n")[0]))])
+    with suppress(OSError, UsageError, ManifestError):  # without the file, the comment refers to the log
+        if where != STANDARD_OUTPUT:
+            _refuse_link(Path(where))
+            if Path(where).is_file():
+                read_news(where)
+        _write(news_json(news), where)
 
 
 def _write(text: str, where: str) -> None:
