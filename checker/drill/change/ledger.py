@@ -1,5 +1,6 @@
 """The ledger of a change: for each changed file, the environments that read it, or why none does."""
 
+import glob
 import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -38,7 +39,7 @@ class Use(Enum):
     NOT_RENDERED = "not rendered"
     """It belongs to a unit that could not be rendered."""
     SKIPPED = "skipped"
-    """It belongs to a unit that a guess has left out."""
+    """It belongs to a unit that a guess has left out, or the check file excludes it."""
     COMMAND = "command"
     """Only a command may read it, and it is not known what commands read."""
     UNUSED = "unused"
@@ -108,7 +109,7 @@ class Footprint:
 
     files: dict[Path, Claim] = Factory(dict)
     patterns: dict[str, Claim] = Factory(dict)
-    """The values files of charts that were not rendered."""
+    """The values files of charts that were not rendered, and the excluded files."""
     folders: dict[Path, Claim] = Factory(dict)
     """For the other files, the innermost folder decides."""
 
@@ -140,9 +141,17 @@ def footprint_of(request: Request, inputs: Inputs) -> Footprint:
         for unit, why in folder.skipped.items():
             if unit.path and why is not Skipped.ENVIRONMENT:
                 found.folders[unit.path] = Claim(Use.SKIPPED, unit, why)
+        found.patterns |= dict.fromkeys(_excluded(folder), Claim(Use.SKIPPED, skipped=Skipped.EXCLUDED))
         for each in (*folder.units, *folder.empty):
             _add_unit(found, folder, each)
     return found
+
+
+def _excluded(folder: Deployed) -> Iterator[str]:
+    """The patterns for the files that a check file excludes, by themselves or with their folders."""
+    for each in folder.declaration.excluded if folder.declaration else ():
+        pattern = os.path.normpath(Path(glob.escape(str(folder.path)), each))
+        yield from (pattern, f"{pattern}/*")
 
 
 def _add_unit(footprint: Footprint, folder: Deployed, unit: Rendered) -> None:
@@ -185,11 +194,15 @@ def _rank(claim: Claim) -> int:
 
 
 def claims_of(trees: Trees, old: Footprint, new: Footprint) -> dict[Path, Claim]:
-    """What one environment does with each changed file. The new version decides, unless the file has left it."""
+    """What one environment does with each changed file.
+
+    The new version decides, unless the file is gone or switched off. What only the old one reads has an unread change.
+    """
     found: dict[Path, Claim] = {}
     for name in trees.changed:
         claim = new.claim(trees.new / name)
-        if claim.use not in (Use.READ, Use.NOT_RENDERED) or not os.path.lexists(trees.new / name):
+        is_decided = claim.use in (Use.READ, Use.NOT_RENDERED, Use.SKIPPED, Use.UNUSED)
+        if not (is_decided and os.path.lexists(trees.new / name)):
             claim = min(claim, old.claim(trees.old / name), key=_rank)
         if claim.use is not Use.READ and not _may_be_input(trees, name, claim):
             claim = Claim(Use.NO_MANIFEST)
