@@ -56,6 +56,8 @@ class Note:
     """Selects the wording, if the rule has several."""
     origin: Basis = Basis.READ
     """The weakest origin among its facts. An assumed error, mistake or warning becomes a question."""
+    feared: str = ""
+    """For a question, the code of the finding that the worse answer would bring; empty if there is no such code."""
     rule: str = ""
     """The name of its rule, which sets this field and the next."""
     severity: Severity = Severity.WARNING
@@ -74,10 +76,11 @@ def note_on(
     source: Source | None = None,
     case: str = "",
     origin: Basis = Basis.READ,
+    feared: str = "",
     **data: Any,
 ) -> Note:
     """A note on an object of the manifests, at its place, or on what a reference or a full name stands for."""
     if not isinstance(subject, Ref | str):
         subject, source = Ref.to(subject), source or subject.source
     objects = tuple(Ref.named(each) if isinstance(each, str) else each for each in (subject, *others))
-    return Note(objects=objects, source=source, data=data, case=case, origin=origin)
+    return Note(objects=objects, source=source, data=data, case=case, origin=origin, feared=feared)

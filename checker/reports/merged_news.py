@@ -46,7 +46,7 @@ def _each_once(runs: Sequence[News]) -> list[NewsItem]:
         same = [other for other in others if _shares_a_flaw(item, found[other][1])]
         reported = [key for other in same for key in kept[other].diagnostic.keys]
         if same and all(any(map(key.matches, reported)) for key in item.diagnostic.keys):
-            kept |= {other: _also_in(kept[other], item.environments) for other in same}
+            kept |= {other: _standing_for(kept[other], item) for other in same}
         else:
             kept[index] = item
     return sorted((kept[index] for index in sorted(kept)), key=lambda each: _order(each.diagnostic))
@@ -75,6 +75,15 @@ def _shares_a_flaw(one: NewsItem, other: NewsItem) -> bool:
     if one.environments and other.environments and {*one.environments}.isdisjoint(other.environments):
         return False
     return any(own.matches(key) for own in one.diagnostic.keys for key in other.diagnostic.keys)
+
+
+def _standing_for(kept: NewsItem, dropped: NewsItem) -> NewsItem:
+    """A finding takes over a question about its flaw, because the answer may end the finding."""
+    finding, question = kept.diagnostic, dropped.diagnostic
+    if question.level is Level.QUESTION and question.code != finding.code:
+        details = (*finding.details, ("question", question.title), *question.details)
+        kept = evolve(kept, diagnostic=evolve(finding, details=tuple(dict.fromkeys(details))))
+    return _also_in(kept, dropped.environments)
 
 
 def _also_in(item: NewsItem, environments: Iterable[str]) -> NewsItem:

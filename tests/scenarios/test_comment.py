@@ -123,6 +123,21 @@ def test_a_change_of_an_unread_part_is_news(commented: Commented, changed: Files
     assert (code, says in text, "no new finding" in text) == (1, True, False)
 
 
+@pytest.mark.parametrize(
+    ("check_file", "why"),
+    [
+        ("sources: [k8s/web.yaml]", "nothing that was read deploys it"),
+        ("{sources: [k8s], exclude: [./k8s/b*]}", "the check file excludes it"),
+    ],
+)
+def test_a_changed_file_that_is_no_longer_read_is_news(commented: Commented, check_file: str, why: str) -> None:
+    """A change does not hide a flaw by taking its file out of the sources."""
+    old = WEB | {"k8s/budget.yaml": as_text(budget(maxUnavailable=1))}
+    code, text = commented(old, old | BLOCKING | {"clusterproof.yaml": check_file})
+
+    assert (code, f"Changed, but not read: k8s/budget.yaml ({why})" in text) == (1, True)
+
+
 @pytest.mark.parametrize("check_file", ["sources: [k8s]", "{sources: [k8s], undetermined: allow}"])
 def test_an_undecided_cell_is_news(commented: Commented, tmp_path: Path, check_file: str) -> None:
     """No comment denies findings while a cell is UNDETERMINED, even if the run passes."""
@@ -165,6 +180,38 @@ def test_the_last_workload_may_go(commented: Commented, tmp_path: Path, routes: 
     assert commented(WEB | rest, rest)[0] == code
     assert main(["check", "-f", ".", "--event=all", "--from=../old"]) == code
     assert main(["check", "-f", ".", "--event=all", f"--from={tmp_path / 'new'}"]) == 2
+
+
+def test_a_budget_that_was_missing_before_is_no_news(commented: Commented) -> None:
+    """A second replica gets no comment for the budget that is still missing, but the removal of a budget does."""
+    two = {"k8s/web.yaml": as_text(app(replicas=2))}
+
+    assert commented(WEB, two)[0] == 0
+    assert "[drain-pace]" in commented(two | BLOCKING, two)[1]
+
+
+def test_a_question_joins_the_finding_that_it_fears(commented: Commented) -> None:
+    """The drill's question about a disk is a part of the check's error, which then says how to answer it."""
+    _, text = commented(WEB, WEB | {"k8s/db.yaml": as_text(app("db", replicas=1, pod=mounts("data")), disk())})
+
+    assert ("error[multi-attach]" in text, "[disk-kind]" in text, "storage_classes" in text) == (True, False, True)
+
+
+def test_a_refused_input_is_named_once(commented: Commented) -> None:
+    """The error that ends both commands is in the comment, and replaces the news of an earlier run."""
+    assert commented(WEB, WEB)[0] == 0
+    code, text = commented(WEB, WEB | {"clusterproof.yaml": "sorces: [k8s]"})
+
+    assert (code, text.count("clusterproof.yaml:1: sorces"), "see its log" in text) == (1, 1, False)
+
+
+def test_a_failure_replaces_no_other_file(tmp_path: Path) -> None:
+    """A command that ends before it knows its inputs writes no news over one of them."""
+    file = tmp_path / "clusterproof.yaml"
+    file.write_text("sorces: [k8s]")
+
+    assert main(["drill", "-f", str(tmp_path), f"--from={tmp_path}", f"--news={file}"]) == 2
+    assert file.read_text() == "sorces: [k8s]"
 
 
 def test_users_text_stays_text(commented: Commented) -> None:

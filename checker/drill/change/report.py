@@ -106,7 +106,12 @@ def _review_news(review: Review) -> News:
         found += ((one, name) for one in change_diagnostics(attrs.evolve(each, notes=notes), is_joined=False))
         found += ((no_answer(text), name) for text in _unanswered(attrs.evolve(each.result, answers=each.unanswered)))
     items = [NewsItem(diagnostic=e, environments=(environment_name(n),) if review.has_choice else ()) for e, n in found]
-    return News(items=items, unread=touched_unread(review), remarks=_by_environment(review, _assumed))
+    return News(items=items, unread=touched_unread(review), remarks=_by_environment(review, _remarks))
+
+
+def _remarks(found: ChangeResult) -> Iterator[str]:
+    yield from assumed_sources(found.result.coverage, verbose=False)
+    yield from _assumed(found)
 
 
 def _in(environment: str, answer: Answer) -> Answer:

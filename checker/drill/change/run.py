@@ -26,6 +26,7 @@ from clusterproof.checker.drill.outcomes.replays import with_questions
 from clusterproof.checker.drill.planning import plan_of
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.drill.rules.events import drain_pace, services_without_budget
 from clusterproof.checker.drill.rules.invented import disk_kind
 from clusterproof.checker.drill.rules.table import notes_of_change
 from clusterproof.checker.drill.run import DrillPlan
@@ -142,6 +143,12 @@ class ChangePlan:
             rows = with_questions(player.cluster, rows, plan.drill([CHANGE], runner))
         return rows | {row.name: row for row in dead}
 
+    def _known_notes(self, earlier: DrillResult) -> list[tuple[str, list[str]]]:
+        """The rules and objects of the old notes. A budget that was missing before is no news after a second pod."""
+        exposed = services_without_budget(attrs.evolve(self.old.facts, rows=earlier.by_name))
+        known = [(each.rule, [*map(str, each.objects)]) for each in earlier.notes]
+        return [*known, *((drain_pace.name, [row.name]) for row in exposed)]
+
     def _result(
         self, plan: DrillPlan, ordinary: DrillResult, earlier: DrillResult, played: Mapping[str, ServiceResult]
     ) -> ChangeResult:
@@ -166,7 +173,7 @@ class ChangePlan:
             if each.rule != "missing-backend" or not _is_resolved(each, explained, self.change.after)
         ]
         result = plan.with_notes(attrs.evolve(result, answers=[*applied, *answers], notes=notes), own)
-        new = new_notes(result.notes, ((each.rule, [*map(str, each.objects)]) for each in earlier.notes))
+        new = new_notes(result.notes, self._known_notes(earlier))
         asked = {(each.rule, each.objects) for each in new}
         set_off = disk_kind.notes(attrs.evolve(plan.facts, rows=played))  # an old question matters now
         new += (each for each in set_off if (each.rule, each.objects) not in asked)

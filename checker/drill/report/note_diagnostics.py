@@ -37,8 +37,13 @@ def note_diagnostic(notes: Sequence[Note], result: DrillResult) -> Diagnostic:
         title=title if re.search(r"[.?] ", title) else title.removesuffix("."),
         place=str(first.source or ""),
         details=(("to answer" if level is Level.QUESTION else "help", advice),) if advice else (),
-        keys=tuple(FlawKey((each.rule,), tuple(map(str, each.objects))) for each in notes),
+        keys=tuple(map(_key, notes)),
     )
+
+
+def _key(note: Note) -> FlawKey:
+    """A question is about the same flaw as the finding that it fears."""
+    return FlawKey((note.rule, note.feared) if note.feared else (note.rule,), tuple(map(str, note.objects)))
 
 
 def omission_diagnostics(result: DrillResult) -> Iterator[Diagnostic]:

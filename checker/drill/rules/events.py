@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.events.catalogue import Kind
@@ -67,12 +68,17 @@ def reset_replicas(facts: Facts) -> Iterator[Note]:
 )
 def drain_pace(facts: Facts) -> Iterator[Note]:
     """The Services that survive an upgrade only because of its pace: no budget holds back the next drain."""
+    for row in () if facts.present.only_nodes else services_without_budget(facts):
+        if row.survives_with_several_pods("upgrade"):
+            yield note_on(row.name)
+
+
+def services_without_budget(facts: Facts) -> list[ServiceResult]:
+    """The Services that take requests, and of whose workloads none has a PodDisruptionBudget."""
     own = ((each, one.as_written.pod_disruption_budgets) for one in facts.applications for each in one.workloads)
     unprotected = {full_name(workload) for workload, budgets in own if not is_protected(workload, budgets)}
-    for row in () if facts.present.only_nodes else facts.services:
-        is_exposed = row.takes_requests and row.broken is None and unprotected.issuperset(row.workloads)
-        if is_exposed and row.survives_with_several_pods("upgrade"):
-            yield note_on(row.name)
+    answering = (row for row in facts.services if row.takes_requests and row.broken is None)
+    return [row for row in answering if unprotected.issuperset(row.workloads)]
 
 
 _REPLACED = (

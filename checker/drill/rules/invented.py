@@ -69,6 +69,7 @@ def disk_kind(facts: Facts) -> Iterator[Note]:
                 Ref("StorageClass", name),
                 case=_case_of_a_hang(facts, workload) if hangs else "",
                 origin=Basis.ASSUMED,
+                feared="multi-attach" if hangs else "",
                 events=tuple(cells),
                 setting=f"`drill: {{storage_classes: {{{name}: zonal}}}}`",
             )
