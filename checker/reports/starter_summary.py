@@ -28,6 +28,7 @@ def source_lines(file: Path, trial: Trial, alone: Mapping[Entry, Sequence[Render
     units = grouped((each.listed_as, each) for each in trial.units)
     for entry in proposal.active:
         yield f"  {_title(entry)}  {_contents(units.get(entry.source, ()))}"
+        yield from (f"    {line}" for line in _stand_in_lines(units.get(entry.source, ())))
         if entry.to_do:
             yield f"    TODO: {entry.to_do}"
     if alone:
@@ -42,6 +43,12 @@ def source_lines(file: Path, trial: Trial, alone: Mapping[Entry, Sequence[Render
     if mistakes := _mistake_lines(trial.invalid):
         yield "Kept although it is invalid, because it may well be deployed:"
         yield from mistakes
+
+
+def _stand_in_lines(units: Sequence[Rendered]) -> Iterator[str]:
+    """The published charts for which local ones were rendered. Only the user knows whether they are the same."""
+    if pairs := dict.fromkeys(f"{each.published} is {each.shown}" for unit in units for each in unit.stand_ins):
+        yield f"Assumed: the published chart {listed(pairs, MAX_NAMES)}. If not, `exclude` that folder."
 
 
 def obstacle_lines(trial: Trial) -> list[str]:

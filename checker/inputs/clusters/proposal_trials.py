@@ -204,7 +204,8 @@ def _worded(problem: str, entry: Entry) -> str:
     problem = problem.removeprefix(f"{entry.source.place}: ")
     if entry.source.kind != CHART:
         return problem
-    return f"with {'these' if entry.source.values else 'its default'} values: {problem}"
+    has_values = entry.source.values or entry.source.inline_values or entry.source.assignments
+    return f"with {'these' if has_values else 'its default'} values: {problem}"
 
 
 def _without_false_doubts(trial: Trial, folder: Path) -> Proposal:

@@ -125,6 +125,16 @@ def test_a_chart_with_invalid_defaults_is_commented_out(drill, capsys, name, rea
 
 @needs_helm
 @pytest.mark.slow
+def test_values_of_a_script_are_not_called_defaults():
+    """The reason says that the chart was tried with the `--set` of a script."""
+    broken = chart("proxy", "proxy") | {"proxy/templates/service.yaml": "{{ .Values.a.b }}"}
+    written(chart("shop") | broken | {"deploy.sh": "helm upgrade a ./shop\nhelm upgrade b ./proxy --set a=1"})
+
+    assert "# NOT CHECKED: with these values" in OWN.read_text()
+
+
+@needs_helm
+@pytest.mark.slow
 def test_unknown_values_are_a_comment(drill):
     """The drill says that it has the defaults, and a file that names the placeholder never drills them."""
     found = written({**chart("shop"), "deploy.sh": 'helm upgrade a ./shop -f "$VALUES" --set a=1'})
