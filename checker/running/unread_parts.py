@@ -36,13 +36,17 @@ def refuse_other_parts(names: Iterable[str], inputs: Inputs, directory: Path) ->
 
 
 def _named_parts(inputs: Inputs, directory: Path) -> Iterator[tuple[str, Omission]]:
-    """The errors, and the other parts that fail to render. To add a remote part is an ordinary change."""
+    """The errors, and the other parts that fail to render.
+
+    To add a remote part is an ordinary change. But a release also turns remote when its local chart no longer fits.
+    """
 
     def relative(path: str | Path) -> str:
         return Path(relative_path(path, directory)).as_posix()
 
     errors, units = inputs.errors, [unit for each in inputs.folders for unit in each.units]
-    failed = (each for unit in units for each in unit.omitted if each.is_unread and not each.is_remote)
+    unread = ((unit, each) for unit in units for each in unit.omitted if each.is_unread)
+    failed = (each for unit, each in unread if not each.is_remote or (unit.namesakes and not unit.resources))
     sources = (unit for unit in units if unit.declared_by is None)  # their names depend on the current directory
     folders = {each: unit.unit.path for unit in sources for each in unit.omitted if each.name == unit.unit.name}
     for part in (*errors, *(each for each in failed if each not in errors)):

@@ -22,6 +22,9 @@ from unit.repository.repositories import (
     write,
 )
 
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.testing import system_from
+
 pytestmark = [needs_helm, pytest.mark.slow]
 
 BUDGET = """\
@@ -211,3 +214,38 @@ def test_a_trace_of_an_earlier_release_has_no_stand_in(run):
         assert run("check", *CHECK, "--out", folder, *words)[0] == 1
         code, text = run("replay", str(next(Path(folder).glob("*.json"))))
         assert (code, name in text) == (0, True), text
+
+
+def test_the_comment_names_the_assumption(run, repository):
+    """A reviewer learns that the findings rest on the local chart."""
+    write(own() | release())
+    run("drill", "-f", ".", "--from", str(repository), "--cores", "1", "--news", "../news.json")
+
+    assert ASSUMED in run("comment", "--drill", "../news.json")[1]
+
+
+def test_an_earlier_test_without_events_has_no_stand_in():
+    """It names no release and no `unread`, and its group has the objects of the chart's defaults."""
+    write(own() | release() | {"k8s/cart.yaml": workload("cart")})
+    group = ["Deployment/shop/shop-shop"]
+
+    assert system_from(manifests=["."], group=group).initial
+    with pytest.raises(UsageError, match="there is no object"):
+        system_from(manifests=["."], group=group, unread=[])
+
+
+def test_a_chart_that_no_longer_fits_is_no_fix():
+    """A pinned test does not pass because a new version of the local chart has left its release unread."""
+    write(own() | release() | {"k8s/cart.yaml": workload("cart"), "clusterproof.yaml": "sources: [k8s]"})
+    system_from(manifests=["."], unread=[])
+    write(own("2.0.0"))
+
+    with pytest.raises(UsageError, match="HelmRelease prod"):
+        system_from(manifests=["."], unread=[])
+
+
+def test_init_names_the_assumption(run):
+    """The user who corrects the file learns that a local chart was taken for the published one."""
+    write(own() | release())
+
+    assert "Assumed: the published chart shop 1.0.0 is charts/shop." in run("init")[1]
