@@ -11,6 +11,7 @@ from support.kubernetes.builder import Object, apart, as_text, autoscaler, budge
 from support.kubernetes.full_nodes import Checked, asking, checked, nodes
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.running.events import large_searches
 from clusterproof.checker.running.events.room import whole_cluster
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 
@@ -69,8 +70,8 @@ def test_a_pod_on_another_node_still_needs_a_place() -> None:
     assert checked([asking("web")], [*nodes(3), other]).exit_code == 0
 
 
-def test_strict_searches_the_other_placements() -> None:
-    """Only the search of the whole cluster sees that the neighbours keep to one node."""
+def test_strict_searches_the_other_placements(monkeypatch) -> None:
+    """Only the search of the whole cluster sees that the neighbours keep to one node, and no allowance stops it."""
     together = {"affinity": {"podAffinity": apart("api")["affinity"]["podAntiAffinity"]}}
     pods = [running("web", "1500m", "node-1"), running("api", "600m", "node-2"), running("mail", "600m", "node-2")]
 
@@ -81,6 +82,10 @@ def test_strict_searches_the_other_placements() -> None:
     assert cell_of(found(together)) == ("PROVED, but", ["one-placement"])
     assert cell_of(found(together, "--strict")) == ("PROVED", [])
     assert (found({}).exit_code, found({}, "--strict").exit_code) == (0, 3)
+    own_states = max(each["states"] for each in found(together).data["explorations"])
+    monkeypatch.setattr(large_searches, "MAX_STATES", 2 * own_states)
+    Path("check.yaml").write_text("large_searches: simulate")
+    assert cell_of(found(together, "--strict", str(Path("check.yaml").resolve()))) == ("PROVED", [])
 
 
 def test_a_first_deployment_is_a_limit_or_a_finding() -> None:
