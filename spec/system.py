@@ -253,7 +253,11 @@ class System(Generic[S]):
         states: tuple[S, ...] = tuple(initial) if several else (initial,)
         if not states:
             raise SpecError("System(initial=[]): there is no initial state.\n  give at least one")
-        return with_processes(states, self.components, self.properties)
+        return self.starting_in(states)
+
+    def starting_in(self, states: Iterable[S]) -> tuple[S, ...]:
+        """These states as initial ones: each process that they lack stands at its first label."""
+        return with_processes(tuple(states), self.components, self.properties)
 
     @property
     def is_timed(self) -> bool:

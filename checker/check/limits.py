@@ -22,7 +22,8 @@ def with_limits(compiled: Compiled, results: Results, fired: Collection[str]) ->
     system = compiled.system
     complete = [each for each, result in results.items() if result.rests_on_every_state]
     stopped = stopped_clock(compiled, fired)
-    in_code = _limits_in_code(compiled, {each.prop for each in complete}) if complete and compiled.schema.is_own else {}
+    is_users = compiled.schema.is_own or system.has_processes
+    in_code = _limits_in_code(compiled, {each.prop for each in complete}) if complete and is_users else {}
     return results | {
         each: limited(results[each], [*system.limits(each.prop, each.arguments), *in_code.get(each.prop, ()), *stopped])
         for each in complete

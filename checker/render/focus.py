@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from bisect import bisect_right
+from collections.abc import Sequence
 
 import attrs
 
 from clusterproof.checker.results.trace import Trace, TraceStep
 
 MAX_STEPS = 10
-"""A longer trace is shortened to this many steps, unless it has more faults and commands."""
+"""A longer trace is shortened to this many steps, unless it has more faults and commands. Own steps are extra."""
 
 
 def is_event(step: TraceStep) -> bool:
@@ -26,30 +26,29 @@ def initial_in_focus(trace: Trace) -> tuple[str, ...]:
     return own or trace.initial
 
 
-def focused(trace: Trace) -> Trace:
-    """The trace for a picture: its events, and the last steps that change those objects. It cannot be replayed."""
+def focused(trace: Trace) -> tuple[Trace, Sequence[int]]:
+    """The trace with only the changes that a picture shows, and the numbers of the steps to draw.
+
+    These are its events, the steps of the user's components, and the last steps that change those objects.
+    """
     if not trace.focus or trace.why is None or len(trace.steps) <= MAX_STEPS:
-        return trace
-    steps = {number: _with_own_changes(step, trace) for number, step in enumerate(trace.steps, start=1)}
-    needed = {number for number, step in steps.items() if is_event(step)}
+        return trace, range(1, len(trace.steps) + 1)
+    steps = {number: _with_changes_in_focus(step, trace) for number, step in enumerate(trace.steps, start=1)}
+    needed = {number for number, step in steps.items() if _is_needed(step)}
     if not trace.stutters:  # the last step breaks the claim, or closes the loop
         needed.add(len(steps))
     others = [number for number, step in reversed(steps.items()) if step.changes and number not in needed]
-    kept = sorted([*needed, *others[: max(0, MAX_STEPS - len(needed))]])
-    witnesses = (attrs.evolve(each, since_step=bisect_right(kept, each.since_step)) for each in trace.why.witnesses)
-    return attrs.evolve(
-        trace,
-        shortest=False,
-        initial=(f"{len(kept)} of {len(steps)} steps are drawn; the trace has all", *initial_in_focus(trace)),
-        steps=tuple(steps[number] for number in kept),
-        states=(),
-        false_in=tuple(at for at, number in enumerate([0, *kept]) if number in trace.false_in),
-        loop_from=None if trace.loop_from is None else bisect_right(kept, trace.loop_from),
-        why=attrs.evolve(trace.why, witnesses=tuple(witnesses)),
-    )
+    room = MAX_STEPS - sum(not steps[number].is_own for number in needed)
+    kept = sorted([*needed, *others[: max(0, room)]])
+    initial = (f"{len(kept)} of {len(steps)} steps are drawn; the trace has all", *initial_in_focus(trace))
+    return attrs.evolve(trace, shortest=False, initial=initial, steps=tuple(steps.values())), kept
 
 
-def _with_own_changes(step: TraceStep, trace: Trace) -> TraceStep:
-    if is_event(step):
+def _is_needed(step: TraceStep) -> bool:
+    return is_event(step) or step.is_own
+
+
+def _with_changes_in_focus(step: TraceStep, trace: Trace) -> TraceStep:
+    if _is_needed(step):
         return step
     return attrs.evolve(step, changes=tuple(each for each in step.changes if each.object_name in trace.focus))

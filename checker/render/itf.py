@@ -56,6 +56,7 @@ OPTIONAL = (
     "place",
     "process",
     "line",
+    "is_own",
     "trial",
     "false_in",
     "codes",

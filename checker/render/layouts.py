@@ -11,8 +11,13 @@ from clusterproof.checker.results.trace import Trace
 
 
 def trace_layout(trace: Trace) -> Layout:
-    """The nodes of a cluster that lacks room, the lanes of its pods if they explain the trace, or else its steps."""
-    if trace.shortage:
+    """The nodes of a cluster that lacks room, the lanes of its pods if they explain the trace, or else its steps.
+
+    A picture must show each step of the user's own components. The nodes show none, and the lanes only faults.
+    """
+    own = [each for each in trace.steps if each.is_own]
+    if trace.shortage and not own:
         return shortage_layout(trace.shortage)
-    pods = trace.dead_end or trace.outage
-    return layout_of(pods) if pods else steps_layout(focused(trace))
+    if (pods := trace.dead_end or trace.outage) and all(each.fault for each in own):
+        return layout_of(pods)
+    return steps_layout(*focused(trace))

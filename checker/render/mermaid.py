@@ -89,7 +89,7 @@ def sequence_diagram(trace: Trace) -> str:
     to the API server, any other one a note over its own lane.
     """
     diagram = SequenceDiagram()
-    for lane in lanes_of(trace) if trace.messages else [step.lane for step in trace.steps]:
+    for lane in lanes_of(trace, trace.steps) if trace.messages else [step.lane for step in trace.steps]:
         diagram.lane(lane)
     if not trace.messages and any(map(is_api_object, (change for step in trace.steps for change in step.changes))):
         diagram.lane(API_SERVER)

@@ -32,6 +32,7 @@ MAX_OBJECTS = 4
 MAX_LINES = 22
 """How many lines the findings of a cluster or an operator may take on the first screen."""
 MAX_STEPS = 6
+MAX_OWN_STEPS = 12
 MAX_LOG_LINES = 16
 """The limit if every step has a line of its own. It is larger, because a log with gaps explains little."""
 MAX_INITIAL = 2
@@ -251,7 +252,7 @@ def _steps(trace: Trace, space: int) -> list[str]:
 
 
 def _shown_steps(trace: Trace) -> set[int]:
-    """The numbers of the steps on the first screen: causes, and those that made the claim false."""
+    """The numbers of the steps on the first screen: causes, the user's own, and those that made the claim false."""
     count = len(trace.steps)
     is_log = all(step.line for step in trace.steps)
     if count <= (MAX_LOG_LINES if is_log else MAX_STEPS):
@@ -262,4 +263,5 @@ def _shown_steps(trace: Trace) -> set[int]:
         last = range(count, 0, -1)
         return {*[*dict.fromkeys([*causes, *last[:4], *near, *last])][: MAX_LOG_LINES - 3]}
     since = sorted({witness.since_step for witness in trace.why.witnesses} - {0}) if trace.why else []
-    return {*[*causes, *since][: MAX_STEPS - 1], count}
+    own = (n for n, step in enumerate(trace.steps, start=1) if step.is_own and n not in causes)
+    return {*[*causes, *since][: MAX_STEPS - 1], *[*own][-MAX_OWN_STEPS:], count}

@@ -70,6 +70,8 @@ class TraceStep:
     """Its lane in a sequence diagram."""
     line: str = ""
     """The text of `narrate`, which is shown instead of the call."""
+    is_own: bool = False
+    """Whether it is a step of a component that the user has added to a built-in model, such as a cluster."""
 
     def __str__(self) -> str:
         text = f"{self.lane}.{self.action}({', '.join(self.arguments)})"

@@ -122,7 +122,7 @@ class _WholeCluster:
         if not isinstance(initial, Representatives):  # the check begins before kubectl apply
             return self._context.starts[0]
         state = initial.draw(partial(self._at_rest, placement, seed))
-        return None if state is None else self._context.compiled.rows_of([state])[0]
+        return None if state is None else self._context.compiled.rows_of(self.system.starting_in([state]))[0]
 
     def repeats(self, trace: Trace, start: str) -> bool:
         """Whether the steps of a trace break its claim here, too."""

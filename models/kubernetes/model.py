@@ -35,6 +35,7 @@ from clusterproof.models.kubernetes.setup.initial.deployed import Searches, Stab
 from clusterproof.models.kubernetes.setup.initial.empty_cluster import empty_cluster
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.processes.process import Process
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.shared_evaluations import SharedEvaluations
@@ -184,8 +185,11 @@ class ClusterModel:
         return states if scope.as_in_first_release else [counted_as_reachable(c) for c in states], found
 
     def _without_faults(self, states: Sequence[Cluster]) -> System[Cluster]:
-        never = dict.fromkeys((*FAULTS.values(), *USER_ACTIONS.values(), kubectl.return_node, *self.budgeted), 0)
-        return System(states, components=self.components, budgets=never, domains=self.domains, timing=self.scope.timing)
+        """The system that deploys. It has no processes, so that placements have none of their labels and variables."""
+        components = [each for each in self.components if not isinstance(each, Process)]
+        further = (each for each in self.budgeted if each.component in components)
+        never = dict.fromkeys((*FAULTS.values(), *USER_ACTIONS.values(), kubectl.return_node, *further), 0)
+        return System(states, components=components, budgets=never, domains=self.domains, timing=self.scope.timing)
 
 
 @define(eq=False)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import inspect
 from collections.abc import Callable, Coroutine, Iterable
 from types import SimpleNamespace
 from typing import Any, Generic, TypeVar, TypeVarTuple, cast, overload
@@ -48,6 +49,8 @@ class Process(Component, Generic[S, *Me]):
         variables = Variables(program)
         writer = StepWriter(program, variables)
         self._live, self._record = variables.live, variables.record_class()
+        self.variables = variables.types
+        """The type of each variable that is used after a label."""
         self.loops_over = variables.loops_over
         self._first = self._first_records(writer.beginning())
         self.steps: dict[str, Action[...]] = {}
@@ -94,9 +97,9 @@ class Process(Component, Generic[S, *Me]):
 
     def refuse_readers(self, functions: Iterable[Callable[..., Any]], state_class: type) -> None:
         """Raise SpecError if other code reads a variable. It would get None after the variable's last use."""
-        own = [each.function for each in self.steps.values()]
+        own = self._step_functions()
         variables = frozenset[str]().union(*self._live.values())
-        for function in (each for each in user_functions(functions) if each not in own):
+        for function in (each for each in user_functions(functions) if inspect.unwrap(each) not in own):
             hints = annotations_of(function).items()
             states = (name for name, hint in hints if getattr(hint, "__name__", hint) == state_class.__name__)
             fields = {f"{name}.{self.name}" for name in states}
@@ -141,9 +144,13 @@ class Process(Component, Generic[S, *Me]):
             found[me] = self._record(**vars(record))
         return found
 
+    def _step_functions(self) -> list[Any]:
+        """The functions of the steps, without the guards that a cluster puts around them."""
+        return [inspect.unwrap(each.function) for each in self.steps.values()]
+
     def _is_running(self) -> bool:
         """Whether a step of this process is among the callers. Engines may run a rewritten copy of its code."""
-        codes = (each.function.__code__ for each in self.steps.values())
+        codes = (each.__code__ for each in self._step_functions())
         steps = {(code.co_name, code.co_firstlineno) for code in codes}
         return any((frame.f_code.co_name, frame.f_code.co_firstlineno) in steps for frame in user_frames())
 

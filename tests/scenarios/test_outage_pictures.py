@@ -106,7 +106,8 @@ def test_another_long_counterexample_shows_only_its_objects(tmp_path: Path) -> N
     """The picture for a Deployment keeps the fault, and leaves out Services and other workloads."""
     manifests = as_text(app(replicas=2, pod=apart()), app("other", replicas=1))
     trace = counterexample(tmp_path, manifests, "crash-node", of="replicas-converge")
-    shown = focused(trace)
+    tidied, drawn = focused(trace)
+    shown = attrs.evolve(tidied, steps=tuple(tidied.steps[number - 1] for number in drawn))
     changed = {each.object_name for step in shown.steps if not step.fault for each in step.changes}
     assert len(shown.steps) <= MAX_STEPS < len(trace.steps)
     assert shown.faults == 1

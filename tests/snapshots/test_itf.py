@@ -65,6 +65,7 @@ FIELDS[TraceStep] = {
     **dict.fromkeys(("lane", "component", "action", "choices", "doc", "process", "line", "place"), text),
     "arguments": texts,
     "fault": st.booleans(),
+    "is_own": st.booleans(),
     "at_seconds": st.none() | st.integers(),
     "changes": tuples_of(Change),
     "source": st.none() | st.tuples(text, count),

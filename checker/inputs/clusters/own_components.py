@@ -11,9 +11,17 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.request import FaultChoice, Request
 from clusterproof.components import Action, Budget, Component, unbounded
 from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
-from clusterproof.models.kubernetes.check_scope import FAULTS, Scope
+from clusterproof.models.kubernetes.api.topology import Topology
+from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, STOPPED_BY_OWN, Scope
 from clusterproof.models.kubernetes.cluster import COMPONENTS
-from clusterproof.models.kubernetes.components.own import guarded
+from clusterproof.models.kubernetes.components.own import guard
+from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.networks import Network
+from clusterproof.processes.process import Process
+from clusterproof.runtime.external_inputs import is_built_in
+from clusterproof.runtime.records import types_in
+from clusterproof.system import System
+from clusterproof.values import HeldSerial, Timer
 from clusterproof.wording import dashed
 
 
@@ -32,12 +40,38 @@ def own_budgets(components: Iterable[object], request: Request) -> tuple[dict[Ac
 
 
 def _checked(given: object) -> Component:
-    if type(given) is not Component or not given.actions:
-        raise UsageError(f"components: {given!r} cannot join a cluster; pass a Component with actions or faults")
+    if not isinstance(given, Component) or isinstance(given, Network) or not given.actions:
+        raise UsageError(f"components: {given!r} cannot join a cluster; pass a @process, or a Component with actions")
     faults = {dashed(action.name) for action in given.actions if action.fault}
     if taken := (faults & FAULTS.keys()) or ({given.name} & {"clock", *(each.name for each in COMPONENTS)}):
         raise UsageError(f"components: {min(taken)} is the name of a part of the model; give yours another one")
-    return guarded(given)
+    for name, hint in given.variables.items() if isinstance(given, Process) else ():
+        if not {Timer, HeldSerial}.isdisjoint(types_in(hint)):  # a cluster lacks the checks that these need
+            why = f"{given.name} keeps {name} across a label, and a cluster takes no Timer or HeldSerial of yours"
+            raise UsageError(f"components: {why}; wait with label(..., within_seconds=N), and keep plain values")
+    guard(given)
+    return given
+
+
+def admit_added_components(system: System[Any]) -> None:
+    """Prepare a copy of a cluster for the components that `attrs.evolve` has added. Raises UsageError."""
+    own = [each for each in system.components if not all(is_built_in(one.function) for one in each.actions)]
+    for each in own:
+        _checked(each)
+    if not own or all(c.scope.user.has_own_components for c in system.initial_states):
+        return
+    system.alike = {}  # as in `cluster_system`; the placements that `exchanged` omits are restored by the check
+    returns = [HEALS[name] for name in STOPPED_BY_OWN if not system.budgets.get(FAULTS[name])]
+    system.budgets = {action: budget for action, budget in system.budgets.items() if action not in returns}
+
+
+def own_components_of(scope: Scope, topology: Topology) -> list[Component]:
+    """The components of a scope. Raises UsageError for a process of a node that this cluster lacks."""
+    components, nodes = [*dict.fromkeys(action.component for action in scope.own)], [n.name for n in topology.nodes]
+    for each in (each for each in components if each.each is NodeId):
+        if missing := [n for n in each.ids or () if n not in nodes]:
+            raise UsageError(f"components: {each.name} has the id {missing[0]}, but the nodes are {', '.join(nodes)}")
+    return components
 
 
 def with_own_actions(scope: Scope, own: Mapping[Action[Any], Budget]) -> Scope:

@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
     not_modelled,
     read_inputs,
 )
+from clusterproof.checker.inputs.clusters.own_components import own_components_of
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.builtins import with_manifests
@@ -287,7 +288,7 @@ class CheckedCluster:
             known=preparation.known_models,
             max_states=preparation.bounds.states,
             name=self.title,
-            components=[*dict.fromkeys(action.component for action in self.scope.own)],
+            components=own_components_of(self.scope, self.inputs.topology),
             budgets=self.scope.own,
             targets=self.whole.targets,
             limits=partial(self.whole.facts.limits, self.scope, names_in(self.inputs.applied)),

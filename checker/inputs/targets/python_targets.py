@@ -24,7 +24,7 @@ from clusterproof.checker.inputs.targets.request import Request, is_number, time
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.inputs.targets.unused import unused_definitions
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
-from clusterproof.components import Action
+from clusterproof.components import Action, unbounded
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import text_of
@@ -83,7 +83,11 @@ def _facts(title: str, system: System[Any], asked: Collection[str]) -> tuple[tup
         action: budget for action, budget in system.budgets.items() if budget != 0 or dashed(action.name) in asked
     }
     faults = [f"{dashed(a.name)} {times(inside[a])}" for a in actions if a.fault and a in inside]
-    limited = [f"{a.name} {times(b)}" for a, b in inside.items() if not a.fault]
+    limited = [
+        f"{a.name} {times(b)}"
+        for a, b in inside.items()
+        if not a.fault and (b is not unbounded or dashed(a.name) in asked)
+    ]
     count = len(system.initial_states)
     facts = [
         ("system", system.name or title),

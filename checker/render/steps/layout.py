@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from bisect import bisect_left
+from collections.abc import Collection, Iterator, Sequence
 from itertools import accumulate, groupby
 
 from clusterproof.checker.render import phrases
@@ -42,12 +43,12 @@ BEND = 40
 """How far an arrow to its own sender leaves the lane."""
 READS = "the claim reads"
 MAX_ROWS = 200
-"""Of a longer trace, the picture has the start and the last rows."""
+"""Of a longer trace, the picture has the start, the last rows, and those of the user's own components."""
 
 
-def steps_layout(trace: Trace) -> Layout:
-    """The picture of a trace's steps."""
-    return _Canvas(trace).layout()
+def steps_layout(trace: Trace, drawn: Collection[int]) -> Layout:
+    """The picture of the steps with these numbers."""
+    return _Canvas(trace, frozenset(drawn)).layout()
 
 
 def _notes(trace: Trace) -> Iterator[tuple[str, str]]:
@@ -82,10 +83,11 @@ def _overlap(one: Box, other: Box) -> float:
 class _Canvas:
     """Measures from the left to the right, and then draws from the top to the bottom."""
 
-    def __init__(self, trace: Trace) -> None:
+    def __init__(self, trace: Trace, drawn: Collection[int]) -> None:
         self.trace = trace
-        rows = rows_of(trace)
-        self.rows = [[0], *rows[1:][-MAX_ROWS:]]
+        rows = [row for row in rows_of(trace)[1:] if row[-1] in drawn]
+        own = [row for row in rows[:-MAX_ROWS] if trace.steps[row[-1] - 1].is_own]
+        self.rows = [[0], *own, *rows[-MAX_ROWS:]]
         self.row_of = {number: place for place, row in enumerate(self.rows) for number in row}
         self.steps = [trace.steps[row[-1] - 1] for row in self.rows[1:]]
         self.captions = [[], *(wrapped(caption(trace, row), MAX_CAPTION, SIZE, CAPTION_LINES) for row in self.rows[1:])]
@@ -102,8 +104,9 @@ class _Canvas:
         columns, notes = columns_of(trace, [row[-1] for row in self.rows], room)
         self.columns = [self.claim, *columns] if marked else columns
         self.notes = [*_notes(trace), *notes]
-        if len(rows) > len(self.rows):
-            self.notes.append(("no room", f"steps 1 to {self.rows[1][0] - 1}; the trace has all"))
+        if len(rows) > len(own) + MAX_ROWS:
+            which = "the other steps from" if own else "steps"
+            self.notes.append(("no room", f"{which} 1 to {rows[-MAX_ROWS][0] - 1}; the trace has all"))
         self.width = round(max(MIN_WIDTH, self.right + self._width_of_table() + MARGIN))
         self.further = [*map(self._further_lines, range(len(self.rows)))]
         height = MAX_HEIGHT - AROUND_ROWS - sum(self.further) - (SIZE + 6) * len(self.notes)
@@ -129,7 +132,7 @@ class _Canvas:
 
     def _place_lanes(self) -> float:
         """Return where the lanes end. A row has one caption, so a long one may reach across the next lanes."""
-        names = lanes_of(self.trace)
+        names = lanes_of(self.trace, self.steps)
         captions = dict.fromkeys(["", *names], 0.0)
         for step, lines in zip(self.steps, self.captions[1:], strict=True):
             lane = lane_of(self.trace, step)
@@ -181,10 +184,14 @@ class _Canvas:
             self._write(MARGIN, self.y, [heading], ink, is_bold=True)
             for text in limited([text for _, text in notes], MAX_LISTED):
                 self._paragraph(text, MARGIN + indent, SIZE, INK)
-        places = (self.row_of.get(number, 0) for number in range(len(trace.steps) + 1))
+        places = (self._row_from(number) for number in range(len(trace.steps) + 1))
         rows = [(self.tops[row], self.tops[row + 1]) for row in places]
         shapes = [*self.shapes, *self.covers, *self.labels]
         return Layout(phrases.title(trace), self.width, round(self.y), shapes, headings, rows)
+
+    def _row_from(self, number: int) -> int:
+        """The row of a step, or else that of the next step that is drawn, or else the last row."""
+        return min(bisect_left(self.rows, number, key=lambda row: row[-1]), len(self.rows) - 1)
 
     def _is_in_caption(self, message: Message) -> bool:
         """Whether the line of a narrated step has the text of its arrow, which then needs no label."""
@@ -309,7 +316,7 @@ class _Canvas:
         bottom = self.tops[-1]
         self.y = bottom + 22
         if loop := phrases.loop_steps(self.trace):
-            top = self.tops[self.row_of.get(loop[0], 1)] + 5
+            top = self.tops[self._row_from(loop[0])] + 5
             self.shapes.append(Line((MARGIN - 4, bottom - 4), (8, bottom - 4), RED, has_head=False))
             self.shapes.append(Line((8, bottom - 4), (8, top), RED, has_head=False))
             self.shapes.append(Line((8, top), (MARGIN - 4, top), RED))

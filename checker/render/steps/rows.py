@@ -19,10 +19,10 @@ def lane_of(trace: Trace, step: TraceStep) -> str:
     return step.process or step.lane
 
 
-def lanes_of(trace: Trace) -> list[str]:
-    """The lanes, in the order in which they first act."""
+def lanes_of(trace: Trace, steps: Sequence[TraceStep]) -> list[str]:
+    """The lanes of some steps and of all messages, in the order in which they first act."""
     ends = [end for message in trace.messages for end in (message.sender, message.to)]
-    return [*dict.fromkeys([*filter(None, (lane_of(trace, step) for step in trace.steps)), *ends])]
+    return [*dict.fromkeys([*filter(None, (lane_of(trace, step) for step in steps)), *ends])]
 
 
 def rows_of(trace: Trace) -> list[list[int]]:
@@ -42,7 +42,7 @@ def rows_of(trace: Trace) -> list[list[int]]:
 def _leads_up_to(earlier: TraceStep, step: TraceStep) -> bool:
     is_local = bool(earlier.place) and len(_private(earlier)) == len(earlier.changes)
     is_same = (earlier.lane, earlier.at_seconds) == (step.lane, step.at_seconds)
-    return is_local and is_same and not (earlier.fault or earlier.line or step.fault)
+    return is_local and is_same and not (earlier.fault or earlier.line or earlier.is_own or step.fault)
 
 
 def _private(step: TraceStep) -> list[tuple[str, Change]]:

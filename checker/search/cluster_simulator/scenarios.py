@@ -103,6 +103,8 @@ class ScenarioPlayer(Simulator[Cluster]):
         hint = next(iter(action.parameters.values()), None)
         if hint is None:
             return [()]
+        if action.component.ids is not None:
+            return [(each,) for each in action.component.ids]
         pods = self.state.pods
         if hint is PodId:
             return [(p,) for p in pods]

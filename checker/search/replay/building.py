@@ -5,6 +5,7 @@ Every trace is replayed before it is shown, with the functions of the specificat
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Collection, Iterator, Sequence
 from types import CodeType
 from typing import Any
@@ -225,8 +226,13 @@ class _TraceBuilder:
             if number in self.shown:
                 serials = self.serials[number - 1], self.serials[number]
                 changes = self.differences.between(path.rows[number - 1], path.rows[number], serials)
-                steps.append(trace_step(step_name, changes, seconds))
+                step = trace_step(step_name, changes, seconds)
+                steps.append(attrs.evolve(step, is_own=self._is_own(step_name[0])))
         return steps
+
+    def _is_own(self, instance: Instance) -> bool:
+        action = instance.action
+        return not self.compiled.schema.is_own and action is not None and not is_built_in(action.function)
 
     # ------------------------------------------------------------ why
     def _why(self) -> Why:
@@ -353,7 +359,7 @@ def trace_step(step_name: StepName, changes: tuple[Change, ...] = (), seconds: i
     instance, label = step_name
     action = instance.action
     whole = instance.fault or instance.lane == instance.component
-    code = getattr(action.function, "__code__", None) if action else None
+    code = getattr(inspect.unwrap(action.function), "__code__", None) if action else None
     return TraceStep(
         lane=instance.lane,
         component=instance.component,

@@ -29,7 +29,7 @@ def live_state(memory: Memory, first: Any, constants: Collection[str] = ()) -> A
     memory.holds_serials = HeldSerial in _type_of(cls).contents
     state._holders.append(Cell(state))
     for name in constants:
-        vars(cls)[name].__set__(state, state._cells[name].value)
+        getattr(cls, name).__set__(state, state._cells[name].value)
     return state
 
 

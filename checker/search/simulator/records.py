@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, NoReturn
 
 from clusterproof.checker.search.simulator.memory import Cell
 from clusterproof.checker.search.simulator.tasks import Task
 from clusterproof.components import Action
 from clusterproof.data_classes import frozen
+from clusterproof.runtime.external_inputs import is_built_in
 
 Picks = tuple[int, ...]
 """The index of the option that each choice of a step takes."""
@@ -24,6 +25,16 @@ class StepLimitError(LimitError):
 
 class OutOfIdsError(LimitError):
     """An action found no free id in a pool. The real system would go on, so the run must not count as finished."""
+
+
+def raise_from(action: Action[Any], state: object, error: Exception) -> NoReturn:
+    """Raise the error of an action. One that a user has added to a built-in model only ends the run.
+
+    A check then meets the error again on rows, and reports it with its line.
+    """
+    if is_built_in(action.function) or not is_built_in(state.__class__):
+        raise error
+    raise LimitError(f"{action} raises {type(error).__name__}: {error}") from error
 
 
 class Change(NamedTuple):

@@ -12,6 +12,7 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from contextlib import contextmanager
 from typing import Any, Generic, TypeVar
 
+from clusterproof.checker.search.simulator import records
 from clusterproof.checker.search.simulator.choices import Choices
 from clusterproof.checker.search.simulator.live import live_state
 from clusterproof.checker.search.simulator.memory import Cell, Memory, SummaryCell, frozen_value
@@ -25,9 +26,9 @@ from clusterproof.checker.search.simulator.tasks import (
     InstanceGroup,
     Order,
     Task,
+    domains_of,
     draw,
     ids_of,
-    values_of,
 )
 from clusterproof.checker.search.simulator.unknown import IdNeeded, UnknownId
 from clusterproof.claims import Property
@@ -137,7 +138,7 @@ class Simulator(Generic[S]):
 
     # ---------------------------------------------------------------- making tasks
     def _domains(self, action: Action[Any] | Property[Any]) -> list[tuple[Any, ...]]:
-        return [values_of(hint, self._ids, f"{action}({name})") for name, hint in action.parameters.items()]
+        return domains_of(action, self._ids)
 
     def _add(self, action: Action[Any], number: int) -> None:
         if self.system.budgets.get(action) == 0:
@@ -423,6 +424,8 @@ class Simulator(Generic[S]):
             except PoolExhausted as error:
                 if error.pool not in self._exhausted:
                     self._exhausted.append(error.pool)
+            except Exception as error:  # noqa: BLE001  (it is raised again)
+                records.raise_from(action, self.state, error)
             if memory.written:
                 memory.roll_back()
             choices.comparisons.assigned = None

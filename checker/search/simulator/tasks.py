@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 from clusterproof.checker.search.simulator.memory import Cell, Reader
+from clusterproof.claims import Property
 from clusterproof.components import Action
 from clusterproof.containers import Map, SetOf, Table
 from clusterproof.errors import SpecError
@@ -122,7 +123,15 @@ def ids_of(value: Any, hint: Any, found: dict[Any, tuple[Any, ...]]) -> None:
             ids_of(inner, of[0], found)
 
 
-def values_of(hint: Any, known: dict[Any, tuple[Any, ...]], whose: str) -> tuple[Any, ...]:
+def domains_of(function: Action[Any] | Property[Any], known: dict[Any, tuple[Any, ...]]) -> list[tuple[Any, ...]]:
+    """The values of each parameter. A step of a process takes only the ids of that process."""
+    lanes = function.component.ids if isinstance(function, Action) else None
+    domains = [] if lanes is None else [lanes]
+    parameters = [*function.parameters.items()][len(domains) :]
+    return domains + [_values_of(hint, known, f"{function}({name})") for name, hint in parameters]
+
+
+def _values_of(hint: Any, known: dict[Any, tuple[Any, ...]], whose: str) -> tuple[Any, ...]:
     """The values of a parameter type. Raises SpecError if they are unknown."""
     if hint in known:
         return known[hint]

@@ -46,7 +46,7 @@ def with_exchanged_states(system: System[Any], *, always: bool = False) -> Syste
         return system
     if not always and not may_depend_on_names(system) and all(map(is_all_built_in, system.properties)):
         return system
-    compiled = Compiled(system)
+    compiled = _without_components(system)
     renamers = [Renamer(compiled, each) for hint, ids in _groups(system) for each in _generators(hint, ids)]
     rows = compiled.initial_rows()
     known = set(rows)
@@ -56,7 +56,7 @@ def with_exchanged_states(system: System[Any], *, always: bool = False) -> Syste
         rows += new
         if len(rows) > MAX_STATES:
             return system
-    return attrs.evolve(_starting_from(compiled, rows), exchanged={})
+    return attrs.evolve(_starting_from(system, compiled, rows), exchanged={})
 
 
 def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str], limit: float = math.inf) -> System[Any]:
@@ -70,7 +70,7 @@ def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str], li
     groups = [ids for ids in system.exchanged.get(hint, ()) if not wanted.isdisjoint(ids)]
     if not groups:
         return system
-    compiled = Compiled(system)
+    compiled = _without_components(system)
     rows = dict.fromkeys(compiled.initial_rows())
     for ids in groups:
         for one in (identity for identity in ids if identity in wanted):
@@ -78,7 +78,12 @@ def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str], li
                 break
             exchanges = [Renamer(compiled, {hint: {one: other, other: one}}) for other in ids if other != one]
             rows |= dict.fromkeys([exchange.row(row) for row in rows for exchange in exchanges])
-    return _starting_from(compiled, rows)
+    return _starting_from(system, compiled, rows)
+
+
+def _without_components(system: System[Any]) -> Compiled:
+    """The rows to rename. They lack the processes, which begin with the same names in every placement."""
+    return Compiled(System(system.initial, domains=system.domains, timing=system.timing))
 
 
 def _groups(system: System[Any]) -> Iterator[tuple[Any, Sequence[Any]]]:
@@ -90,8 +95,8 @@ def _generators(hint: Any, ids: Sequence[Any]) -> tuple[Renaming, Renaming]:
     return {hint: {ids[0]: ids[1], ids[1]: ids[0]}}, {hint: dict(zip(ids, (*ids[1:], ids[0]), strict=True))}
 
 
-def _starting_from(compiled: Compiled, rows: Iterable[str]) -> System[Any]:
-    given, states = compiled.system.initial, [compiled.schema.state(row) for row in rows]
+def _starting_from(system: System[Any], compiled: Compiled, rows: Iterable[str]) -> System[Any]:
+    given, states = system.initial, [compiled.schema.state(row) for row in rows]
     if isinstance(given, Representatives):
         states = Representatives(states, given.draw, given.missing, given.run)
-    return attrs.evolve(compiled.system, initial=states)
+    return attrs.evolve(system, initial=states)

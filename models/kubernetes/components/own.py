@@ -11,20 +11,21 @@ from contextlib import suppress
 from functools import wraps
 from typing import Any
 
-import attrs
-
-from clusterproof import Component, SpecError, require
+from clusterproof import Action, Component, SpecError, require
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.components import apiserver, container_runtime, faults
 from clusterproof.models.kubernetes.state import Cluster, Machine
 from clusterproof.models.kubernetes.state.names import CronJobId, JobId, NodeId, PodId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.processes.process import Process
 from clusterproof.runtime.external_inputs import calls_user_code
+from clusterproof.runtime.records import everything_in, types_in
 
 KINDS = ("Deployment", "Rollout", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob")
 
 _MACHINE_FIELDS = tuple(Machine.__annotations__)
+_IS_GUARDED = "is_guarded"
 
 
 def stop_node(c: Cluster, node: str, *, returns: bool = False) -> None:
@@ -99,28 +100,57 @@ def possible_jobs(scope: ClusterScope, workload: str) -> tuple[JobId, ...]:
     return (JobId(workload),) if kind == "Job" else ()
 
 
-def guarded(component: Component) -> Component:
-    """A copy whose actions raise SpecError if they assign to a machine, whose pods would go on serving."""
-    copy = attrs.evolve(component)
-    copy.actions = [attrs.evolve(each, component=copy, function=_guarded(each.function)) for each in component.actions]
-    return copy
+def guard(component: Component) -> None:
+    """Let the actions of a component raise SpecError if they do what the model would not notice.
+
+    The actions stay the same objects, because budgets, fairness and the `restart` of a process refer to them.
+    """
+    for action in component.actions:
+        if not hasattr(action.function, _IS_GUARDED):
+            action.function = _guarded(action)
 
 
-def _guarded(function: Callable[..., object]) -> Callable[..., object]:
+def _guarded(action: Action[Any]) -> Callable[..., object]:
+    function, name, component = action.function, action.name, action.component
+    texts = _variables_for_text(component) if isinstance(component, Process) and action.place else ()
+
     @calls_user_code
     @wraps(function)
-    def action(c: Cluster, *arguments: Any) -> object:
+    def guarded(c: Cluster, *arguments: Any) -> object:
         before = {n: _fields(machine) for n, machine in c.machines.items()}
         result = function(c, *arguments)
         for n, old in before.items():
-            new = _fields(c.machines[n])
-            changed = [name for name in old if old[name] != new[name]]
-            if changed and ("link" in changed or not _has_stopped(c, n)):
-                message = f"{function.__name__} sets `{changed[0]}` of the machine {n}, which its pods do not notice.\n"
-                raise SpecError(message + "  call stop_node(c, node), or stop_node(c, node, returns=True) for a reboot")
+            _refuse_assignment(c, n, old, name)
+        for variable in texts:
+            records = getattr(c, component.name)
+            _refuse_pod_as_text(c, getattr(records[arguments[0]] if arguments else records, variable), variable, name)
         return result
 
-    return action
+    setattr(guarded, _IS_GUARDED, True)
+    return guarded
+
+
+def _refuse_assignment(c: Cluster, n: NodeId, old: dict[str, bool], action: str) -> None:
+    """The pods of a machine would go on serving."""
+    new = _fields(c.machines[n])
+    changed = [name for name in old if old[name] != new[name]]
+    if changed and ("link" in changed or not _has_stopped(c, n)):
+        message = f"the step {action} sets `{changed[0]}` of the machine {n}, which its pods do not notice.\n"
+        raise SpecError(message + "  call stop_node(c, node), or stop_node(c, node, returns=True) for a reboot")
+
+
+def _variables_for_text(process: Process[Any]) -> tuple[str, ...]:
+    """The variables that can keep the name of a pod, although their type does not say so."""
+    types = {name: {*types_in(hint)} for name, hint in process.variables.items()}
+    return tuple(name for name, own in types.items() if PodId not in own and own & {str, Any, object})
+
+
+def _refuse_pod_as_text(c: Cluster, value: object, variable: str, action: str) -> None:
+    """A new pod may take any name that no `PodId` holds. The process would mistake it for the pod that it has seen."""
+    for part in everything_in(value):
+        if isinstance(part, str) and part in c.scope.all_pods:
+            message = f"the step {action} keeps the pod {part} in {variable}, whose type does not reserve that name.\n"
+            raise SpecError(message + "  write PodId in its type, as in `PodId` or `tuple[PodId, ...]`")
 
 
 def _fields(machine: Machine) -> dict[str, bool]:

@@ -50,7 +50,7 @@ def tidy(changes: Sequence[ChangedField]) -> list[ChangedField]:
     ]
     if any(each.values[1] is Disk.BEGUN_ANEW for each in kept):
         kept = [*filter(_is_of_etcd, kept), ChangedField("etcd", " objects", "all", "none")]
-    kept.sort(key=lambda each: each.names != _POWER)
+    kept.sort(key=lambda each: (each.names != _POWER, each.names[1:] == ("at",)))  # the label of a process comes last
     stopped = [each for each in kept if each.names == _PROCESS and not each.values[1]]
     if len(stopped) < 2:
         return kept
