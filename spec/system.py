@@ -221,7 +221,7 @@ class System(Generic[S]):
     last_in_proofs: LastInProofs = field(default=Factory(LastInProofs), kw_only=True)
     """Urgent actions that partial-order reduction may run last. No check tests this promise."""
     delayed: tuple[Action[...], ...] = field(default=(), kw_only=True)
-    """Urgent actions for which the clock of a search does not wait. They keep their fairness."""
+    """Urgent actions for which the clock of a search does not wait. They keep their fairness; its own is weak."""
     termination: DeclareTermination | None = field(default=None, kw_only=True)
     """Says which steps may go first in a proof that every run ends well. Only random runs test this promise."""
     narration: Narration = field(default=Factory(Narration), kw_only=True)

@@ -34,8 +34,9 @@ def assumptions_of(compiled: Compiled, *, has_ticked: bool = False) -> tuple[str
     if has_clock(compiled):
         ticks = compiled.ticks or has_ticked
         lines += TIMED_ASSUMPTIONS[:1] if ticks else TIMED_ASSUMPTIONS
-        is_slow = any(not (each.urgent or each.fault) for each in compiled.instances)
-        lines += [SLOW_STEPS] if is_slow and compiled.schema.is_own and not ticks else []
+        slow = (each.action for each in compiled.instances if each.action and not (each.urgent or each.fault))
+        has_own_slow_step = any(compiled.schema.is_own or not is_built_in(each.function) for each in slow)
+        lines += [SLOW_STEPS] if has_own_slow_step and not ticks else []
     budgets = system.budgets.items()
     lines += (
         BudgetAssumption(f"budget {dashed(action.name)}: {getattr(budget, 'value', budget)}")

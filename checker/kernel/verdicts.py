@@ -146,8 +146,12 @@ def _makes_progress(edge: Edge) -> bool:
 
 
 def _promises(semantics: Semantics, calls: Collection[Call]) -> list[Promise]:
-    """The fairness conditions about these calls. The clock is weakly fair, and so is each timer without it."""
-    own = {call: Fairness.WEAK if call.action is None else call.action.fairness for call in calls}
+    """The fairness conditions about these calls.
+
+    The clock is strongly fair, unless urgent steps are delayed. Without a clock, each timer is weakly fair.
+    """
+    of_time = Fairness.STRONG if semantics.timed and not semantics.system.delayed else Fairness.WEAK
+    own = {call: of_time if call.action is None else call.action.fairness for call in calls}
     found = [Promise(fairness, frozenset({call})) for call, fairness in own.items() if fairness is not None]
     for promise in semantics.system.fair:
         groups: dict[Any, set[Call]] = {}

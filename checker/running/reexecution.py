@@ -37,6 +37,7 @@ from clusterproof.checker.search.replay.violation import claims_at_the_end, requ
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path as Execution
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
+from clusterproof.checker.search.shared.timeless_loops import is_timeless
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
@@ -54,6 +55,8 @@ class Reexecuted:
     compiled: Compiled
     rows: tuple[str, ...]
     subject: Subject
+    timeless: Counterexample | None = None
+    """The run, if its loop could let time pass and never does. Only earlier releases count that as a counterexample."""
     changed: str = ""
     """How the manifests have changed since, in one line; empty if they have not."""
 
@@ -105,6 +108,7 @@ def execute_again(recorded: Trace, path: Path, consent: Consent = NO_CONSENT) ->
         compiled=whole,
         rows=found.path.rows,
         subject=subject,
+        timeless=found if is_timeless(whole, found) else None,
         changed=changed,
     )
 
@@ -167,6 +171,8 @@ def _replay(recorded: Trace, compiled: Compiled) -> tuple[Counterexample, Trace]
         try:
             require_violation(compiled, found)
         except ReplayError as problem:
+            if is_timeless(compiled, found):
+                return found, trace
             problems.append(problem)
         else:
             return found, trace

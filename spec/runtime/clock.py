@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from random import Random
 from typing import Any
 
+from clusterproof.fairness import Fairness
 from clusterproof.interpreter import INTERPRETER
 from clusterproof.runtime.recorder import current_recorder
 from clusterproof.values import Timer
@@ -20,6 +21,14 @@ JUMPS = None
 TICKS = 1
 LAST_SECONDS = sys.maxsize
 """The stride of a clock that stops only when something is due, and one second before."""
+
+
+def fairness_of_clock(*, has_delays: bool) -> Fairness:
+    """Time passes if it can do so again and again, so that a retry loop reaches its timeout.
+
+    A system with delays has to keep the runs of the one without, in which a loop of those steps stops the clock.
+    """
+    return Fairness.WEAK if has_delays else Fairness.STRONG
 
 
 def step_length(stride: int | None, wait: int) -> int:

@@ -1,7 +1,7 @@
 """`clusterproof replay`: execute a trace again, compare every state, and print it.
 
-Exit code 0: it replays and breaks the same claim. 1: with --confirm, a real API server does something else. 2: the file
-is damaged, or the trace does not replay.
+Exit code 0: it replays and breaks the same claim, or is a timeless loop of an earlier release. 1: with --confirm, a
+real API server does something else. 2: the file is damaged, or the trace does not replay.
 """
 
 from __future__ import annotations
@@ -19,6 +19,10 @@ from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import file_command
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND
 from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again, request_of
+from clusterproof.checker.search.replay.pinned import MAX_STEPS
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.timeless_loops import with_time_passing
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.wording import counted
 
 _ONLY_OPERATORS = "--confirm: this is no trace of an operator_system; leave the option out"
@@ -45,10 +49,20 @@ def run(options: argparse.Namespace) -> int:
         RUN_KIND: "",
         ERROR_KIND: ", the exception is raised again",
     }.get(done.recorded.kind, ", the claim is broken again")
+    if done.timeless is not None:
+        shows = _timeless_text(done.compiled, done.timeless)
     print(f"\nreplayed: {counted(steps, 'step')} repeated, {counted(states, 'state')} compared{shows}")
     if done.changed:
         print(printable(f"the manifests have changed since: {done.changed}"))
     return _confirm(done) if options.confirm else 0
+
+
+def _timeless_text(compiled: Compiled, timeless: Counterexample) -> str:
+    """What holds today for a loop that never lets time pass."""
+    outdated = "\nthis loop is no longer a counterexample: time can pass in it, and never does\n"
+    if with_time_passing(compiled, timeless, MAX_STEPS) is None:
+        return outdated + "run the check again to see whether the claim holds"
+    return outdated + "the same steps still break the claim if they take time; run the check again for such a trace"
 
 
 def _confirm(done: Reexecuted) -> int:

@@ -10,8 +10,9 @@ from attrs import evolve, field
 
 from clusterproof.checker.cli.explorer.visits import Visit, path_of
 from clusterproof.checker.search.replay.replay import ReplayError
-from clusterproof.checker.search.replay.violation import require_violation, starved_by
+from clusterproof.checker.search.replay.violation import require_violation
 from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.endless_runs import starved_by
 from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, is_pending
 from clusterproof.data_classes import define, frozen

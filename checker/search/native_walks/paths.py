@@ -32,10 +32,10 @@ def continued(context: WalkContext, path: Path, log: Log, entries: Iterable[int]
 
 
 def labelled(context: WalkContext, path: Path) -> Path:
-    """A path with the labels of its steps. Raises ImpureError if a function does not take its step again."""
+    """A path with the labels that its steps lack. Raises ImpureError if a function does not take its step again."""
     steps = [
-        step_between(context, instance, before, after)
-        for (instance, _), before, after in zip(path.steps, path.rows, path.rows[1:], strict=False)
+        (instance, label) if label else step_between(context, instance, before, after)
+        for (instance, label), before, after in zip(path.steps, path.rows, path.rows[1:], strict=False)
     ]
     return Path(steps=tuple(steps), rows=path.rows)
 

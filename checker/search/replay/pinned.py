@@ -11,11 +11,13 @@ from attrs import field
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.search.replay.building import build_trace, seconds_of
 from clusterproof.checker.search.replay.replay import ReplayError, replay_steps, steps_written
-from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation, starved_by
+from clusterproof.checker.search.replay.violation import claims_at_the_end, require_violation
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.endless_runs import starved_by
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
+from clusterproof.checker.search.shared.timeless_loops import is_timeless, with_time_passing
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
@@ -97,8 +99,8 @@ def _found(
         found = Counterexample(instance=instance, says=says, path=path, loop_from=loop_from, stutters=stutters)
         try:
             require_violation(compiled, found)
-        except ReplayError:
-            return None
+        except ReplayError:  # a test of a timeless loop has to fail as long as its flaw remains
+            return with_time_passing(compiled, found, MAX_STEPS) if is_timeless(compiled, found) else None
         return found if loop_from is None else attrs.evolve(found, starved=starved_by(compiled, found))
     for length in range(len(rows)):  # it may fail earlier than before
         path = Path(steps=tuple(steps[:length]), rows=tuple(rows[: length + 1]))

@@ -296,7 +296,7 @@ def statement_of(instance: PropertyInstance) -> str:
 
 
 def fairness_of(compiled: Compiled) -> dict[int, Fairness]:
-    """The fairness of each instance and group. Faults have none; the clock is weakly fair."""
+    """The fairness of each instance, each group and the clock. Faults have none."""
     faults = {instance.number for instance in compiled.instances if instance.fault}
     return {each.number: each.fairness for each in compiled.promised if each.fairness and each.number not in faults}
 

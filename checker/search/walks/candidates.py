@@ -140,12 +140,23 @@ def try_ending(context: WalkContext, example: Counterexample, path: Path) -> Cou
     instance = example.instance
     if instance.prop is NO_DEADLOCK:
         return attrs.evolve(example, path=path) if context.is_stuck(path.rows[-1]) else None
-    rows, steps = [path.rows[-1]], list[StepName]()
-    for taken, label in example.path.steps[len(stem_of(example)) :]:
-        step = context.step_named(rows[-1], (taken, "" if taken is context.compiled.clock else label))  # loops jump
+    loop, clock = example.path.steps[len(stem_of(example)) :], context.compiled.clock
+    pending = instance.prop.kind == "leads_to" and is_pending_on(context, instance, path.rows)
+    # If a jump of the clock leaves the loop, the graph finds shorter waits for the loop without its waits.
+    jumping = tuple((taken, "" if taken is clock else label) for taken, label in loop)
+    for steps in dict.fromkeys([jumping, tuple(each for each in loop if each[0] is not clock)]):
+        graph = SuffixGraph(context, _possible_steps(context, path.rows[-1], steps))
+        if (violation := graph.violation(instance, pending=pending)) is not None:
+            return with_prefix(path, violation)
+    return None
+
+
+def _possible_steps(context: WalkContext, start: str, names: Sequence[StepName]) -> Path:
+    """The path that takes those of the steps that are possible and change the state."""
+    rows, steps = [start], list[StepName]()
+    for name in names:
+        step = context.step_named(rows[-1], name)
         if step is not None and step.row != rows[-1]:
             steps.append((step.instance, step.label))
             rows.append(step.row)
-    pending = instance.prop.kind == "leads_to" and is_pending_on(context, instance, path.rows)
-    violation = SuffixGraph(context, Path(steps=tuple(steps), rows=tuple(rows))).violation(instance, pending=pending)
-    return None if violation is None else with_prefix(path, violation)
+    return Path(steps=tuple(steps), rows=tuple(rows))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 
 from attrs import field
 
@@ -52,6 +52,8 @@ class WalkContext:
     steps: int = field(init=False, default=0)
     exhausted: dict[str, None] = field(init=False, factory=dict)
     """The pools that ran out of ids."""
+    ended_by_time: set[Hashable] = field(init=False, factory=set)
+    """The timeless loops in which waits have shown no counterexample. Many walks end in the same ones."""
     timed: bool = field(init=False)
     promises: dict[int, Fairness] = field(init=False)
     urgent: frozenset[int] = field(init=False)
@@ -90,7 +92,7 @@ class WalkContext:
         self.visited = VisitedStates.for_rows_like(self.compiled.initial_rows()[0])
         self.cells = Cells(self.visited.rows)
         self.taken = [0] * len(self.instances)
-        self.exhausted, self._jumps = {}, {}
+        self.exhausted, self._jumps, self.ended_by_time = {}, {}, set()
 
     def enabled_at(self, row: str) -> Enabled:
         """The candidates in the first row of a walk."""

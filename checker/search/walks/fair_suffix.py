@@ -8,7 +8,7 @@ in an exhaustive check finds true counterexamples there.
 from __future__ import annotations
 
 import random
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from attrs import evolve, field
 
@@ -18,12 +18,14 @@ from clusterproof.checker.search.graphs.lasso import Goal, nearest_within
 from clusterproof.checker.search.shared.answers import Counterexample, lasso_of
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, is_pending
+from clusterproof.checker.search.shared.timeless_loops import fairness_with_weak_clock, with_time_passing
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.enabled import Enabled
 from clusterproof.checker.search.walks.walk import Walk
 from clusterproof.claims import RESPONSES
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.fairness import Fairness
 from clusterproof.runtime.instances import PropertyInstance, Step
 
 MAX_STATES = 300
@@ -108,12 +110,32 @@ class SuffixGraph:
     def violation(self, instance: PropertyInstance, *, pending: bool = False) -> Counterexample | None:
         """A fair run among these states that violates a liveness property; its path begins with the first state.
 
+        The run leaves these states only if they have a timeless loop, in which it lets time pass.
+
         pending: `given` was true before the first state, and `then` has not been true since.
         """
         judgements = [self.context.memo.judge(instance, row) for row in self.rows]
         good, given = [each.good for each in judgements], [each.given for each in judgements]
         given[0] = given[0] or pending
-        found = liveness.find_violation(instance.prop.kind, self.graph, self.context.promises, good, given)
+        context = self.context
+        found = self._lasso(instance, context.promises, good, given)
+        if found is not None or not context.timed:
+            return found
+        timeless = self._lasso(instance, fairness_with_weak_clock(context.compiled), good, given)
+        if timeless is None:
+            return None
+        loop = instance, timeless.path.rows[timeless.loop_from :], timeless.path.steps[timeless.loop_from :]
+        if loop in context.ended_by_time:
+            return None
+        found = with_time_passing(context.compiled, timeless, MAX_STATES, pending=pending)
+        if found is None:
+            context.ended_by_time.add(loop)
+        return found
+
+    def _lasso(
+        self, instance: PropertyInstance, fairness: Mapping[int, Fairness], good: list[bool], given: list[bool]
+    ) -> Counterexample | None:
+        found = liveness.find_violation(instance.prop.kind, self.graph, fairness, good, given)
         if found is None:
             return None
         if found.stem_state:

@@ -1,0 +1,93 @@
+"""Lets time pass in a *timeless* loop: one that is unfair only because the clock could advance in it, and never does.
+
+Such a loop refutes nothing. But it may lie beside a real counterexample, in which the same steps take some time. Random
+walks meet timeless loops because they serve the clock last, and the traces of earlier releases contain them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.search.shared.answers import Counterexample, fairness_of
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.endless_runs import breaks_property, starved_by, unfair_to
+from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.fairness import Fairness
+from clusterproof.runtime.clock import JUMPS, LAST_SECONDS, step_length
+from clusterproof.runtime.compiled import Compiled
+
+
+def fairness_with_weak_clock(compiled: Compiled) -> dict[int, Fairness]:
+    """The fairness under which timeless loops are fair, too."""
+    return fairness_of(compiled) | {compiled.clock.number: Fairness.WEAK}
+
+
+def is_timeless(compiled: Compiled, found: Counterexample) -> bool:
+    """Whether a run would be a counterexample if its loop did not have to let time pass."""
+    return (
+        found.instance.prop.kind in LIVENESS
+        and bool(unfair_to(compiled, found, fairness_of(compiled)))
+        and not unfair_to(compiled, found, fairness_with_weak_clock(compiled))
+        and breaks_property(compiled, found)
+    )
+
+
+def with_time_passing(
+    compiled: Compiled, timeless: Counterexample, max_steps: int, *, pending: bool = False
+) -> Counterexample | None:
+    """A counterexample that repeats the steps of a timeless loop, and waits once in each round.
+
+    None proves nothing, because only some waits are tried.
+    max_steps: how long each try may go on until a state recurs.
+    pending: see `breaks_property`.
+    """
+    # A timer that each round starts again would run out in a jump. Only a user's specification has shorter waits.
+    strides = [JUMPS, LAST_SECONDS] if compiled.schema.is_own and not compiled.ticks else [JUMPS]
+    for stride in strides:
+        for stem, loop in _from_each_pause(compiled, timeless):
+            if (repeated := _repeated(compiled, stem, loop, stride, max_steps)) is None:
+                continue
+            path, loop_from = repeated
+            found = attrs.evolve(timeless, path=path, loop_from=loop_from)
+            is_fair = not unfair_to(compiled, found, fairness_of(compiled))
+            if is_fair and breaks_property(compiled, found, pending=pending):
+                return attrs.evolve(found, starved=starved_by(compiled, found))
+    return None
+
+
+def _from_each_pause(compiled: Compiled, timeless: Counterexample) -> Iterator[tuple[Path, Sequence[StepName]]]:
+    """For each state of the loop in which time can pass: the path to that state, and one round from there."""
+    steps, rows, first = timeless.path.steps, timeless.path.rows, timeless.loop_from
+    assert first is not None
+    for pause in range(first, len(steps)):
+        if _can_wait(compiled, rows[pause]):
+            yield Path(steps=steps[:pause], rows=rows[: pause + 1]), (*steps[pause:], *steps[first:pause])
+
+
+def _repeated(
+    compiled: Compiled, stem: Path, loop: Sequence[StepName], stride: int | None, max_steps: int
+) -> tuple[Path, int] | None:
+    """The run that waits before each round, and where its loop begins. None if a step fails, or no state recurs."""
+    steps, rows = [*stem.steps], [*stem.rows]
+    rounds: dict[str, int] = {}
+    while rows[-1] not in rounds:
+        if len(steps) - len(stem.steps) >= max_steps:
+            return None
+        rounds[rows[-1]] = len(steps)
+        seconds = step_length(stride, compiled.seconds_until_due(rows[-1]))
+        if _can_wait(compiled, rows[-1]) and (later := compiled.advance_clock(rows[-1], seconds)):
+            steps.append((compiled.clock, later[0]))
+            rows.append(later[1])
+        for name in loop:
+            step = next((each for each in compiled.steps(rows[-1]).steps if (each.instance, each.label) == name), None)
+            if step is None:
+                return None
+            steps.append(name)
+            rows.append(step.row)
+    return Path(steps=tuple(steps), rows=tuple(rows)), rounds[rows[-1]]
+
+
+def _can_wait(compiled: Compiled, row: str) -> bool:
+    return any(step.instance is compiled.clock for step in compiled.steps(row).steps)

@@ -1,0 +1,86 @@
+"""Loops that let no time pass: in the traces and pinned tests of release 0.5.0, and in clusters."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import workload
+from support.systems.retries import retrying
+
+from clusterproof import Bounds
+from clusterproof.checker.check import check_system
+from clusterproof.checker.cli import main
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.fairness import Fairness
+from clusterproof.testing import PropertyFailed, assert_fixed, system_from
+
+TRACE = str(Path(__file__).with_name("timeless_loop.json"))
+"""Release 0.5.0 wrote it for `retrying()`. It repeats a test and a call at +0s."""
+
+
+def target(folder: Path, arguments: str) -> list[str]:
+    """Write a specification with a client, and return the option that names it."""
+    file = folder / "client.py"
+    file.write_text(f"from support.systems.retries import retrying\nsystem = retrying({arguments})\n")
+    return ["--target", f"{file}:system"]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "advice"),
+    [("", "run the check again to see whether"), ("restarts=30", "the same steps still break the claim")],
+)
+def test_a_stored_loop_replays(arguments: str, advice: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """The last lines say that it is no counterexample, and whether its steps form one if they take time."""
+    assert main(["replay", TRACE, *target(tmp_path, arguments)]) == 0
+
+    *_, replayed, outdated, last = capsys.readouterr().out.splitlines()
+    assert replayed == "replayed: 2 steps repeated, 3 states compared"
+    assert outdated.startswith("this loop is no longer a counterexample")
+    assert last.startswith(advice)
+
+
+def test_a_stored_loop_is_pinned_only_with_a_flaw(tmp_path: Path) -> None:
+    """A test that would pass at once is refused, and the other one says that its loop begins at the start."""
+    assert main(["pin", TRACE, str(tmp_path), *target(tmp_path, "")]) == 2
+    assert main(["pin", TRACE, str(tmp_path), *target(tmp_path, "restarts=30")]) == 0
+
+    assert "loop_from=0," in (tmp_path / "test_gives_up.py").read_text()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("restarts", [30, 3])
+def test_a_pinned_loop_fails_until_it_is_mended(restarts: int) -> None:
+    """The failure shows the same steps with a wait."""
+    steps = ["client[0].test()", "client[0].call()", "client[0].test()"]
+    assert_fixed(retrying(), steps, property_name="gives-up", loop_from=1)
+
+    with pytest.raises(PropertyFailed, match=r"\+[25]s +client\[0\].call"):
+        assert_fixed(retrying(restarts=restarts), steps, property_name="gives-up", loop_from=1)
+
+
+@pytest.mark.slow
+def test_a_fault_elsewhere_does_not_freeze_a_back_off(monkeypatch: pytest.MonkeyPatch) -> None:
+    """With a weakly fair clock, a worker that reboots forever kept a container on another one from restarting."""
+    faults = {"reboot-node": "unbounded", "stop-control-plane": 0}
+    properties = ["running-workloads-survive-control-plane-loss"]
+    system = system_from(manifests=workload("web", replicas=1), faults=faults, properties=properties)
+    assert check_system(system, bounds=Bounds(states=30_000), audit=False).verdict is Verdict.UNDETERMINED
+
+    monkeypatch.setattr("clusterproof.runtime.compiled.fairness_of_clock", lambda **_: Fairness.WEAK)
+
+    assert check_system(system, bounds=Bounds(states=30_000), audit=False).verdict is Verdict.REFUTED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("times", "verdict"), [(1, Verdict.PROVED), ("unbounded", Verdict.REFUTED)])
+def test_a_fault_may_return_whenever_a_timer_is_due(times: int | str, verdict: Verdict) -> None:
+    """A link that breaks again and again keeps a drain from ending, although the clock jumps to every timer."""
+    system = system_from(
+        manifests=workload("web", replicas=1),
+        faults={"partition-node": times, "crash-container": 0, "stop-control-plane": 0},
+        actions=[{"drain": "kind-worker"}],
+        properties=["drain-terminates"],
+    )
+
+    assert check_system(system, bounds=Bounds(states=30_000), audit=False).verdict is verdict
