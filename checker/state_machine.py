@@ -21,15 +21,19 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, pr
 from clusterproof.checker.check.selection import instances_of, out_of_scope, selected
 from clusterproof.checker.render.text import trace_text
 from clusterproof.checker.search.replay.building import build_trace
-from clusterproof.checker.search.replay.replay import ReplayError, step_text
+from clusterproof.checker.search.replay.replay import ReplayError, step_text, steps_written
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
+from clusterproof.checker.search.walks.context import MAX_RUNS
 from clusterproof.checker.testing.failures import WIDTH, PropertyFailed
 from clusterproof.errors import SpecError
+from clusterproof.runtime.branches import ByIndices
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance, Step, Steps
+from clusterproof.runtime.ranges import simplest_index, size_of
+from clusterproof.runtime.single_steps import evaluate_branches, steps_labelled
 from clusterproof.system import System
 
 CHECKED = ("always", "step")
@@ -47,7 +51,7 @@ def to_state_machine(system: System[Any]) -> type[SystemStateMachine]:
     Raises:
         SpecError: if the system has nothing that can be checked in this way.
     """
-    compiled = Compiled(system)
+    compiled = Compiled(system, max_runs=MAX_RUNS)
     memo = remember(compiled)
     property_instances = [
         a for a in instances_of(compiled, selected(system, None)) if out_of_scope(compiled, a) is None
@@ -102,14 +106,15 @@ class SystemStateMachine(RuleBasedStateMachine):
         return self._cached[1]
 
     def possible(self, key: tuple[str, str] | None = None) -> list[Step]:
-        """The steps that are possible now, of one action (component, name) or of all."""
+        """The steps that are possible now, of one action (component, name) or of all; a sample for a wide range."""
         steps = self._steps().steps
         return steps if key is None else [step for step in steps if _key(step) == key]
 
     def take(self, text: str) -> None:
         """Take the named step. Raises ReplayError if it is not possible, PropertyFailed if it breaks a property."""
         __tracebackhide__ = True
-        taken = next((step for step in self.possible() if step_text(step.instance, step.label) == text), None)
+        (step_name,) = steps_written(self.compiled, [text])
+        taken = next(iter(steps_labelled(self.compiled, self.row, *step_name)), None)
         if taken is None:
             raise ReplayError(f"{text} is not enabled")
         before = self.row
@@ -177,12 +182,29 @@ def _rule(key: tuple[str, str], name: str) -> Any:
         __tracebackhide__ = True
         self.take(step)
 
-    def texts(machine: SystemStateMachine) -> list[str]:
-        return [step_text(step.instance, step.label) for step in machine.possible(key)]
-
     take.__name__, take.__qualname__ = name, name
-    drawn: Callable[[SystemStateMachine], st.SearchStrategy[str]] = lambda machine: st.sampled_from(texts(machine))  # noqa: E731
+    drawn: Callable[[SystemStateMachine], st.SearchStrategy[str]] = lambda machine: _step_texts(machine, key)  # noqa: E731
     return precondition(lambda self: bool(self.possible(key)))(rule(step=st.runner().flatmap(drawn))(take))
+
+
+@st.composite
+def _step_texts(draw: st.DrawFn, machine: SystemStateMachine, key: tuple[str, str]) -> str:
+    """A possible step of an action. If the steps are a sample, Hypothesis draws other numbers for one of them."""
+    compiled, row = machine.compiled, machine.row
+    step = draw(st.sampled_from(machine.possible(key)))
+    instance, label = step.instance, step.label
+    if instance is not compiled.clock and machine.memo.evaluate(row, instance).is_partial:
+        indices = [each.option if each.numbers is None else draw(_indices(each.numbers)) for each in step.choices]
+        for outcome in evaluate_branches(compiled, row, instance, ByIndices(indices)).outcomes:
+            if steps_labelled(compiled, row, instance, outcome.label):
+                label = outcome.label
+    return step_text(instance, label)
+
+
+def _indices(numbers: range) -> st.SearchStrategy[int]:
+    """The indices of a range, which shrink towards its simplest number."""
+    simplest = simplest_index(numbers)
+    return st.integers(-simplest, size_of(numbers) - 1 - simplest).map(lambda distance: simplest + distance)
 
 
 def _key(step: Step) -> tuple[str, str]:

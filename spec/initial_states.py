@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
+from random import Random
 from types import FunctionType, MethodType
-from typing import Any, NoReturn
+from typing import Any, NoReturn, TypeVar
 
 from attrs import Factory, evolve
 
@@ -14,8 +16,29 @@ from clusterproof.data_classes import define
 from clusterproof.errors import SpecError
 from clusterproof.interpreter import INTERPRETER
 from clusterproof.runtime.ordered_sets import has_no_order
+from clusterproof.runtime.ranges import drawn_index, is_too_wide, is_wide, simplest_index, size_of, too_wide
 from clusterproof.runtime.recorder import Disabled
 from clusterproof.runtime.source_lines import at, current_line
+
+S = TypeVar("S")
+
+SAMPLED_STATES, MAX_DRAWS = 1_000, 20_000
+"""The number of states in a sample, and of the calls that may be needed because `require` refuses some."""
+
+
+class ChosenStates(list[S]):
+    """The initial states of a function that chooses from a wide range.
+
+    too_wide: if they are only a sample, the error for whoever needs all of them.
+    """
+
+    def __init__(self, states: Iterable[S], too_wide: str = "") -> None:
+        super().__init__(states)
+        self.too_wide = too_wide
+
+
+class _TooWide(BaseException):
+    """Ends the listing. It has the message for a check, and passes the `except Exception` of a user."""
 
 
 def listed_states(initial: Any) -> Any:
@@ -24,31 +47,61 @@ def listed_states(initial: Any) -> Any:
         return [*initial]
     if not isinstance(initial, (FunctionType, MethodType, partial)):
         return initial
-    states = [*_results(initial)]
-    if len(states) != sum(1 for _ in _results(initial)):
+    try:
+        states = _all_states(initial)
+        again = _all_states(initial)
+    except _TooWide as stop:
+        states, again = (_sample(initial, str(stop)) for _ in range(2))
+    if len(states) != len(again):
         message = "the function for the initial states gives other states the second time.\n"
         raise SpecError(message + "  look for an iterator that it uses up, and make a list of it")
     return states
 
 
-def _results(function: Callable[[], Any]) -> Iterator[Any]:
+def _all_states(function: Callable[[], Any]) -> list[Any]:
     """Call a function once for each combination of its choices."""
-    pending: list[list[int]] = [[]]
-    while pending:
-        run, states = InitialRun(pending.pop()), list[Any]()
-        token = INTERPRETER.set(run)
-        try:
-            result = function()
-            states += map(run.kept, result if isinstance(result, (list, Iterator)) else [result])
-        except Disabled:
-            if states:
-                message = "require() or an empty choice ends the generator of the initial states after a yield.\n"
-                raise SpecError(message + "  write `if condition: yield ...`, so that it goes on") from None
-        finally:
-            INTERPRETER.reset(token)
-            run.undo()
-        yield from states
-        pending += run.others
+    states, has_wide_range = list[Any](), False
+    run: InitialRun | None = InitialRun([])
+    while run is not None:
+        states += _results(function, run)
+        has_wide_range |= run.has_wide_range
+        run = run.following()
+    return ChosenStates(states) if has_wide_range else states
+
+
+def _sample(function: Callable[[], Any], message: str) -> list[Any]:
+    """The states for some drawn choices, those with the smallest numbers first.
+
+    The sample is always the same, because traces and other processes refer to an initial state by its number.
+    """
+    rng, found = Random(0), dict[tuple[int, ...], tuple[int, list[Any]]]()  # noqa: S311  (a sample, not a secret)
+    for _ in range(MAX_DRAWS):
+        run = InitialRun([], rng=rng)
+        if states := _results(function, run):
+            found[tuple(run.picks)] = run.distance, states
+        if len(found) == SAMPLED_STATES:
+            break
+    if not found:
+        message = f"the function for the initial states refused all of {MAX_DRAWS:,} draws from a wide range.\n"
+        raise SpecError(message + "  choose only among the allowed numbers, or compute one number from another")
+    in_order = sorted(found.values(), key=lambda each: each[0])
+    return ChosenStates((state for _, states in in_order for state in states), message)
+
+
+def _results(function: Callable[[], Any], run: InitialRun) -> list[Any]:
+    """The states of one call of a function."""
+    states, token = list[Any](), INTERPRETER.set(run)
+    try:
+        result = function()
+        states += map(run.kept, result if isinstance(result, (list, Iterator)) else [result])
+    except Disabled:
+        if states:
+            message = "require() or an empty choice ends the generator of the initial states after a yield.\n"
+            raise SpecError(message + "  write `if condition: yield ...`, so that it goes on") from None
+    finally:
+        INTERPRETER.reset(token)
+        run.undo()
+    return states
 
 
 @define(eq=False)
@@ -56,9 +109,17 @@ class InitialRun:
     """One call of the function. It takes the given options, and after them the first one of each choice."""
 
     picks: list[int]
-    others: list[list[int]] = Factory(list)
-    """The beginnings of the calls that take other options, the next one last."""
-    made: int = 0
+    runs: int = 0
+    """The number of calls before this one."""
+    rng: Random | None = None
+    """If set, it draws the options instead."""
+    counts: list[int] = Factory(list)
+    """The number of options at each choice so far."""
+    numbers: list[int] = Factory(list)
+    """The numbers that it has chosen from ranges."""
+    distance: int = 0
+    """The sum of their distances from the simplest ones."""
+    has_wide_range: bool = False
     state_class: Any = None
     _replaced: list[tuple[Any, str, Any]] = Factory(list)
     """The states whose messages were replaced, each with the field and its old value."""
@@ -82,14 +143,39 @@ class InitialRun:
 
     def choose(self, options: Iterable[Any], label: str) -> Any:  # noqa: ARG002
         """See `Interpreter`."""
+        if isinstance(options, range):
+            return self._number(options)
         listed = [*(sorted_options(options) if has_no_order(options) else options)]
         if not listed:
             raise Disabled
-        if self.made == len(self.picks):
-            self.others += ([*self.picks, other] for other in range(len(listed) - 1, 0, -1))
-            self.picks.append(0)
-        self.made += 1
-        return listed[self.picks[self.made - 1]]
+        return listed[self._pick(len(listed), self.rng.randrange(len(listed)) if self.rng else 0)]
+
+    def _number(self, numbers: range) -> int:
+        if not numbers:
+            raise Disabled
+        count, rng = size_of(numbers), self.rng
+        branches = math.prod(self.counts) * count
+        if rng is None and is_too_wide(count, branches, self.runs):
+            raise _TooWide(f"the initial states: {too_wide(numbers, branches, at(current_line()))}")
+        self.has_wide_range |= is_wide(count, branches)
+        index = self._pick(count, drawn_index(numbers, rng, lambda: rng.choice([None, *self.numbers])) if rng else 0)
+        self.numbers.append(numbers[index])
+        self.distance += abs(index - simplest_index(numbers))
+        return numbers[index]
+
+    def _pick(self, count: int, otherwise: int) -> int:
+        """Record a choice, and return the given index for it if there is one."""
+        if len(self.counts) == len(self.picks):
+            self.picks.append(otherwise)
+        self.counts.append(count)
+        return self.picks[len(self.counts) - 1]
+
+    def following(self) -> InitialRun | None:
+        """The call with the next combination of choices; None after the last one."""
+        picks = self.picks[: len(self.counts)]
+        while picks and picks[-1] + 1 == self.counts[len(picks) - 1]:
+            picks.pop()
+        return InitialRun([*picks[:-1], picks[-1] + 1], self.runs + 1) if picks else None
 
     def require(self, condition: Any) -> Any:
         """See `Interpreter`."""

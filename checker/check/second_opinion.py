@@ -103,15 +103,16 @@ def _ask(opinion: _Opinion, result: CheckResult, options: Options) -> SecondOpin
 
         has_ended = partial(_has_ended, whole, poll)
         try:
-            if opinion.proved or opinion.unreached:
-                is_complete = _may_be_small(result, compiled) and whole.search(has_ended, early=False)
-            if opinion.proved and is_complete and whole.search(has_ended, early=True):
-                skips_seconds = False
-            elif opinion.proved:
-                sample.sample(runs_for(result), poll)
-                if has_early_steps(compiled) and len(compiled.clock_slots) > 1:
-                    sample.probe_timers(partial(_has_run, semantics, semantics.runs + runs_for(result), poll))
-            opinion.replay(semantics, poll)
+            with watchdog.stopping_functions():
+                if opinion.proved or opinion.unreached:
+                    is_complete = _may_be_small(result, compiled) and whole.search(has_ended, early=False)
+                if opinion.proved and is_complete and whole.search(has_ended, early=True):
+                    skips_seconds = False
+                elif opinion.proved:
+                    sample.sample(runs_for(result), poll)
+                    if has_early_steps(compiled) and len(compiled.clock_slots) > 1:
+                        sample.probe_timers(partial(_has_run, semantics, semantics.runs + runs_for(result), poll))
+                opinion.replay(semantics, poll)
         except Cut as stop:
             cut = NO_TIME if stop.why.by is StoppedBy.SECONDS else stop.why
     if semantics.is_time_read and not semantics.ticks:

@@ -23,6 +23,7 @@ from clusterproof.errors import ImpureError, SpecError, UserCodeError
 from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.runtime.single_steps import steps_labelled
 from clusterproof.system import Representatives, System
 from clusterproof.wording import dashed
 
@@ -149,8 +150,8 @@ def _path_with(compiled: Compiled, found: Counterexample, kept_steps: Sequence[S
     left = list(kept_steps)
     for _ in range(MAX_STEPS):
         row = path.rows[-1]
-        steps = compiled.steps(row).steps
-        kept = next((step for step in steps if left and (step.instance, step.label) == left[0]), None)
+        kept = next(iter(steps_labelled(compiled, row, *left[0])), None) if left else None
+        steps = [] if kept else compiled.steps(row).steps
         step = kept or next((s for s in steps if s.instance is compiled.clock or compiled.is_awaited(row, s)), None)
         if step is None:
             return None

@@ -24,7 +24,7 @@ from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.events import all_events
 from clusterproof.checker.search.walks.starvation import StarvationSearch
-from clusterproof.checker.search.walks.summaries import PythonWalks, Walks
+from clusterproof.checker.search.walks.summaries import PythonWalks, Walks, WideRangeMet
 from clusterproof.checker.search.walks.swarm import SwarmConfig
 from clusterproof.data_classes import define
 from clusterproof.errors import impure
@@ -35,6 +35,10 @@ ROUNDS_PER_DRAWN_WAITS = 3
 WALKS_PER_EXAMPLE = 8
 """The number of full-length walks for each configuration. If walks are shorter, it gets more."""
 
+DRAWN_WALKS_PER_EXAMPLE = 2
+"""The same with wide ranges. Nearly each step then stores a new value, which stays until the round ends."""
+FIRST_DRAWN_LENGTH, GROWTH = 8.0, 1.05
+"""With wide ranges, the walks of a round begin short and grow by a factor, because long ones are slow to shrink."""
 SUFFIX_FACTOR = 10
 """The maximum length of the fair suffix, as a multiple of the maximum length of a walk."""
 
@@ -157,6 +161,13 @@ class Rounds:
             yield from (report._replace(is_partial=True) for report in reports) if is_partial else reports
 
 
+def _undecided_warning(line: str) -> str:
+    return (
+        f"{line}: no tried number of this wide range gave a step, but another might, so deadlocks, loops and waits in "
+        "such states were not checked; choose only among the allowed numbers, e.g. range(1, s.balance + 1)"
+    )
+
+
 @define(eq=False)
 class _Reports:
     """Takes the walks of one round in one scope, and reports them."""
@@ -167,8 +178,12 @@ class _Reports:
     shows: bool
     _starvation: StarvationSearch = field(init=False)
     _claims_reported: list[int] = field(init=False)
+    _drawn_length: float = field(init=False, default=FIRST_DRAWN_LENGTH)
 
     def __attrs_post_init__(self) -> None:
+        self._begin()
+
+    def _begin(self) -> None:
         self.walks.begin_round()
         self._starvation = StarvationSearch(self.context)
         self._claims_reported = [0] * len(self.context.property_instances)
@@ -179,13 +194,28 @@ class _Reports:
         return self.walks.context
 
     def take(self, config: SwarmConfig, rng: random.Random) -> Iterator[WalkReport]:
-        """Take the walks of one configuration."""
+        """Take the walks of one configuration. After a wide range, the rest of the round runs in Python."""
+        reported = 0
+        try:
+            for report in self._take(config, rng, 0):
+                reported += 1
+                yield report
+        except WideRangeMet:
+            self.walks = PythonWalks(self.context)
+            self._begin()
+            self.context.draws = True
+            yield from self._take(config, rng, reported)
+
+    def _take(self, config: SwarmConfig, rng: random.Random, first: int) -> Iterator[WalkReport]:
         context, steps = self.context, 0
         context.trim_caches()
-        for number in range(WALKS_PER_EXAMPLE**2):
-            if steps >= WALKS_PER_EXAMPLE * self.length:
+        for number in range(first, WALKS_PER_EXAMPLE**2):
+            if steps >= (DRAWN_WALKS_PER_EXAMPLE if context.draws else WALKS_PER_EXAMPLE) * self.length:
                 return
             length = max(int(self.length ** rng.random()), 1) if config.brief else self.length
+            if context.draws:
+                self._drawn_length = min(self._drawn_length * GROWTH, self.length)
+                length = min(length, int(self._drawn_length))
             walk = self.walks.take(config, rng, length, SUFFIX_FACTOR * self.length)
             walk.found.extend(self._starvation.after(walk))
             steps += walk.steps
@@ -202,7 +232,7 @@ class _Reports:
                 refutes=any(one.says and one.instance.prop.kind != "reachable" for one in walk.found),
                 passing=PortablePath.of(context, walk.path(), SHOWN_STEPS) if is_shown else None,
                 exhausted=tuple(context.exhausted),
-                warnings=context.compiled.schema.types.warnings,
+                warnings=[*context.compiled.schema.types.warnings, *map(_undecided_warning, context.undecided)],
                 error="" if walk.error is None else located(walk.error, walk.path().steps),
             )
 

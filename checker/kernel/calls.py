@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import typing
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 import attrs
@@ -23,6 +23,9 @@ from clusterproof.checker.kernel.objects import (
 )
 from clusterproof.interpreter import INTERPRETER
 from clusterproof.values import Timer, unwatched
+
+MAX_OPTIONS = 100_000
+"""A check refuses a longer range, but the kernel also visits states that the check has skipped."""
 
 
 class Disabled(BaseException):
@@ -106,7 +109,11 @@ class Copy:
 
     def choose(self, options: Iterable[Any], label: str) -> Any:
         """Take the option that this run is meant to try."""
-        listed = list(SortedSet(options) if type(options) in (set, frozenset) else options)
+        listed: Sequence[Any]
+        if not isinstance(options, range):
+            listed = list(SortedSet(options) if type(options) in (set, frozenset) else options)
+        elif (listed := options)[MAX_OPTIONS:]:
+            raise OverflowError(f"{options} has too many numbers to try each")
         if not listed:
             raise Disabled
         self._option_counts.append(len(listed))

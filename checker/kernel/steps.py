@@ -12,6 +12,7 @@ from clusterproof.checker.kernel.calls import Copy, Disabled, NoFreeId, default_
 from clusterproof.checker.kernel.objects import Field, UnknownIdError, all_fields, exact, fields_of, kind_of, resolved
 from clusterproof.claims import Property, StepInfo
 from clusterproof.components import Action, unbounded
+from clusterproof.deadlines import stop_if_overdue
 from clusterproof.declared_action import gate_arguments
 from clusterproof.interpreter import INTERPRETER
 from clusterproof.system import System
@@ -195,6 +196,7 @@ class Semantics:
                 action.function(root, *call.arguments)
 
         self.runs += 1
+        stop_if_overdue()  # one state may have very many branches
         try:
             copy.run(act, picks)
         except Disabled:

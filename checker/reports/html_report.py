@@ -34,6 +34,7 @@ from clusterproof.checker.results.cell import LIMITED, MAY_WAIT, CellKey
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict, combined
+from clusterproof.checker.search.replay.replay import MAX_RUNS
 from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
@@ -275,7 +276,7 @@ def _compiled_for_event(subject: Subject, recorded: str) -> Compiled:
         settings=own.settings,
         properties=own.properties,
     )
-    return Compiled(resolve(scope, Preparation(bounds=REBUILD_BOUNDS, inputs=subject.inputs)).system)
+    return Compiled(resolve(scope, Preparation(bounds=REBUILD_BOUNDS, inputs=subject.inputs)).system, max_runs=MAX_RUNS)
 
 
 def _compiled(subject: Subject, group: tuple[str, ...], drawn: tuple[tuple[str, str], ...]) -> Compiled:
@@ -283,4 +284,5 @@ def _compiled(subject: Subject, group: tuple[str, ...], drawn: tuple[tuple[str, 
     request = subject.request
     scope = attrs.evolve(request, group=group, settings={**request.settings, **dict(drawn)})
     is_own = not subject.groups and (scope.group, scope.settings) == (request.group, request.settings)
-    return Compiled(subject.system if is_own else resolve(scope, Preparation(bounds=REBUILD_BOUNDS)).system)
+    system = subject.system if is_own else resolve(scope, Preparation(bounds=REBUILD_BOUNDS)).system
+    return Compiled(system, max_runs=MAX_RUNS)

@@ -26,6 +26,7 @@ from clusterproof.checker.search.replay.differences import state_values
 from clusterproof.checker.search.replay.exceptions import RAISED_BY, RaisingRun
 from clusterproof.checker.search.replay.pinned import found_along, properties_named
 from clusterproof.checker.search.replay.replay import (
+    MAX_RUNS,
     START_SEED,
     ReplayError,
     replay_steps,
@@ -89,7 +90,7 @@ def execute_again(recorded: Trace, path: Path, consent: Consent = NO_CONSENT) ->
         raise UsageError(f"{path}: is a trace of a drill, which only replay, kubectl and serve can run again")
     request = with_startup(request_of(recorded, path, consent), WHEN_READY)
     subject = _subject_of(request, is_drawn=START_SEED in run)
-    whole = Compiled(subject.system)
+    whole = Compiled(subject.system, max_runs=MAX_RUNS)
     changed = changes_since(run.get("manifests"), subject.applied)
     try:
         recorded = _in_whole_system(recorded, whole) if run.get("sliced") else recorded

@@ -13,6 +13,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Fairness, FairnessGroup, Promise
 from clusterproof.runtime.action_parts import ActionPart
+from clusterproof.runtime.branches import Chosen, Undecided, undecided_among
 from clusterproof.runtime.records import identity_of
 
 
@@ -104,6 +105,8 @@ class Step:
     raw: str
     """The next row before serial numbers are renumbered and deadlines updated. Step properties see this one."""
     marks: tuple[str, ...] = ()
+    choices: tuple[Chosen, ...] = ()
+    """The index of the option that it takes at each choice."""
 
 
 @frozen
@@ -118,11 +121,21 @@ class Steps:
     beyond: bool = False
     """Whether the row violates the state constraint, so that its steps were not computed."""
 
+    @property
+    def undecided(self) -> Undecided | None:
+        """A wide choice that may hide the only steps of its action."""
+        return undecided_among(self.exhausted)
+
     def is_stuck(self, row: str) -> bool:
         """Whether their row has no way out. A fault is none, because it need never happen."""
         return not (self.exhausted or self.beyond) and all(
             step.row == row or step.instance.fault for step in self.steps
         )
+
+
+def priority(instance: Instance) -> int:
+    """The order in which instances may act: 0 at any time, 1 if nothing else is urgent, 2 after the queued ones too."""
+    return 0 if not instance.last else 1 if instance.queued else 2
 
 
 def groups_of(promises: Iterable[Promise], instances: Sequence[Instance], first: int) -> tuple[FairnessGroup, ...]:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from attrs import evolve
+from attrs import evolve, field
 
 from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
+from clusterproof.runtime.branches import Chosen
 from clusterproof.runtime.recorder import Reader, Recorder
 from clusterproof.runtime.schema import Schema, Slot
 from clusterproof.runtime.serial_numbers import SerialNumber
@@ -31,6 +32,8 @@ class ActionOutcome:
     """The situations that `cover` recorded."""
     result: Any = None
     """The return value of the action."""
+    choices: tuple[Chosen, ...] = field(default=(), eq=False)
+    """The choices that lead to it, by which `ByIndices` runs it again."""
 
     def within(self, slots: frozenset[int] | None) -> ActionOutcome:
         """A copy that writes only these slots; None stands for all slots.
@@ -58,7 +61,8 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> ActionOutcome
                 writes.append((number, schema.encode(number, value)))
         except SpecError as error:
             raise SpecError(f"{error}{at(recorder.lines.get(number, '') if recorder.tracks_lines else '')}") from None
-    return ActionOutcome(", ".join(recorder.labels), tuple(writes), tuple(fresh_slots), tuple(recorder.marks), result)
+    label, marks = ", ".join(recorder.labels), tuple(recorder.marks)
+    return ActionOutcome(label, tuple(writes), tuple(fresh_slots), marks, result, tuple(recorder.chosen))
 
 
 def stored_value(schema: Schema, recorder: Recorder, number: int) -> Any:

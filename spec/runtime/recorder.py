@@ -10,13 +10,14 @@ from collections.abc import Callable, Iterable, Iterator, MappingView, Sequence
 from contextvars import ContextVar
 from functools import partial
 from types import FunctionType, MethodType
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn, TypeVar, cast
 
 from attrs import Factory
 
 from clusterproof.data_classes import define
 from clusterproof.errors import LANGUAGE_ERRORS, SpecError
 from clusterproof.runtime.action_parts import ActionPart, member_iterator_of
+from clusterproof.runtime.branches import Branches, Chosen
 from clusterproof.runtime.folds import Fold, Folds
 from clusterproof.runtime.guards import Comparisons
 from clusterproof.runtime.ordered_sets import ordered
@@ -156,8 +157,22 @@ class Recorder:
     """The index of the option to take at each choice."""
     option_counts: list[int] = Factory(list)
     """The number of options at each choice of this run so far."""
-    options: tuple[Any, ...] = ()
+    options: Sequence[Any] = ()
     """The options of the last choice."""
+    selection: Branches | None = None
+    """The branches to run; None for all. With a selection, `picks` and `option_counts` refer to what it selects."""
+    samples: bool = False
+    """Whether wide ranges are sampled. A single statement then leaves them to the whole function."""
+    chosen: list[Chosen] = Factory(list)
+    """The choices of this run so far."""
+    branches: int = 1
+    """The product of their numbers of options."""
+    is_unselected: bool = False
+    """Whether this run has come to a choice without a selected option. It has no outcome, even if it goes on."""
+    runs: int = 0
+    """The number of finished runs of this evaluation."""
+    skipped_at: str | None = None
+    """The line of the first range of which this evaluation has left out numbers; None if there is none."""
     exhausted: str = ""
     """The pool without a free id in this run."""
     needs_id: bool = False
@@ -203,8 +218,8 @@ class Recorder:
         self.may_write, self.in_statement = may_write, False
         self.reads = {}
         self.needs_id = self.indivisible = False
-        self.picks = []
         self.folds = []
+        self.selection = None
         self._in_folds = set()
         if self.comparisons.were_made:
             self.comparisons = Comparisons()
@@ -220,6 +235,7 @@ class Recorder:
     def begin_action(self) -> None:
         """Begin the function itself, once its component is known to run."""
         self.fold_results = {}
+        self.picks, self.runs, self.skipped_at = [], 0, None
         self.begin_branch()
 
     def begin_branch(self) -> None:
@@ -229,13 +245,16 @@ class Recorder:
         self.marks = []
         self.labels = []
         self.option_counts = []
+        self.chosen, self.branches = [], 1
         self.language_errors.clear()
         self.exhausted = ""
         self.folds_begun = self.changes = 0
-        self.divided = self.part_is_empty = False
+        self.divided = self.part_is_empty = self.is_unselected = False
 
-    def list_options(self, options: Iterable[T]) -> tuple[T, ...]:
-        """List the options of a choice. The first choice among the members of a set lists only those of this part."""
+    def list_options(self, options: Iterable[T]) -> Sequence[T]:
+        """List the options, unless they are a range. The first choice among a set's members has those of this part."""
+        if isinstance(options, range):
+            return cast("Sequence[T]", options)
         members = None if self.divided or self.in_statement else member_iterator_of(options)
         if members is None:
             return tuple(options)
@@ -267,6 +286,7 @@ class Recorder:
             return False
         picks[-1] += 1
         self.picks = picks
+        self.runs += 1
         return True
 
     def pick(self, count: int) -> int:

@@ -28,7 +28,7 @@ from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.running.reexecution import Consent, execute_again
 from clusterproof.checker.search.replay.neighbourhood import state_graph
-from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.search.replay.replay import MAX_RUNS, ReplayError
 from clusterproof.checker.search.replay.whole_run import counterexample_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.wording import counted, listed
@@ -97,7 +97,7 @@ def _draw_system(options: argparse.Namespace, directory: Path) -> None:
             bounded = attrs.evolve(subject, system=attrs.evolve(subject.system, bounds=bounds))
             result = check.result(bounded, progress.search)
     trace = next((each for each in result.traces if each.kind not in WITNESS_KINDS), None)
-    compiled = Compiled(subject.system)
+    compiled = Compiled(subject.system, max_runs=None if trace is None else MAX_RUNS)
     if trace is not None and request.events:  # each event has a system of its own, which is built as for a file
         stored = attrs.evolve(trace, run=json.loads(json.dumps(trace.run)))
         compiled = execute_again(stored, Path(), Consent.of(options)).compiled

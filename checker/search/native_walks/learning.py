@@ -19,6 +19,7 @@ from clusterproof.checker.search.engines.learned.pieces.statements import Statem
 from clusterproof.checker.search.engines.learned.trees.transitions import Transitions
 from clusterproof.checker.search.native_walks.arrays import Registers
 from clusterproof.checker.search.native_walks.layout import properties_of
+from clusterproof.checker.search.native_walks.paths import complete
 from clusterproof.checker.search.native_walks.whole_functions import WholeAction, WholeProperty
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.data_classes import define
@@ -70,7 +71,8 @@ class Learner:
         self.statements = statements = Statements(compiled, cache, warns_once=False)
         self._functions = [*context.instances, *properties_of(context)]
         self._paths = np.zeros(MIN_SPACE, np.int32)
-        transitions, tests = Transitions(compiled, compiled.evaluate), dict[object, _Tests]()
+        transitions = Transitions(compiled, lambda row, instance: complete(compiled.evaluate(row, instance)))
+        tests: dict[object, _Tests] = {}
         for each in self._functions:
             if isinstance(each, Instance):
                 first = statements.of_action(each)

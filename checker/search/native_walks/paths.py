@@ -7,9 +7,18 @@ from collections.abc import Iterable, Iterator
 from clusterproof.checker.search.native_walks.arrays import END, INSTANCE, PARENT, Log
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.summaries import WideRangeMet
 from clusterproof.errors import impure
+from clusterproof.runtime.evaluation import Evaluation
 from clusterproof.runtime.instances import Instance, Step
 from clusterproof.runtime.schema import patch
+
+
+def complete(evaluation: Evaluation) -> Evaluation:
+    """An evaluation with all outcomes, which the compiled walk needs. Raises WideRangeMet for any other."""
+    if evaluation.is_partial:
+        raise WideRangeMet
+    return evaluation
 
 
 def visited_path(context: WalkContext, visited: Log, state: int) -> Path:
@@ -56,5 +65,5 @@ def _steps(context: WalkContext, instance: Instance, row: str) -> Iterator[Step 
         found = context.clock_step(row, ())
         yield None if found is None else found[0]
     else:
-        for outcome in context.memo.evaluate(row, instance).outcomes:
+        for outcome in complete(context.memo.evaluate(row, instance)).outcomes:
             yield context.compiled.step(row, instance, outcome)

@@ -105,7 +105,7 @@ class NativeWalks:
             self._configure(config)
         at = self._at
         restarts = at[BEGAN] and rng.random() < config.restart_rate
-        at[arrays.START] = RESTART if restarts else rng.randrange(len(self.context.starts))
+        at[arrays.START] = RESTART if restarts else self.context.drawn_start(rng)
         at[arrays.SEED], at[arrays.LENGTH], at[arrays.PHASE] = (
             rng.randrange(RANDOM_LIMIT),
             min(length, MAX_STEPS),

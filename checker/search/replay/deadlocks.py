@@ -9,7 +9,6 @@ from clusterproof.errors import SpecError, TimeIsRead, UserCodeError
 from clusterproof.processes.process import Process
 from clusterproof.refusals import refusals_of
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.system import System
 
 
 def waiting_processes(compiled: Compiled, row: str) -> Iterator[str]:
@@ -32,18 +31,19 @@ def spent_budgets(compiled: Compiled, row: str) -> Iterator[str]:
     limited = {each.budget_slot: each.action for each in compiled.instances if each.budget_slot >= 0 and not each.fault}
     for slot, action in limited.items():
         assert action is not None
-        if values[slot] == 0 and _goes_on(compiled.system, [*values[:slot], 1, *values[slot + 1 :]]):
+        if values[slot] == 0 and _goes_on(compiled, [*values[:slot], 1, *values[slot + 1 :]]):
             yield f"{action} would be possible, but its budget of {compiled.system.budgets[action]} is used up"
 
 
-def _goes_on(system: System[Any], values: Sequence[Any]) -> bool:
+def _goes_on(compiled: Compiled, values: Sequence[Any]) -> bool:
     """Whether a step is known to be possible if the slots have these values.
 
     Such a step is outside the scope, so neither its warnings nor its errors may reach the report.
     """
-    apart = Compiled(system)
+    apart = Compiled(compiled.system, max_runs=compiled.max_runs)
     row = "".join(apart.schema.encode(slot, value) for slot, value in enumerate(values))
     try:
-        return not apart.steps(row).is_stuck(row)
+        steps = apart.steps(row)
     except (SpecError, UserCodeError, TimeIsRead):
         return False
+    return steps.undecided is None and not steps.is_stuck(row)

@@ -13,14 +13,17 @@ from clusterproof.checker.results.reasons import Raised, parts_of
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import ERROR_KIND, Trace, Why
 from clusterproof.checker.search.replay.building import build_run
-from clusterproof.checker.search.replay.replay import ReplayError, step_text, steps_named
+from clusterproof.checker.search.replay.replay import ReplayError, step_text, steps_named, steps_written
 from clusterproof.checker.search.replay.violation import judged_at_the_end
 from clusterproof.checker.search.shared.answers import located
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.walks.smaller_numbers import with_smaller_numbers
 from clusterproof.errors import SpecError, UserCodeError
+from clusterproof.runtime.branches import ByLabel, UpTo
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance, text_of
 from clusterproof.runtime.records import everything_in
+from clusterproof.runtime.single_steps import evaluate_branches, steps_labelled
 from clusterproof.runtime.source_lines import last_user_frame, line_of, statement_at
 from clusterproof.state_class import View
 
@@ -49,7 +52,7 @@ def with_error_traces(
             with suppress(ReplayError, SpecError, UserCodeError):  # the reason still names the steps
                 run = RaisingRun(compiled, raised.who)
                 path = run.find(steps_named(compiled, raised.steps))
-                path = run.shrunk(path) if shrinks else path
+                path = run.with_small_numbers(run.shrunk(path)) if shrinks else path
                 traces += (run.trace(path),)
                 reasons[key] = located(run.error_after(path), path.steps)
         made.append(attrs.evolve(result, reason=reasons.setdefault(key, result.reason), traces=traces))
@@ -61,6 +64,10 @@ class RaisingRun:
 
     def __init__(self, compiled: Compiled, who: str) -> None:
         self._compiled = compiled
+        self._steps: list[StepName] = []
+        """The step that raises the exception, if `who` names one."""
+        with suppress(ReplayError):
+            self._steps = steps_written(compiled, [who])
         named = (each for each in compiled.system.properties if each.name == who)
         self._properties: list[PropertyInstance] = [one for each in named for one in compiled.property_instances(each)]
 
@@ -87,10 +94,25 @@ class RaisingRun:
             length = length * 3 // 4 if len(path.steps) == before else len(path.steps) // 2
         return path
 
+    def with_small_numbers(self, path: Path) -> Path:
+        """A path with smaller numbers to an exception in the same line."""
+        line, left = self.error_after(path).line, MAX_SHRINKING_STEPS
+
+        def raising(steps: Sequence[StepName]) -> Path | None:
+            nonlocal left
+            left -= len(steps)
+            found = self._follow(path.rows[0], steps, skips=False)
+            return found if found is not None and self.error_after(found).line == line else None
+
+        return with_smaller_numbers(self._compiled, path, raising, lambda: left > 0)
+
     def error_after(self, path: Path) -> UserCodeError:
         """The exception at the end of a path. Raises ReplayError if there is none."""
         try:
-            self._next_rows(path)
+            self._try_next_steps(path)
+            for instance, label in self._steps:
+                if (max_runs := self._compiled.max_runs) and not label:  # a check has tried more than a sample
+                    evaluate_branches(self._compiled, path.rows[-1], instance, UpTo(max_runs))
         except UserCodeError as error:
             return error
         raise ReplayError("the steps are possible, but nothing raises an exception after them")
@@ -100,7 +122,8 @@ class RaisingRun:
         trace = build_run(self._compiled, path)
         error = self.error_after(path)
         when = f"after step {len(trace.steps)}" if trace.steps else "at the start"
-        who = step_text(error.who, ", ".join(self._compiled.evaluator.recorder.labels))
+        label = ", ".join(self._compiled.evaluator.recorder.labels)
+        who = step_text(error.who.removesuffix(f" -> {label}"), label)
         says = f"{who} raised {error.said}"
         cause = error.__cause__ or error
         advice = "" if isinstance(cause, AssertionError) else advice_for(cause)
@@ -129,21 +152,25 @@ class RaisingRun:
         """The path up to the first exception; None without one. skips: whether to go on after an impossible step."""
         path = Path(steps=(), rows=(start,))
         try:
-            following = self._next_rows(path)
-            for step in steps:
-                if step in following:
-                    path = path.then(step, following[step])
-                    following = self._next_rows(path)
+            self._try_next_steps(path)
+            for name in steps:
+                if possible := steps_labelled(self._compiled, path.rows[-1], *name):
+                    path = path.then(name, possible[0].row)
+                    self._try_next_steps(path)
                 elif not skips:
                     break
         except UserCodeError:
             return path
         return None
 
-    def _next_rows(self, path: Path) -> dict[StepName, str]:
+    def _try_next_steps(self, path: Path) -> None:
+        compiled = self._compiled
         for each in self._properties:
-            judged_at_the_end(self._compiled, self._compiled.judge, each, path)
-        return {(step.instance, step.label): step.row for step in self._compiled.steps(path.rows[-1]).steps}
+            judged_at_the_end(compiled, compiled.judge, each, path)
+        if not compiled.steps(path.rows[-1]).beyond:
+            for instance, label in self._steps:
+                if label:  # it may have a number that is in no sample
+                    evaluate_branches(compiled, path.rows[-1], instance, ByLabel(label))
 
 
 def _values(named: Iterable[tuple[str, object]]) -> str:

@@ -14,8 +14,10 @@ from clusterproof.checker.results.trace import Change, Fate, Message, TraceStep
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.data_classes import define
 from clusterproof.networks import Network, Operation, collecting_operations
+from clusterproof.runtime.branches import ByLabel
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, text_of
+from clusterproof.runtime.single_steps import evaluate_branches
 
 
 def follow_messages(compiled: Compiled, path: Path, shown: Sequence[int]) -> tuple[tuple[Message, ...], list[str]]:
@@ -71,7 +73,7 @@ def _operations(compiled: Compiled, path: Path, number: int) -> list[Operation]:
     if instance.action is None:
         return []
     with collecting_operations() as operations:
-        compiled.evaluator.run_action(instance.action, instance.arguments, path.rows[number - 1], str(instance))
+        evaluate_branches(compiled, path.rows[number - 1], instance, ByLabel(label))
     branches: dict[int, list[Operation]] = {}
     for operation in operations:
         if ", ".join(operation.choices) in (label, label.rpartition(" #")[0] or label):  # see told_apart

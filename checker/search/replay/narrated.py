@@ -9,7 +9,9 @@ import attrs
 from clusterproof.checker.results.trace import Message, TraceStep
 from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.narrated_steps import NarratedStep, collecting_narration
+from clusterproof.runtime.branches import ByLabel
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.single_steps import evaluate_branches
 
 
 def narrated(compiled: Compiled, row: str, step_name: StepName) -> NarratedStep | None:
@@ -18,7 +20,7 @@ def narrated(compiled: Compiled, row: str, step_name: StepName) -> NarratedStep 
     if instance.action is None:
         return None
     with collecting_narration() as recorded:
-        compiled.evaluator.run_action(instance.action, instance.arguments, row, str(instance))
+        evaluate_branches(compiled, row, instance, ByLabel(label))
     labels = (label, label.rpartition(" #")[0] or label)  # see told_apart
     fitting = [each for each in recorded if ", ".join(each.choices) in labels]
     narration = [each for each in fitting if each.choices is fitting[0].choices]

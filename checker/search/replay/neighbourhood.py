@@ -20,6 +20,7 @@ from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.errors import SpecError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Step
+from clusterproof.runtime.single_steps import steps_labelled
 
 MAX_WHOLE, MAX_BEGINNING = 500, 30
 """Without a counterexample, a system is drawn whole up to the first number of states, or else cut at the second."""
@@ -108,7 +109,7 @@ class _States:
         for name in rest:
             if not self._holds(way):
                 return False
-            same = (step for step in self._steps(way.rows[-1]) if (step.instance, step.label) == name)
+            same = steps_labelled(self.compiled, way.rows[-1], *name) if self._steps(way.rows[-1]) else []
             way = next((_longer(way, step) for step in same), way)
         return bool(self._holds(way))
 

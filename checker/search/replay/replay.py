@@ -13,6 +13,10 @@ from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.runtime.clock import seconds_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
+from clusterproof.runtime.ranges import MAX_LISTED
+from clusterproof.runtime.schema import patch
+from clusterproof.runtime.single_steps import steps_labelled
+from clusterproof.values import Timer
 from clusterproof.wording import listed
 
 START_SEED = "start_seed"
@@ -23,6 +27,8 @@ TICKS = "ticks"
 
 _KEY = re.compile(r"\[[^\]]*\]")
 
+MAX_RUNS = MAX_LISTED
+"""`Compiled.max_runs` for a replay. It finds out whether an action is possible wherever a check can list its range."""
 MANY_INSTANCES = 5_000
 """A step of the clock asks all instances. With more than these, a replay reuses its own calls, and never a search's."""
 
@@ -74,16 +80,13 @@ def replay_steps(
 def _take(compiled: Compiled, row: str, step_name: StepName, wanted: str | None, number: int) -> str:
     instance, label = step_name
     named = f"step {number}, {step_text(instance, label)},"
-    if (after := _ordinary_step(compiled, row, step_name, wanted)) is not None:
-        return after
-    enabled = compiled.steps(row).steps
-    matching = [step for step in enabled if step.instance is instance and step.label == label]
-    if not matching and instance is compiled.clock:
-        matching = clock_steps(compiled, row, label)
+    matching = steps_called(compiled, row, step_name)
     if not matching and not compiled.evaluator.timed:  # older traces have no steps by which timers run out
-        later = compiled.steps(compiled.with_timers_due(row)).steps
-        matching = [step for step in later if step.instance is instance and step.label == label]
+        matching = steps_called(compiled, _with_timers_due(compiled, row), step_name)
     if not matching:
+        if instance is compiled.clock or instance.last:
+            _refuse_undecided_wait(compiled, row, named)
+        enabled = compiled.steps(row).steps
         names = dict.fromkeys(step_text(step.instance, step.label) for step in enabled)
         others = f"enabled are {listed(names, 9)}" if names else "no step is"
         raise ReplayError(f"{named} is not enabled; {others}")
@@ -119,16 +122,25 @@ def clock_steps(compiled: Compiled, row: str, label: str) -> list[Step]:
     return [Step(compiled.clock, label, row, row)]
 
 
-def _ordinary_step(compiled: Compiled, row: str, step_name: StepName, wanted: str | None) -> str | None:
-    """The row after a step that waits for no other, so that only its own function has to run; else None."""
+def _with_timers_due(compiled: Compiled, row: str) -> str:
+    """The row after all running timers have run out."""
+    schema = compiled.schema
+    armed = [s for s in compiled.timer_slots if (timer := schema.value_at(row, s)) is not None and timer.armed]
+    return patch(row, tuple((slot, schema.encode(slot, Timer(0))) for slot in armed))
+
+
+def steps_called(compiled: Compiled, row: str, step_name: StepName) -> list[Step]:
+    """The possible steps with a name."""
     instance, label = step_name
-    if instance is compiled.clock or instance.last or instance.queued or compiled.is_beyond(row):
-        return None
-    for outcome in compiled.evaluate(row, instance).outcomes:
-        step = compiled.step(row, instance, outcome) if outcome.label == label else None
-        if step is not None and wanted in (None, step.row):
-            return step.row
-    return None
+    matching = steps_labelled(compiled, row, instance, label)
+    return clock_steps(compiled, row, label) if not matching and instance is compiled.clock else matching
+
+
+def _refuse_undecided_wait(compiled: Compiled, row: str, named: str) -> None:
+    """Raise SpecError if a step waits only for an action that may be disabled. A pinned test must not pass by that."""
+    awaited = [each.undecided for one, each in compiled.enabled(row) if compiled.holds_up_clock(row, one, each)]
+    if None not in awaited and (undecided := next(iter(awaited), None)) is not None:
+        raise undecided.error(f"whether {named} has to wait")
 
 
 def steps_named(compiled: Compiled, names: Sequence[Sequence[str]]) -> list[StepName]:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from clusterproof.checker.search.replay.replay import ReplayError, clock_steps
+from attrs import evolve
+
+from clusterproof.checker.search.replay.replay import ReplayError, steps_called
 from clusterproof.checker.search.shared.answers import Counterexample, fairness_of
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.endless_runs import breaks_property, unfair_to
+from clusterproof.checker.search.shared.endless_runs import breaks_property, undecided_in, unfair_to
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, JudgeFunction
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
@@ -16,14 +18,21 @@ def require_violation(compiled: Compiled, found: Counterexample) -> None:
     """Raise ReplayError if the execution violates nothing (for `reachable`: is no witness)."""
     prop, rows = found.instance.prop, found.path.rows
     if prop is NO_DEADLOCK:
-        if not compiled.is_deadlock(rows[-1], compiled.steps(rows[-1])):
-            raise ReplayError("the last state has steps: it is no longer a deadlock")
+        _require_deadlock(compiled, rows[-1])
     elif prop.kind in LIVENESS:
         if not breaks_property(compiled, found):
             raise ReplayError("the steps are possible, but the property holds in the end")
         _require_fairness(compiled, found)
     elif found.says not in claims_at_the_end(compiled, found.instance, found.path, holds=prop.kind == "reachable"):
         raise ReplayError(f"the steps are possible, but {found.says!r} is no longer broken")
+
+
+def _require_deadlock(compiled: Compiled, row: str) -> None:
+    steps = compiled.steps(row)
+    if steps.undecided is not None and compiled.is_deadlock(row, evolve(steps, exhausted=())):
+        raise steps.undecided.error("whether the last state is a deadlock")
+    if not compiled.is_deadlock(row, steps):
+        raise ReplayError("the last state has steps: it is no longer a deadlock")
 
 
 def claims_at_the_end(compiled: Compiled, property_instance: PropertyInstance, path: Path, *, holds: bool) -> list[str]:
@@ -39,8 +48,7 @@ def judged_at_the_end(compiled: Compiled, judge: JudgeFunction, about: PropertyI
     if not path.steps:
         return []
     (instance, label), (before, after) = path.steps[-1], path.rows[-2:]
-    possible = clock_steps(compiled, before, label) if instance is compiled.clock else compiled.steps(before).steps
-    steps = (s for s in possible if s.instance is instance and (s.label, s.row) == (label, after))
+    steps = (step for step in steps_called(compiled, before, (instance, label)) if step.row == after)
     return [judge(about, before, step.raw, instance.info if about.prop.wants_step else None) for step in steps]
 
 
@@ -49,3 +57,5 @@ def _require_fairness(compiled: Compiled, found: Counterexample) -> None:
     if labels := unfair_to(compiled, found, fairness_of(compiled)):
         name = next(str(each) for each in compiled.promised if each.number == labels.bit_length() - 1)
         raise ReplayError(f"the loop is not fair: {name} never happens")
+    if (undecided := undecided_in(compiled, found)) is not None:
+        raise undecided.error("whether the loop is fair")

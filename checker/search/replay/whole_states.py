@@ -13,6 +13,7 @@ from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import text_of
 from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.shapes import Shape
+from clusterproof.runtime.single_steps import steps_labelled
 from clusterproof.values import Timer
 
 Serials = Mapping[int, str]
@@ -31,8 +32,7 @@ def serial_names(compiled: Compiled, steps: Sequence[StepName], rows: Sequence[s
     first = {rank: next(issue) for rank in sorted({*ranks.values()})}
     numbers = [{slot: first[rank] for slot, rank in ranks.items()}]
     for (instance, label), before, after in zip(steps, rows, rows[1:], strict=False):
-        possible = compiled.steps(before).steps
-        taken = (step.raw for step in possible if (step.instance, step.label, step.row) == (instance, label, after))
+        taken = (step.raw for step in steps_labelled(compiled, before, instance, label) if step.row == after)
         old, new = _ranks(compiled.schema, before), _ranks(compiled.schema, next(taken, after))
         known = {0: 0} | {rank: numbers[-1][slot] for slot, rank in old.items()}
         known |= {rank: next(issue) for rank in sorted({*new.values()} - {*known})}

@@ -28,6 +28,7 @@ from clusterproof.checker.search.shared.memory import no_memory
 from clusterproof.checker.search.shared.search_options import SearchOptions
 from clusterproof.checker.search.shared.stopping import Cut, Watchdog
 from clusterproof.data_classes import define, frozen
+from clusterproof.deadlines import Overdue
 from clusterproof.errors import ImpureError, UserCodeError
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
@@ -168,7 +169,9 @@ class Search(SearchState):
         self.watchdog = Watchdog(self.options, [])
         with deferred_interrupts() as self.watchdog.interrupted, self.watchdog.stopping_functions():
             try:
-                for row in self.compiled.initial_rows():
+                with self.watchdog.stopping_functions():  # a deadline of the first state may need a long evaluation
+                    starts = self.compiled.initial_rows()
+                for row in starts:
                     self._add(row, 0, 0, 0, initial=True)
                 while observed < len(self.rows):
                     level = range(observed, len(self.rows))
@@ -244,6 +247,9 @@ class Search(SearchState):
             )
             try:
                 self._expand(state, level)
+            except Overdue:
+                self.watchdog.check_deadline()
+                raise
             except (UserCodeError, ImpureError):
                 self.error_state = state
                 raise

@@ -11,6 +11,7 @@ from clusterproof.checker.search.graphs.liveness import Starved
 from clusterproof.checker.search.shared.answers import Counterexample, fairness_of, still_starved
 from clusterproof.checker.search.shared.monitor import is_pending
 from clusterproof.fairness import Fairness
+from clusterproof.runtime.branches import Undecided
 from clusterproof.runtime.compiled import Compiled
 
 
@@ -48,6 +49,18 @@ def unfair_to(compiled: Compiled, found: Counterexample, fairness: Mapping[int, 
         taken |= sum(1 << label for label in compiled.fairness_labels(instance))
     weak, strong = FairnessConstraints.of(fairness).broken(enabled, taken)
     return weak | strong
+
+
+def undecided_in(compiled: Compiled, found: Counterexample) -> Undecided | None:
+    """A wide choice that may make a run unfair, although `unfair_to` knows no step of it."""
+    steps = () if found.loop_from is None else found.path.steps[found.loop_from :]
+    taken = {label for instance, _ in steps for label in compiled.fairness_labels(instance)}
+    for row in _loop(found) if compiled.max_runs else ():
+        for instance, evaluation in compiled.enabled_with(row):
+            may_be_starved = compiled.is_fair(instance) and not taken.issuperset(compiled.fairness_labels(instance))
+            if evaluation.undecided is not None and (instance.urgent or may_be_starved):
+                return evaluation.undecided
+    return None
 
 
 def starved_by(compiled: Compiled, found: Counterexample) -> tuple[Starved, ...]:

@@ -20,10 +20,12 @@ from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.claims import StepInfo
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
+from clusterproof.runtime.branches import Branches
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Evaluation, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.radix_trees import Tree, find, insert
+from clusterproof.runtime.single_steps import evaluate_branches
 
 
 @define(eq=False)
@@ -89,6 +91,8 @@ class Memo:
     """After this number of function calls, the next call of an action raises Cut."""
     calls: int = field(init=False, default=0)
     _actions: list[Tree] = field(init=False)
+    _branches: dict[tuple[int, Branches], Tree] = field(init=False, factory=dict)
+    """The evaluations of only some branches of an instance."""
     groups: list[Group] = field(init=False)
     _properties: dict[tuple[PropertyInstance, object], Tree] = field(init=False, factory=dict)
     _images: Images = field(init=False)
@@ -111,6 +115,16 @@ class Memo:
                 self._actions[instance.number], node.reads, row, node, str(instance)
             )
         return node  # type: ignore[no-any-return]
+
+    def evaluate_branches(self, row: str, instance: Instance, selection: Branches) -> Evaluation:
+        """An evaluation with at least the selected branches. The others do not run."""
+        node: Evaluation | None = find(self._actions[instance.number], row)
+        if node is None or node.is_partial:
+            key = instance.number, selection
+            if (node := find(self._branches.get(key), row)) is None:
+                node = evaluate_branches(self.compiled, row, instance, selection)
+                self._branches[key] = insert(self._branches.get(key), node.reads, row, node, str(instance))
+        return node
 
     def take_over(self, finished: Memo) -> None:
         """Begin with the evaluations of another memo, for the instances that both have."""

@@ -12,11 +12,12 @@ import attrs
 
 from clusterproof.checker.search.shared.answers import Counterexample, fairness_of
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
-from clusterproof.checker.search.shared.endless_runs import breaks_property, starved_by, unfair_to
+from clusterproof.checker.search.shared.endless_runs import breaks_property, starved_by, undecided_in, unfair_to
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.clock import JUMPS, LAST_SECONDS, step_length
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.single_steps import steps_labelled
 
 
 def fairness_with_weak_clock(compiled: Compiled) -> dict[int, Fairness]:
@@ -51,7 +52,7 @@ def with_time_passing(
                 continue
             path, loop_from = repeated
             found = attrs.evolve(timeless, path=path, loop_from=loop_from)
-            is_fair = not unfair_to(compiled, found, fairness_of(compiled))
+            is_fair = not unfair_to(compiled, found, fairness_of(compiled)) and undecided_in(compiled, found) is None
             if is_fair and breaks_property(compiled, found, pending=pending):
                 return attrs.evolve(found, starved=starved_by(compiled, found))
     return None
@@ -81,7 +82,7 @@ def _repeated(
             steps.append((compiled.clock, later[0]))
             rows.append(later[1])
         for name in loop:
-            step = next((each for each in compiled.steps(rows[-1]).steps if (each.instance, each.label) == name), None)
+            step = next(iter(steps_labelled(compiled, rows[-1], *name)), None)
             if step is None:
                 return None
             steps.append(name)

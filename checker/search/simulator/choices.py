@@ -19,10 +19,10 @@ class Choices(Recorder):
     """Implements `shared`."""
     _options: Sequence[Any] = ()
 
-    def list_options(self, options: Iterable[T]) -> tuple[T, ...]:
+    def list_options(self, options: Iterable[T]) -> Sequence[T]:
         """The options of a choice."""
-        listed = self._options = tuple(options)
-        return listed
+        self._options = options if isinstance(options, range) else tuple(options)
+        return self._options
 
     def pick(self, count: int) -> int:
         """The option for the next choice of this run."""
@@ -31,4 +31,4 @@ class Choices(Recorder):
 
     def clear(self) -> None:
         """Forget the choices of a run."""
-        self.option_counts, self.labels = [], []
+        self.option_counts, self.labels, self.chosen, self.branches, self.runs = [], [], [], 1, 0

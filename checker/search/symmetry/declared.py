@@ -88,8 +88,13 @@ def check_renaming(renamer: Renamer, row: str) -> None:
         renamed = _steps_by_instance(compiled, there)
     for instance in (*compiled.instances, compiled.clock):
         expected = {renamer.row(reached) for reached in steps.get(instance, ())}
-        if expected != renamed.get(renamer.instance(instance), set()):
+        if expected != renamed.get(renamer.instance(instance), set()) and not _is_sampled(compiled, row, instance):
             raise SpecError(asymmetry_message(f"{instance}", renamer))
+
+
+def _is_sampled(compiled: Compiled, row: str, instance: Instance) -> bool:
+    """Whether only some steps of an instance are known. Which ones these are depends on the order of the ids."""
+    return instance is not compiled.clock and compiled.evaluate_with(row, instance).is_partial
 
 
 def _steps_by_instance(compiled: Compiled, row: str) -> dict[Instance, set[str]]:

@@ -11,10 +11,11 @@ from attrs import Factory
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
-from clusterproof.checker.search.walks.context import WalkContext
+from clusterproof.checker.search.walks.context import MAX_RUNS, WalkContext
 from clusterproof.checker.search.walks.fair_suffix import SuffixGraph, is_pending_on, with_prefix
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.runtime.branches import FirstStep
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.runtime.schema import differing_slots
 
@@ -74,7 +75,8 @@ def try_steps_after(
 def _first_choice(context: WalkContext, row: str, instance: Instance) -> Step | None:
     if instance is context.compiled.clock or context.compiled.is_beyond(row):
         return None
-    labels = (outcome.label for outcome in context.memo.evaluate(row, instance).outcomes)
+    outcomes = context.memo.evaluate_branches(row, instance, FirstStep(MAX_RUNS)).outcomes
+    labels = (outcome.label for outcome in outcomes)
     return next(filter(None, (context.step_named(row, (instance, label)) for label in labels)), None)
 
 

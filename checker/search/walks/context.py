@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Hashable, Iterable, Sequence
+from functools import partial
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.search.shared.answers import fairness_of, has_clock
-from clusterproof.checker.search.shared.breadth_first import StepName
+from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.memo import Memo, Projection, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.search.walks.cells import Cells
@@ -18,15 +19,24 @@ from clusterproof.checker.search.walks.schedule import Schedule
 from clusterproof.checker.search.walks.visited import VisitedStates
 from clusterproof.data_classes import define
 from clusterproof.fairness import Fairness
+from clusterproof.initial_states import ChosenStates
+from clusterproof.runtime.branches import ByLabel, Drawn, Undecided
 from clusterproof.runtime.clock import drawn_wait, seconds_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.runtime.outcomes import ActionOutcome
+from clusterproof.runtime.ranges import drawn_index
+from clusterproof.runtime.records import everything_in
 from clusterproof.runtime.schema import differing_slots, patch
+from clusterproof.runtime.single_steps import evaluate_branches, uniquely_labelled
 
 MAX_KNOWN = 1_000_000
 """The limit on cached results of groups; each needs a few hundred bytes."""
 
+MAX_RUNS = 5_000
+"""`Compiled.max_runs` for a random search."""
+SLOTS_SEARCHED = 8
+"""The number of random slots in which a draw looks for a number."""
 MAX_NAMED = 5_000
 """The limit on steps that are cached by name. Attempts to shrink a counterexample share most of their states."""
 
@@ -52,6 +62,10 @@ class WalkContext:
     steps: int = field(init=False, default=0)
     exhausted: dict[str, None] = field(init=False, factory=dict)
     """The pools that ran out of ids."""
+    undecided: dict[str, None] = field(init=False, factory=dict)
+    """The lines of the wide choices because of which a deadlock, a loop or a step of the clock was left out."""
+    draws: bool = field(init=False, default=False)
+    """Whether a walk has met a wide range. States then seldom repeat, so each step runs just one drawn branch."""
     ended_by_time: set[Hashable] = field(init=False, factory=set)
     """The timeless loops in which waits have shown no counterexample. Many walks end in the same ones."""
     timed: bool = field(init=False)
@@ -93,26 +107,41 @@ class WalkContext:
         self.cells = Cells(self.visited.rows)
         self.taken = [0] * len(self.instances)
         self.exhausted, self._jumps, self.ended_by_time = {}, {}, set()
+        self.undecided, self.draws = {}, False
+
+    def drawn_start(self, rng: random.Random) -> int:
+        """The number of a random initial state. If they come from a wide range, its ends are more likely."""
+        if isinstance(self.compiled.system.initial, ChosenStates):
+            return drawn_index(range(len(self.starts)), rng)
+        return rng.randrange(len(self.starts))
 
     def enabled_at(self, row: str) -> Enabled:
         """The candidates in the first row of a walk."""
         return Enabled(self.disabled, row, {self.compiled.clock.number} if self.timed else set())
 
     def step_of(
-        self, enabled: Enabled, number: int, rng: random.Random, *, draws_wait: bool = False
+        self, enabled: Enabled, number: int, rng: random.Random, *, draws_wait: bool = False, draws: bool = False
     ) -> tuple[Step, list[int]] | None:
-        """A step of an instance or the clock that changes something, and the slots in which the rows may differ."""
+        """A step of an instance or the clock that changes something, and the slots in which the rows may differ.
+
+        draws: run drawn branches, which may miss a step. Otherwise a wide range gives only its fixed sample.
+        """
         row = enabled.row
         if number == self.compiled.clock.number:
             wait = self.compiled.seconds_until_due(row) if draws_wait else 0
             return self.clock_step(row, enabled.among(self.urgent), drawn_wait(wait, rng) if wait else None)
-        possible = enabled.possible(number)
+        drawn = None
+        if draws:
+            selection = Drawn(rng, partial(self._number_in, row, rng))
+            drawn = evaluate_branches(self.compiled, row, self.instances[number], selection)
+        possible = enabled.possible(number, drawn)
         if possible is None:
             return None
         instance, evaluation = possible
         self.poll()
+        self.draws |= evaluation.is_partial
         if evaluation.exhausted:
-            self.exhausted |= dict.fromkeys(evaluation.exhausted)
+            self.exhausted |= {pool: None for pool in evaluation.exhausted if not isinstance(pool, Undecided)}
         if instance.last and self._is_awaited(row, enabled.among(self._not_last)):
             return None
         outcomes = evaluation.outcomes
@@ -121,6 +150,14 @@ class WalkContext:
             step = self.compiled.step(row, instance, outcome)
             if step is not None:
                 return step, self._changed(row, step, outcome)
+        return None
+
+    def _number_in(self, row: str, rng: random.Random) -> int | None:
+        """A random one of the integers in a state; None if some random slots hold none."""
+        for slot in rng.sample(range(len(row)), min(len(row), SLOTS_SEARCHED)):
+            value = self.compiled.schema.value_at(row, slot)
+            if numbers := {part for part in everything_in(value) if type(part) is int}:
+                return rng.choice(sorted(numbers))
         return None
 
     def _changed(self, row: str, step: Step, outcome: ActionOutcome) -> list[int]:
@@ -159,7 +196,12 @@ class WalkContext:
 
     def _is_awaited(self, row: str, possible: Iterable[Possible]) -> bool:
         """Whether the clock has to wait for one of these instances."""
-        return any(self.compiled.holds_up_clock(row, instance, evaluation) for instance, evaluation in possible)
+        for instance, evaluation in possible:
+            if self.compiled.holds_up_clock(row, instance, evaluation):
+                if evaluation.exhausted and evaluation.undecided is not None:
+                    self.undecided[evaluation.undecided] = None
+                return True
+        return False
 
     def is_busy(self, enabled: Enabled) -> bool:
         """Whether the clock has to wait in the current row of a walk."""
@@ -167,7 +209,10 @@ class WalkContext:
 
     def is_stuck(self, row: str) -> bool:
         """Whether only faults are possible, and not even a step that needs an id from an exhausted pool."""
-        return self.compiled.is_deadlock(row, self.compiled.steps(row))
+        steps = self.compiled.steps(row)
+        if steps.undecided is not None and self.compiled.is_deadlock(row, evolve(steps, exhausted=())):
+            self.undecided[steps.undecided] = None
+        return self.compiled.is_deadlock(row, steps)
 
     def deadlocks(self, row: str) -> list[Violation]:
         """Record and return the violation of `deadlock="forbidden"` in a row, unless one is known."""
@@ -209,12 +254,19 @@ class WalkContext:
             return None if found is None else found[0]
         if self._has_to_wait(row, instance):
             return None
-        for outcome in self.memo.evaluate(row, instance).outcomes:
-            if outcome.label == label:
-                step = self.compiled.step(row, instance, outcome)
-                if step is not None:
-                    return step
-        return None
+        memo = self.memo  # a step without a label has one branch, and the walks use the same evaluation
+        evaluation = memo.evaluate_branches(row, instance, ByLabel(label)) if label else memo.evaluate(row, instance)
+        steps = (
+            self.compiled.step(row, instance, outcome) for outcome in evaluation.outcomes if outcome.label == label
+        )
+        return next(filter(None, steps), None)
+
+    def with_unique_labels(self, path: Path) -> Path:
+        """The path of a walk, with "#2" and so on where drawn options look the same."""
+        if not self.draws:
+            return path
+        steps = map(partial(uniquely_labelled, self.compiled), path.steps, path.rows, path.rows[1:])
+        return Path(steps=tuple(steps), rows=path.rows)
 
     def next_step(
         self, enabled: Enabled, schedule: Schedule, *, draws_wait: bool = False
@@ -222,8 +274,9 @@ class WalkContext:
         """The step that a schedule takes next; None if there is none, or the run has left the constraint."""
         if self.compiled.is_beyond(enabled.row):
             return None
-        for number in schedule.order(enabled.candidates):
-            found = self.step_of(enabled, number, schedule.rng, draws_wait=draws_wait)
-            if found is not None:
-                return found
+        for draws in (True, False) if self.draws else (False,):  # all draws may be refused, although a step exists
+            for number in schedule.order(enabled.candidates):
+                found = self.step_of(enabled, number, schedule.rng, draws_wait=draws_wait, draws=draws)
+                if found is not None:
+                    return found
         return None

@@ -102,13 +102,16 @@ class Enabled:
                 candidates -= before
                 candidates |= now
 
-    def possible(self, number: int) -> Possible | None:
-        """An instance with its evaluation; None if it is disabled, or obviously changes nothing."""
+    def possible(self, number: int, evaluation: Evaluation | None = None) -> Possible | None:
+        """An instance with its evaluation; None if it is disabled, or obviously changes nothing.
+
+        evaluation: one in this row that the caller has made.
+        """
         disabled = self.disabled
         instance = disabled.memo.compiled.instances[number]
-        evaluation = disabled.memo.evaluate(self.row, instance)
+        evaluation = evaluation or disabled.memo.evaluate(self.row, instance)
         outcomes, slots = evaluation.outcomes, evaluation.reads
-        if evaluation.exhausted or (outcomes and not _is_idle(self.row, outcomes)):
+        if evaluation.is_partial or evaluation.exhausted or (outcomes and not _is_idle(self.row, outcomes)):
             return instance, evaluation
         if outcomes:
             slots = (*slots, *[slot for slot, _ in outcomes[0].writes])

@@ -92,7 +92,8 @@ class SuffixGraph:
 
     def _edges(self, row: str, numbers: dict[str, int]) -> list[tuple[int, int]]:
         found = self.context.compiled.steps(row)
-        if found.beyond:  # as in an exhaustive search: a run may go on from here, with unknown steps
+        may_hold_clock = found.undecided is not None and self._may_hold_clock(row)
+        if found.beyond or may_hold_clock:  # as in an exhaustive search: a run may go on from here, with unknown steps
             return [(self.context.compiled.clock.number, self.graph.add_state())]
         edges: list[tuple[int, int]] = []
         for step in found.steps:
@@ -106,6 +107,18 @@ class SuffixGraph:
             hits = [i for i in self.context.compiled.instances if self.context.memo.evaluate(row, i).exhausted]
             edges += [(label, unknown) for hit in hits for label in self.context.compiled.fairness_labels(hit)]
         return edges
+
+    def _may_hold_clock(self, row: str) -> bool:
+        """Whether an urgent action is undecided, and with it the clock. Records the undecided actions that matter.
+
+        One that is only fair counts as possible, as with an exhausted pool. That can rule out a loop, and adds none.
+        """
+        is_urgent = False
+        for instance, evaluation in self.context.memo.enabled(row):
+            if evaluation.undecided is not None and (instance.urgent or self.context.compiled.is_fair(instance)):
+                self.context.undecided[evaluation.undecided] = None
+                is_urgent |= instance.urgent
+        return is_urgent
 
     def violation(self, instance: PropertyInstance, *, pending: bool = False) -> Counterexample | None:
         """A fair run among these states that violates a liveness property; its path begins with the first state.

@@ -1,4 +1,5 @@
-"""Shrinks a counterexample by delta debugging: fewer faults, steps and context switches, and earlier objects.
+"""Shrinks a counterexample by delta debugging: fewer faults, steps and context switches, earlier objects, and
+smaller numbers.
 
 Source: A. Zeller and R. Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (IEEE TSE 2002).
 """
@@ -15,19 +16,23 @@ from attrs import Factory
 from clusterproof.checker import work_clock
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
-from clusterproof.checker.search.walks.candidates import depends_on_ending, stem_of, try_steps_after
+from clusterproof.checker.search.walks.candidates import depends_on_ending, stem_of, try_steps, try_steps_after
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.events import events_of, is_event, without_event
 from clusterproof.checker.search.walks.other_objects import renamed_examples
 from clusterproof.checker.search.walks.shorten import shortened
+from clusterproof.checker.search.walks.smaller_numbers import with_smaller_numbers
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
+from clusterproof.initial_states import ChosenStates
 from clusterproof.runtime.clock import seconds_of
 from clusterproof.runtime.instances import PropertyInstance
 
 DETOURS = (2, 3, 4)
 """Sequences of these lengths are tried at every position: a useless step may need the one that undoes it."""
 
+MAX_STARTS = 1_000
+"""The number of initial states with smaller numbers that are tried."""
 LONG, PATIENCE = 100, 50
 """Attempts are slow with more than LONG steps. If another object has a shorter example, PATIENCE failures in a row end
 them.
@@ -117,6 +122,7 @@ class _Shrinking:
             self._fewer_faults()
             self._fewer_changes_of_lane()
             self._earlier_objects()
+            self._smaller_numbers()
         return self.best
 
     def _time_is_left(self) -> bool:
@@ -259,6 +265,28 @@ class _Shrinking:
                 to = earlier[-1] + 1
                 yield (*stem[:to], stem[at], *stem[to:at], *stem[at + 1 :])
             at += 1
+
+    def _smaller_numbers(self) -> None:
+        """Take numbers nearer to zero from ranges, in the initial state and in the steps before the loop."""
+        context = self.context
+        if isinstance(context.compiled.system.initial, ChosenStates):
+            for start in takewhile(self.best.path.rows[0].__ne__, context.starts[:MAX_STARTS]):
+                if not self._time_is_left() or self._try_instead(stem_of(self.best), start):
+                    break
+        with_smaller_numbers(context.compiled, self._stem(), self._try_instead, self._time_is_left)
+
+    def _stem(self) -> Path:
+        steps = stem_of(self.best)
+        return Path(steps=steps, rows=self.best.path.rows[: len(steps) + 1])
+
+    def _try_instead(self, steps: Sequence[StepName], start: str | None = None) -> Path | None:
+        """Keep these steps if they are a counterexample that is no larger, and return its path before the loop."""
+        with suppress(UserCodeError, ImpureError):
+            found = try_steps(self.context, self.best, steps, start)
+            if found is not None and (size_of(found) == size_of(self.best) or self._is_better(found)):
+                self.best, self._useless = found, set()
+                return self._stem()
+        return None
 
     def _earlier_objects(self) -> None:
         for steps in renamed_examples(self.context.compiled, self.best):

@@ -6,7 +6,7 @@ import random
 from collections.abc import Callable, Sequence
 from typing import NamedTuple, Protocol
 
-from attrs import field
+from attrs import evolve, field
 
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
@@ -35,6 +35,10 @@ class Summary(NamedTuple):
     """The exception that a function raised after the last step."""
     path: Callable[[], Path]
     """Returns the path from an initial state. It is valid until the next walk."""
+
+
+class WideRangeMet(Exception):
+    """A walk needs numbers from a wide range, which only the walks in Python draw."""
 
 
 class Walks(Protocol):
@@ -74,6 +78,7 @@ class PythonWalks:
         before = self.context.steps
         walk = self._walker.walk(config, rng, length)
         found = [*walk.found, *self._liveness_violations(walk, rng, suffix_length)]
+        found = [evolve(each, path=self.context.with_unique_labels(each.path)) for each in found]
         is_from_start = self.context.visited.is_start(walk.began)
         fingerprints = self._fingerprints(walk.rows)
         return Summary(
@@ -84,7 +89,7 @@ class PythonWalks:
             is_from_start=is_from_start,
             found=found,
             error=walk.error,
-            path=lambda: walk.path,
+            path=lambda: self.context.with_unique_labels(walk.path),
         )
 
     def _liveness_violations(self, walk: Walk, rng: random.Random, length: int) -> Sequence[Counterexample]:

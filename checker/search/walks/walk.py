@@ -81,7 +81,7 @@ class Walker:
             context.cells.add_slots(chain(context.monitor.slots_read, context.budgets))
             number = context.cells.restart_state(rng)
             return Walk(context, number, [visited.rows[number]])
-        row = rng.choice(context.starts)
+        row = context.starts[context.drawn_start(rng)]
         number, new = visited.visit(row, -1, None)
         walk = Walk(context, number, [row])
         if new:

@@ -29,9 +29,9 @@ from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, Finding, Jud
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.claims import Property
 from clusterproof.data_classes import define
-from clusterproof.runtime.compiled import Compiled, priority
+from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
-from clusterproof.runtime.instances import Instance
+from clusterproof.runtime.instances import Instance, priority
 from clusterproof.runtime.split_sets import NewMembers
 
 

@@ -65,7 +65,8 @@ class LearnedSearch(SearchData):
                     self._check_level()
                     self.options.between_levels(self, self.findings)
                     self._stop_at_a_bound()
-                    self._expand_level()
+                    with self.watchdog.stopping_functions():
+                        self._expand_level()
                     if self._checkpointer is not None and len(self.level):
                         self._checkpointer.level_done()
             except Cut as cut:
