@@ -8,12 +8,14 @@ import pytest
 from support.kubernetes.builder import workload
 from support.systems.retries import retrying
 
-from clusterproof import Bounds
+from clusterproof import Bounds, Component, label, process, weak
 from clusterproof.checker.check import check_system
+from clusterproof.checker.check.assumptions import SLOW_STEPS, assumptions_of
 from clusterproof.checker.cli import main
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.fairness import Fairness
-from clusterproof.testing import PropertyFailed, assert_fixed, system_from
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.testing import Cluster, PropertyFailed, assert_fixed, system_from
 
 TRACE = str(Path(__file__).with_name("timeless_loop.json"))
 """Release 0.5.0 wrote it for `retrying()`. It repeats a test and a call at +0s."""
@@ -84,3 +86,18 @@ def test_a_fault_may_return_whenever_a_timer_is_due(times: int | str, verdict: V
     )
 
     assert check_system(system, bounds=Bounds(states=30_000), audit=False).verdict is verdict
+
+
+@pytest.mark.slow
+def test_a_cluster_names_the_moments_of_a_slow_step() -> None:
+    """Its clock only jumps, so the report says when a user's slow step can happen."""
+
+    @process(fair=weak)
+    async def caller(_: Cluster) -> None:
+        await label("call", within_seconds=5)
+
+    def assumptions(*components: Component) -> tuple[str, ...]:
+        return assumptions_of(Compiled(system_from(manifests=workload("web", replicas=1), components=components)))
+
+    assert SLOW_STEPS in assumptions(caller)
+    assert SLOW_STEPS not in assumptions()
