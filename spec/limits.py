@@ -22,6 +22,13 @@ class LimitKind(Enum):
         Effect.WEAKENS,
         "steps were tried only when a timer was due ({detail}). --timing ticks tries every second",
     )
+    WHOLE_SECONDS = (
+        Effect.WEAKENS,
+        (
+            "only if time passes in whole seconds ({detail}). Shorter rounds of a loop can keep a Timer(1) from "
+            "running out; multiply all times by 2 to check them"
+        ),
+    )
     STOPPED_CLOCK = Effect.WEAKENS, "time never passes while a timer runs: {detail}. Give a step urgent=False"
     INSTANT_STEP = (
         Effect.IS_NAMED,

@@ -70,13 +70,17 @@ class WatchedTimer(Timer):
     A due timer counts too: a step property finds it where a jump of the clock has skipped running ones.
     """
 
-    __slots__ = ("_on_read", "plain")
+    __slots__ = ("_on_read", "plain", "stored")
     IS_WATCHED = True
     plain: Timer
+    stored: Timer
+    """The timer as a row holds it, which may count parts of seconds. `plain` is rounded up to whole ones."""
     _on_read: Callable[[], None]
 
-    def __init__(self, plain: Timer, on_read: Callable[[], None]) -> None:
-        object.__setattr__(self, "plain", plain)
+    def __init__(self, stored: Timer, on_read: Callable[[], None], parts_of_second: int = 1) -> None:
+        seconds = stored.seconds and -(-stored.seconds // parts_of_second)
+        object.__setattr__(self, "plain", stored if seconds == stored.seconds else Timer(seconds))
+        object.__setattr__(self, "stored", stored)
         object.__setattr__(self, "_on_read", on_read)
 
     def _read(self) -> Timer:

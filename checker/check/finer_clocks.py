@@ -1,6 +1,7 @@
 """Repeats the proofs of a user's specification with clocks that stop more often: see docs/adr/language.md.
 
 A clock that jumps tries a fault or a slow step only when something is due. So it can refute, but not prove.
+A clock that ticks ends every timer of one second, although a loop with shorter rounds may start it again in time.
 """
 
 from __future__ import annotations
@@ -12,8 +13,9 @@ from clusterproof.checker.results.audit import Ticking
 from clusterproof.checker.results.result import PropertyResult, apply_limits
 from clusterproof.checker.results.stop_reason import BoundReached, StoppedBy, stopped_by
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.answers import has_clock
+from clusterproof.checker.search.shared.answers import EngineRun, has_clock
 from clusterproof.checker.search.shared.fixed_claims import fixed_claims_of
+from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.runtime.clock import LAST_SECONDS, TICKS, seconds_left
 from clusterproof.runtime.compiled import Compiled
@@ -21,6 +23,9 @@ from clusterproof.runtime.instances import PropertyInstance
 
 PROOF_STATES = 1_000_000
 """The allowance of the search that covers every second."""
+
+HALVES_STATES = 4 * PROOF_STATES
+"""The allowance of the search with half seconds, in which each timer has twice as many values."""
 
 REFUTATION_STATES = 50_000
 """The allowance of each search that skips seconds, and so can only refute."""
@@ -34,11 +39,18 @@ STOPS = 12
 Search = Callable[[Sequence[PropertyInstance], int, int], tuple[Results, Ticking]]
 """Searches for some properties, with a stride of the clock and an allowance of states."""
 
+SearchInHalves = Callable[[Sequence[PropertyInstance], int, int], EngineRun | str]
+"""The same with a clock that counts half seconds, and without traces. A text says why the search cannot start."""
+
 
 def has_early_steps(compiled: Compiled) -> bool:
     """Whether a fault or a slow step of a user's specification may come between two jumps of the clock."""
+    return _has_slow_steps(compiled) and not compiled.ticks
+
+
+def _has_slow_steps(compiled: Compiled) -> bool:
     is_slow = any(each.fault or not each.urgent for each in compiled.instances)
-    return compiled.schema.is_own and has_clock(compiled) and not compiled.ticks and is_slow
+    return compiled.schema.is_own and has_clock(compiled) and is_slow
 
 
 def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticking | None:
@@ -64,6 +76,25 @@ def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticki
     for instance in left:
         results[instance] = apply_limits(results[instance], [Limit(LimitKind.JUMPING_CLOCK, detail=why)])
     return Ticking(states=states, cut=cut)
+
+
+def repeat_in_halves(compiled: Compiled, results: Results, search: SearchInHalves) -> None:
+    """Limit each proof of liveness that does not stand if a timer of one second can be started again before it ends.
+
+    A trace has whole seconds, so such a run refutes nothing. A loop can put off a longer timer with whole seconds, too.
+    """
+    proved = (each for each, result in results.items() if result.verdict is Verdict.PROVED and not result.limits)
+    left = [each for each in proved if each.prop.kind in LIVENESS]
+    if not (left and _has_slow_steps(compiled) and compiled.schema.one_second_timers):
+        return
+    stride = LAST_SECONDS if len(compiled.clock_slots) == 1 and not compiled.ticks else TICKS
+    run = search(left, stride, HALVES_STATES)
+    verdicts = {} if isinstance(run, str) else {each.instance: each.verdict for each in run.answers}
+    cut = run if isinstance(run, str) else run.cut
+    for instance in (each for each in left if verdicts.get(each) is not Verdict.PROVED):
+        is_open = cut and verdicts.get(instance) is not Verdict.REFUTED
+        why = f"the search with half seconds did not end: {cut}" if is_open else "it fails with half seconds"
+        results[instance] = apply_limits(results[instance], [Limit(LimitKind.WHOLE_SECONDS, detail=why)])
 
 
 def _needs_all_states(instance: PropertyInstance, result: PropertyResult) -> bool:

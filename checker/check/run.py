@@ -17,7 +17,7 @@ from clusterproof.checker.check.constraint import (
     with_leaving,
     without_leaving,
 )
-from clusterproof.checker.check.finer_clocks import has_early_steps, repeat_proofs
+from clusterproof.checker.check.finer_clocks import has_early_steps, repeat_in_halves, repeat_proofs
 from clusterproof.checker.check.limits import with_limits
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.check.omitted_states import for_all_initial_states
@@ -145,6 +145,7 @@ class Run:
             results = self._answer(obligations.open)
             if has_early_steps(self.whole):
                 self.ticking = repeat_proofs(self.whole, results, self._search_again)
+            repeat_in_halves(self.whole, results, self._search_in_halves)
         if not obligations.open and self.last and self.last.error:  # with a property, the property reports it
             return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.last.error)]
         results = with_limits(self.whole, results, self.fired)
@@ -280,18 +281,32 @@ class Run:
         self.time.share = 1.0
         if reason := self._stop_reason():
             return {}, Ticking(states=0, cut=reason)
-        finer = Compiled(self.system, ticks_at_first=False)
-        finer.schema.stride = stride
-        finer.schema.restarts = True
-        finer.evaluator.purity = self.whole.evaluator.purity
-        options = attrs.evolve(self.options.with_at_most(states).bounded(seconds=self.time.left()), checkpoints=None)
-        run = without_leaving(self._engine(finer, with_leaving(finer, property_instances), options))
-        self.repeated.append(run)
+        finer, run = self._ask_with_clock(property_instances, stride, states)
+        self.whole.schema.one_second_timers |= finer.schema.one_second_timers
         results = {each.instance: with_traces(finer, each, run.states_behind(each)) for each in run.answers}
         self.time.note(refuted=any(each.verdict is Verdict.REFUTED for each in run.answers), resumed=False)
         report_refuted((each for each in results.values() if each.traces), self.on_refuted)
         cut = self.time.over() if stopped_by(run.cut) is StoppedBy.SECONDS else run.cut
         return results, Ticking(states=run.states, cut=cut or "")
+
+    def _search_in_halves(
+        self, property_instances: Sequence[PropertyInstance], stride: int, states: int
+    ) -> EngineRun | str:
+        """Search up to this many states with a clock that counts half seconds, or say why no search may start."""
+        self.time.share = 1.0
+        return self._stop_reason() or self._ask_with_clock(property_instances, stride, states, parts_of_second=2)[1]
+
+    def _ask_with_clock(
+        self, property_instances: Sequence[PropertyInstance], stride: int, states: int, parts_of_second: int = 1
+    ) -> tuple[Compiled, EngineRun]:
+        finer = Compiled(self.system, ticks_at_first=False)
+        finer.schema.stride, finer.schema.parts_of_second = stride, parts_of_second
+        finer.schema.restarts = True
+        finer.evaluator.purity = self.whole.evaluator.purity
+        options = attrs.evolve(self.options.with_at_most(states).bounded(seconds=self.time.left()), checkpoints=None)
+        run = without_leaving(self._engine(finer, with_leaving(finer, property_instances), options))
+        self.repeated.append(run)
+        return finer, run
 
     def _ask_engine(
         self, property_instances: Sequence[PropertyInstance], options: Options, only: Restriction | None

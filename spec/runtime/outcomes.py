@@ -79,7 +79,11 @@ def stored_value(schema: Schema, recorder: Recorder, number: int) -> Any:
         raise SpecError(message + "  annotate the field Serial (or HeldSerial, for a number that is remembered)")
     if type(value) is SerialNumber:
         return int.__int__(value) - value.shift  # int() is refused
-    return schema.untimed(value) if slot.role == "timer" and not recorder.timed else value
+    if slot.role != "timer" or value is None:
+        return value
+    if value.seconds == 1:
+        schema.one_second_timers.add(number)
+    return schema.timed(recorder.writes[number]) if recorder.timed else schema.untimed(value)
 
 
 def with_unique_labels(outcomes: list[ActionOutcome]) -> tuple[ActionOutcome, ...]:

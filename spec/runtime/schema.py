@@ -102,6 +102,10 @@ class Schema:
         """The slot of each action with `within_seconds`, for each of its arguments."""
         self.stride: int | None = JUMPS
         """How far the clock goes in one step; see `clock`. It ticks once a function reads the time that is left."""
+        self.parts_of_second = 1
+        """The units in which the rows of a timed system count a second. Set it before the first row is made."""
+        self.one_second_timers: set[int] = set()
+        """The slots in which a step has started a timer of one second. Copies of the schema share this set."""
         self.restarts = False
         """Whether the first such read raises TimeIsRead. Otherwise the clock ticks from then on."""
         self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
@@ -150,7 +154,8 @@ class Schema:
     def _as_seen(self, value: Any, shift: int = 0) -> Any:
         """A timer or the rank of a serial number, as functions see it."""
         if value is None or isinstance(value, Timer):
-            return WatchedTimer(value, self._note_time_read) if value is not None and value.armed else value
+            is_armed = value is not None and value.armed
+            return WatchedTimer(value, self._note_time_read, self.parts_of_second) if is_armed else value
         number = SerialNumber(value + shift)
         number.shift = shift
         return number
@@ -182,6 +187,13 @@ class Schema:
         finally:
             for slot, numbers in usual.items():
                 self.visible[slot][: len(numbers)] = numbers
+
+    def timed(self, timer: Any) -> Any:
+        """A timer as a timed system stores it: in the units of its clock."""
+        if type(timer) is WatchedTimer:
+            return timer.stored
+        is_scaled = self.parts_of_second > 1 and isinstance(timer, Timer) and timer.seconds
+        return Timer(timer.seconds * self.parts_of_second) if is_scaled else timer
 
     def untimed(self, timer: Any) -> Any:
         """A timer as an untimed system stores it, so that its length makes no states."""

@@ -29,6 +29,7 @@ from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.walks.summaries import PythonWalks
 from clusterproof.fairness import Fairness
+from clusterproof.limits import LimitKind
 from clusterproof.runtime.compiled import Compiled
 
 Check = Callable[..., CheckResult]
@@ -112,10 +113,61 @@ def test_two_clients_can_stop_the_clock(check: Check) -> None:
     assert (result.verdict, waits_in_loop(result)) == (Verdict.REFUTED, [])
 
 
-def test_a_timeout_of_one_second_cannot_be_put_off(check: Check) -> None:
-    """Time passes in whole seconds, so the first wait ends it although each attempt starts it again."""
-    assert check(retrying(restarts=1)).verdict is Verdict.PROVED
-    assert check(retrying(restarts=2)).verdict is Verdict.REFUTED
+@pytest.mark.parametrize("timing", ["timed", "ticks"])
+@pytest.mark.parametrize("has_deadline", [True, False])
+def test_a_restarted_timeout_of_one_second_limits_the_proof(check: Check, has_deadline: bool, timing: str) -> None:
+    """The first whole second ends it, but shorter rounds put it off forever. A longer one needs no such rounds."""
+    short, longer = (attrs.evolve(retrying(restarts=n, has_deadline=has_deadline), timing=timing) for n in (1, 2))
+    result = check(short)
+
+    assert (result.verdict, [each.kind for each in result.caveats]) == (Verdict.PROVED, [LimitKind.WHOLE_SECONDS])
+    assert check(longer).verdict is Verdict.REFUTED
+
+
+@state
+class Timed(Attempts):
+    """A call whose attempts have a timeout of their own."""
+
+    attempt: Timer = Timer()
+
+
+def with_short_attempts(timeout: int, *, reads_seconds: bool = False) -> System[Timed]:
+    """Return a client that starts a timer of one second in each round, and never starts its timeout again."""
+    client = Component("client", fair=weak)
+
+    @client.action
+    def test(s: Timed) -> None:
+        require(not s.is_calling and not s.gave_up)
+        assert not reads_seconds or (s.timeout.seconds or 0) <= timeout
+        s.gave_up, s.is_calling = s.timeout.due(), not s.timeout.due()
+        s.attempt, s.timeout = Timer(1), s.timeout
+
+    @client.action(within_seconds=1)
+    def call(s: Timed) -> None:
+        s.is_calling = False
+
+    @eventually_always
+    def ends(s: Timed) -> Claims:
+        yield claim(s.gave_up, "the client gives up")
+
+    return System(Timed(timeout=Timer(timeout)), components=[client], properties=[ends])
+
+
+@pytest.mark.parametrize(("timeout", "reads_seconds"), [(1, False), (3, False), (3, True)])
+def test_short_rounds_reach_a_timeout_that_runs_on(check: Check, timeout: int, reads_seconds: bool) -> None:
+    """The proof has no limit. With half seconds, a copy of a timer keeps its time, and functions see whole seconds."""
+    result = check(with_short_attempts(timeout, reads_seconds=reads_seconds))
+
+    assert (result.verdict, result.caveats) == (Verdict.PROVED, {})
+
+
+def test_an_unfinished_search_with_half_seconds_limits_the_proof(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The limit says where that search stopped."""
+    monkeypatch.setattr("clusterproof.checker.check.finer_clocks.HALVES_STATES", 3)
+    (limit,) = check_system(with_short_attempts(3)).caveats
+
+    assert limit.kind is LimitKind.WHOLE_SECONDS
+    assert "did not end" in limit.detail
 
 
 def test_delays_keep_the_loops_of_urgent_steps(check: Check) -> None:
