@@ -22,6 +22,8 @@ from clusterproof.checker.explore import explore_system
 Who = NewType("Who", str)
 PEOPLE = [Who("ann"), Who("bob"), Who("eve")]
 AMOUNTS = {"10": 10, "1,000": 1_000, "2**64": 2**64}
+EXAMPLES = 10_000
+"""The limit for Hypothesis. With its default of 100, it often misses the overdraft among 2**64 amounts."""
 SECONDS = 600
 """The bound of `explore`. It is never reached, so that a busy machine gives the same counterexamples."""
 
@@ -76,7 +78,7 @@ def by_explore(most: int, seed: int) -> int:
 
 
 def by_hypothesis(most: int, seed: int) -> int:
-    """The same for Hypothesis with its default settings; 0 if it finds none."""
+    """The same for Hypothesis; 0 if it finds none."""
     lengths = [0]
 
     @hypothesis.seed(seed)
@@ -106,7 +108,9 @@ def by_hypothesis(most: int, seed: int) -> int:
                 lengths.append(self.steps)
                 raise OverflowError
 
-    settings = hypothesis.settings(deadline=None, database=None, verbosity=hypothesis.Verbosity.quiet)
+    settings = hypothesis.settings(
+        max_examples=EXAMPLES, deadline=None, database=None, verbosity=hypothesis.Verbosity.quiet
+    )
     with suppress(OverflowError):
         run_state_machine_as_test(Machine, settings=settings)  # type: ignore[no-untyped-call]
     return lengths[-1]
