@@ -62,14 +62,18 @@ class ActionRuns:
         Deadlocks, fairness and the clock rest on that promise. max_runs: the limit of the search for such a step.
         """
         self.run(_SAMPLE)
-        if not self.is_partial or self._has_step(self.outcomes):
+        if self._is_decided():
             return
         line = self.recorder.skipped_at or first_line(function)
         self.outcomes.clear()
         self.drafts.reset()
         self.run(FirstStep(max_runs))
-        if self.is_partial and not self._has_step(self.outcomes):
+        if not self._is_decided():
             self.exhausted.append(Undecided(line))
+
+    def _is_decided(self) -> bool:
+        """Whether the runs so far tell if the action is possible."""
+        return not self.is_partial or self._has_step(self.outcomes)
 
     def _has_step(self, outcomes: Iterable[ActionOutcome]) -> bool:
         """Whether an outcome certainly changes the row; renumbering may undo the change of a serial number.

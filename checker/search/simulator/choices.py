@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from clusterproof.runtime.recorder import Recorder
 
@@ -22,7 +22,7 @@ class Choices(Recorder):
     def list_options(self, options: Iterable[T]) -> Sequence[T]:
         """The options of a choice."""
         self._options = options if isinstance(options, range) else tuple(options)
-        return self._options
+        return cast("Sequence[T]", self._options)
 
     def pick(self, count: int) -> int:
         """The option for the next choice of this run."""
