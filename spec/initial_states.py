@@ -37,6 +37,12 @@ class ChosenStates(list[S]):
         self.too_wide = too_wide
 
 
+def refuse_sample(initial: object) -> None:
+    """Raise SpecError if some initial states are only a sample, from which nothing may be proved."""
+    if isinstance(initial, ChosenStates) and initial.too_wide:
+        raise SpecError(initial.too_wide)
+
+
 class _TooWide(BaseException):
     """Ends the listing. It has the message for a check, and passes the `except Exception` of a user."""
 
