@@ -7,7 +7,7 @@ import re
 import shutil
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NewType
 
 import attrs
 import pytest
@@ -233,6 +233,31 @@ def test_a_remembered_pod_keeps_its_name():
 
     assert verdict(cluster("replicas-converge", typed)) == "PROVED"
     with pytest.raises(SpecError, match=r"(?s)delete keeps the pod web-a in victim.*write PodId"):
+        check(cluster("replicas-converge", agent))
+
+
+@attrs.frozen
+class Note:
+    """A class whose fields the state does not know."""
+
+    pod: PodId
+
+
+@pytest.mark.parametrize(
+    ("hint", "kept"),
+    [(NewType("Name", str), str), (NewType("Victim", PodId), str), (tuple, lambda p: (p,)), (Note, Note)],
+)
+def test_no_other_type_keeps_a_pod(hint, kept):
+    """A new pod would take the name, so that the deleted pod seemed to come back."""
+
+    @process(fair=weak)
+    async def agent(c: Cluster) -> None:
+        await label("delete")
+        victim: hint = kept(pods_of(c, "Deployment/web")[0])
+        await label("look")
+        assert victim, hint  # a postponed annotation alone would not keep `hint` in the closure
+
+    with pytest.raises(SpecError, match="delete keeps the pod web-a in victim"):
         check(cluster("replicas-converge", agent))
 
 

@@ -140,9 +140,8 @@ def _refuse_assignment(c: Cluster, n: NodeId, old: dict[str, bool], action: str)
 
 
 def _variables_for_text(process: Process[Any]) -> tuple[str, ...]:
-    """The variables that can keep the name of a pod, although their type does not say so."""
-    types = {name: {*types_in(hint)} for name, hint in process.variables.items()}
-    return tuple(name for name, own in types.items() if PodId not in own and own & {str, Any, object})
+    """The variables whose type does not reserve the name of a pod. Even a NewType of `PodId` does not."""
+    return tuple(name for name, hint in process.variables.items() if PodId not in types_in(hint))
 
 
 def _refuse_pod_as_text(c: Cluster, value: object, variable: str, action: str) -> None:
@@ -150,7 +149,7 @@ def _refuse_pod_as_text(c: Cluster, value: object, variable: str, action: str) -
     for part in everything_in(value):
         if isinstance(part, str) and part in c.scope.all_pods:
             message = f"the step {action} keeps the pod {part} in {variable}, whose type does not reserve that name.\n"
-            raise SpecError(message + "  write PodId in its type, as in `PodId` or `tuple[PodId, ...]`")
+            raise SpecError(message + "  write PodId itself: `PodId`, `tuple[PodId, ...]` or a field of a @state class")
 
 
 def _fields(machine: Machine) -> dict[str, bool]:
