@@ -109,7 +109,9 @@ class Variables:
             self._source.refuse(node, f"{what}, and may have no value there", "an assignment before the first label")
         hint = self._declared(name)
         if hint is None:
-            self._source.refuse(node, f"{what}, so it needs a type", f"`{written}: YourType = ...`")
+            is_item = any(name in assigned_in([loop.target]) for loop in self._loops.values())
+            remedy = f"`{written}: YourType` in a line above the loop" if is_item else f"`{written}: YourType = ...`"
+            self._source.refuse(node, f"{what}, so it needs a type", remedy)
         if hint == Serial:
             self._source.refuse(node, f"{what}, so it holds a copy of a serial number", f"{written}: HeldSerial")
         if any((typing.get_origin(each) or each) in _CHANGING for each in types_in(hint)):

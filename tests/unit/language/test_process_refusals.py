@@ -55,6 +55,7 @@ REFUSED = [
     (A + "y: int\ns.x and (y := 1)\n" + B + "s.x = y", "may have no value", 2),
     (A + "match s.x:\n    case y: pass\n" + B + "s.x = y", "needs a type", 2),
     (A + "for y, z in [(1, 2)]:\n    " + B, "y: YourType in a line above", 1),
+    (A + "for y in (1, 2):\n    " + B + "    s.x = y", "YourType` in a line above", 1),
     (A + "for s.x in range(2):\n    " + B, "plain variables", 1),
     (A + "y: str\nfor y in s.members:\n    " + B, "may change its items", 2),
     (A + "y: int\nfor y in s.counts.values():\n    " + B, "may change its items", 2),
