@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import attrs
 import pytest
 from support.kubernetes.builder import workload
-from support.systems.retries import retrying
+from support.systems.retries import Call, retrying
 
-from clusterproof import Bounds, Component, label, process, weak
+from clusterproof import Bounds, Component, Timer, label, process, weak
 from clusterproof.checker.check import check_system
 from clusterproof.checker.check.assumptions import SLOW_STEPS, assumptions_of
 from clusterproof.checker.cli import main
@@ -59,6 +60,18 @@ def test_a_pinned_loop_fails_until_it_is_mended(restarts: int) -> None:
 
     with pytest.raises(PropertyFailed, match=r"\+[25]s +client\[0\].call"):
         assert_fixed(retrying(restarts=restarts), steps, property_name="gives-up", loop_from=1)
+
+
+@pytest.mark.parametrize("timing", ["timed", "ticks"])
+def test_a_pinned_loop_may_need_rounds_of_less_than_a_second(timing: str) -> None:
+    """They put off a timeout of one second, so its test still fails, and passes if the timeout runs on."""
+    steps = ["client[0].test()", "client[0].call()", "client[0].test()"]
+    system = attrs.evolve(retrying(restarts=1), timing=timing)
+
+    with pytest.raises(PropertyFailed):
+        assert_fixed(system, steps, property_name="gives-up", loop_from=1)
+    mended = attrs.evolve(retrying(), timing=timing, initial=Call(timeout=Timer(1)))
+    assert_fixed(mended, steps, property_name="gives-up", loop_from=1)
 
 
 @pytest.mark.slow

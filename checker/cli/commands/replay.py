@@ -19,9 +19,8 @@ from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import file_command
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND
 from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again, request_of
-from clusterproof.checker.search.replay.pinned import MAX_STEPS
+from clusterproof.checker.search.replay.pinned import remaining_flaw
 from clusterproof.checker.search.shared.answers import Counterexample
-from clusterproof.checker.search.shared.timeless_loops import with_time_passing
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.wording import counted
 
@@ -60,8 +59,11 @@ def run(options: argparse.Namespace) -> int:
 def _timeless_text(compiled: Compiled, timeless: Counterexample) -> str:
     """What holds today for a loop that never lets time pass."""
     outdated = "\nthis loop is no longer a counterexample: time can pass in it, and never does\n"
-    if with_time_passing(compiled, timeless, MAX_STEPS) is None:
+    flaw = remaining_flaw(compiled, timeless)
+    if flaw is None:
         return outdated + "run the check again to see whether the claim holds"
+    if flaw.path == timeless.path:
+        return outdated + "the same steps still break the claim if each round takes less than a second"
     return outdated + "the same steps still break the claim if they take time; run the check again for such a trace"
 
 

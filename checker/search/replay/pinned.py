@@ -100,7 +100,7 @@ def _found(
         try:
             require_violation(compiled, found)
         except ReplayError:  # a test of a timeless loop has to fail as long as its flaw remains
-            return with_time_passing(compiled, found, MAX_STEPS) if is_timeless(compiled, found) else None
+            return remaining_flaw(compiled, found) if is_timeless(compiled, found) else None
         return found if loop_from is None else attrs.evolve(found, starved=starved_by(compiled, found))
     for length in range(len(rows)):  # it may fail earlier than before
         path = Path(steps=tuple(steps[:length]), rows=tuple(rows[: length + 1]))
@@ -109,6 +109,35 @@ def _found(
         if says in broken or (broken and not witness):
             return Counterexample(instance=instance, says=says if says in broken else broken[0], path=path)
     return None
+
+
+def remaining_flaw(compiled: Compiled, timeless: Counterexample) -> Counterexample | None:
+    """The steps of a timeless loop with waits, if they still break the claim.
+
+    A trace has whole seconds, so the loop itself stands for rounds that have to be shorter.
+    """
+    found = with_time_passing(compiled, timeless, MAX_STEPS)
+    if found is None and compiled.schema.is_own and _breaks_in_halves(compiled, timeless):
+        return attrs.evolve(timeless, starved=starved_by(compiled, timeless))
+    return found
+
+
+def _breaks_in_halves(compiled: Compiled, timeless: Counterexample) -> bool:
+    """Whether a timeless loop breaks its claim with waits of half a second, which a timer of one second outlasts."""
+    halves = Compiled(compiled.system, ticks_at_first=compiled.ticks)
+    halves.schema.parts_of_second = 2
+    steps = [
+        (halves.clock, f"+{2 * seconds_of((instance, label))}s")
+        if instance is compiled.clock
+        else (halves.instances[instance.number], label)
+        for instance, label in timeless.path.steps
+    ]
+    (start,) = halves.rows_of([compiled.schema.state(timeless.path.rows[0])])
+    rows = _taken(halves, start, steps)
+    if len(rows) <= len(steps):
+        return False
+    same = attrs.evolve(timeless, path=Path(steps=tuple(steps), rows=tuple(rows)))
+    return with_time_passing(halves, same, MAX_STEPS) is not None
 
 
 def _taken(compiled: Compiled, start: str, steps: Sequence[StepName]) -> list[str]:
