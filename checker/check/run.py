@@ -68,6 +68,10 @@ BRIEF_STATES, BRIEF_CALM_STATES = 100, 300
 
 MAX_RANDOM_STEPS = 1_000_000
 
+SMALL_FOR_HALVES = 20_000
+"""After searches of up to this many states, the reference engine counts the half seconds. The learned engine needs far
+longer for the many values of a long timer."""
+
 
 @define(eq=False)
 class Run:
@@ -281,7 +285,7 @@ class Run:
         self.time.share = 1.0
         if reason := self._stop_reason():
             return {}, Ticking(states=0, cut=reason)
-        finer, run = self._ask_with_clock(property_instances, stride, states)
+        finer, run = self._ask_with_clock(self._engine, property_instances, stride, states)
         self.whole.schema.one_second_timers |= finer.schema.one_second_timers
         results = {each.instance: with_traces(finer, each, run.states_behind(each)) for each in run.answers}
         self.time.note(refuted=any(each.verdict is Verdict.REFUTED for each in run.answers), resumed=False)
@@ -294,17 +298,26 @@ class Run:
     ) -> EngineRun | str:
         """Search up to this many states with a clock that counts half seconds, or say why no search may start."""
         self.time.share = 1.0
-        return self._stop_reason() or self._ask_with_clock(property_instances, stride, states, parts_of_second=2)[1]
+        if reason := self._stop_reason():
+            return reason
+        is_small = all(max(each.states, each.full_states) <= SMALL_FOR_HALVES for each in self.searches)
+        engine = engine_named("reference") if is_small and self.engine == AUTO else self._engine
+        return self._ask_with_clock(engine, property_instances, stride, states, parts_of_second=2)[1]
 
     def _ask_with_clock(
-        self, property_instances: Sequence[PropertyInstance], stride: int, states: int, parts_of_second: int = 1
+        self,
+        engine: Engine,
+        property_instances: Sequence[PropertyInstance],
+        stride: int,
+        states: int,
+        parts_of_second: int = 1,
     ) -> tuple[Compiled, EngineRun]:
         finer = Compiled(self.system, ticks_at_first=False)
         finer.schema.stride, finer.schema.parts_of_second = stride, parts_of_second
         finer.schema.restarts = True
         finer.evaluator.purity = self.whole.evaluator.purity
         options = attrs.evolve(self.options.with_at_most(states).bounded(seconds=self.time.left()), checkpoints=None)
-        run = without_leaving(self._engine(finer, with_leaving(finer, property_instances), options))
+        run = without_leaving(engine(finer, with_leaving(finer, property_instances), options))
         self.repeated.append(run)
         return finer, run
 
