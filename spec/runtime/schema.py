@@ -154,8 +154,9 @@ class Schema:
     def _as_seen(self, value: Any, shift: int = 0) -> Any:
         """A timer or the rank of a serial number, as functions see it."""
         if value is None or isinstance(value, Timer):
-            is_armed = value is not None and value.armed
-            return WatchedTimer(value, self._note_time_read, self.parts_of_second) if is_armed else value
+            if value is None or not value.armed:
+                return value
+            return WatchedTimer(value, self._note_time_read, self.parts_of_second)
         number = SerialNumber(value + shift)
         number.shift = shift
         return number
