@@ -116,7 +116,7 @@ def test_two_clients_can_stop_the_clock(check: Check) -> None:
 @pytest.mark.parametrize("timing", ["timed", "ticks"])
 @pytest.mark.parametrize("has_deadline", [True, False])
 def test_a_restarted_timeout_of_one_second_limits_the_proof(check: Check, has_deadline: bool, timing: str) -> None:
-    """The first whole second ends it, but shorter rounds put it off forever. A longer one needs no such rounds."""
+    """Only rounds of less than a second put it off forever, whereas a longer one is refuted with whole seconds."""
     short, longer = (attrs.evolve(retrying(restarts=n, has_deadline=has_deadline), timing=timing) for n in (1, 2))
     result = check(short)
 
@@ -155,7 +155,7 @@ def with_short_attempts(timeout: int, *, reads_seconds: bool = False) -> System[
 
 @pytest.mark.parametrize(("timeout", "reads_seconds"), [(1, False), (3, False), (3, True)])
 def test_short_rounds_reach_a_timeout_that_runs_on(check: Check, timeout: int, reads_seconds: bool) -> None:
-    """The proof has no limit. With half seconds, a copy of a timer keeps its time, and functions see whole seconds."""
+    """The proof has no limit, also if a function copies the timeout or reads its seconds."""
     result = check(with_short_attempts(timeout, reads_seconds=reads_seconds))
 
     assert (result.verdict, result.caveats) == (Verdict.PROVED, {})
