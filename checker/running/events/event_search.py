@@ -41,6 +41,7 @@ from clusterproof.checker.search.shared.machines import ShowProgress
 from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define, frozen
 from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.own import workload_of
@@ -223,7 +224,8 @@ class EventSearch:
     def _reason(self, one: PropertyResult, result: CheckResult) -> str:
         """A search that is too large names what has joined its workloads."""
         is_stopped = any(stopped_by(each.cut) in TOO_LARGE for each in result.explorations)
-        if one.verdict is not Verdict.UNDETERMINED or not (is_stopped and self.group.joined_by):
+        has_several = sum(map(is_workload, self.group.objects or self.plan.whole.names)) > 1
+        if one.verdict is not Verdict.UNDETERMINED or not (is_stopped and has_several and self.group.joined_by):
             return one.reason
         return joined_reasons([f"several workloads are one search, because {self.group.joined_by}", one.reason])
 
