@@ -20,6 +20,7 @@ from clusterproof import (
     SpecError,
     Timer,
     always,
+    choose,
     claim,
     label,
     process,
@@ -32,6 +33,7 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.render.drawing.shapes import Label
 from clusterproof.checker.render.itf import read_trace
 from clusterproof.checker.render.layouts import trace_layout
+from clusterproof.checker.search.engines.learned import engine
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.testing import (
     Cluster,
@@ -289,6 +291,47 @@ def test_events_take_processes(search, ids):
     with pytest.raises(PropertyFailed, match=r"(?s)REFUTED.*agent\[worker-.\]\.first"):
         search(system(look), **options)
     search(system(uncordon), **options)
+
+
+def killer() -> Any:
+    """Return a process that deletes one ready pod after the other."""
+
+    @process(fair=weak)
+    async def agent(c: Cluster) -> None:
+        while True:
+            await label("pick")
+            victim: PodId = choose(p for p in pods_of(c, "Deployment/web") if c.pods[p].ready)
+            await label("kill")
+            delete_pod(c, victim)
+
+    return agent
+
+
+def test_a_near_loop_needs_no_large_search(monkeypatch):
+    """Merged states cannot confirm a loop that renames pods, and the first states without merging do."""
+    sizes, search = [], engine.explore
+
+    def counted(compiled: Any, properties: Any, options: Any, classes: Any = None) -> Any:
+        explored = search(compiled, properties, options, classes)
+        sizes.append((bool(classes), explored.run.states))
+        return explored
+
+    monkeypatch.setattr(engine, "explore", counted)
+    system = cluster("replicas-converge", killer(), faults={**QUIET, "crash-container": 1})
+    assert verdict(system, engine="learned") == "REFUTED"
+    (is_merged, states), last = sizes
+    assert is_merged
+    assert last == (False, states)
+
+
+@pytest.mark.parametrize("names", [["web"], ["web", "db"]])
+def test_only_several_workloads_are_called_joined(names):
+    """A search that is too large blames the process for joining workloads only if there are two."""
+    agent = as_process((look, look, look, look), ("worker-1",))
+    system = system_from(manifests=[*map(workload, names)], events="container-crash", components=[agent])
+    with pytest.raises(PropertyFailed, match="UNDETERMINED") as failure:
+        check(system, bounds=Bounds(states=20))
+    assert ("several workloads are one search" in str(failure.value)) == (len(names) > 1)
 
 
 def test_a_process_joins_independent_workloads():

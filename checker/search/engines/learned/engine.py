@@ -6,7 +6,7 @@ of states (hash compaction), which saves memory at a tiny risk of missing a stat
 
 With symmetry reduction there are up to three rounds. The first answers what merged states can answer. The second
 distinguishes the ids of properties about single objects: liveness of one id, or one of several ids with different
-initial values. The third searches the rest without merging.
+initial values. The third searches the rest without merging, in a large system after a short search for suspected loops.
 """
 
 from __future__ import annotations
@@ -50,6 +50,9 @@ from clusterproof.runtime.instances import PropertyInstance
 
 Instances = Sequence[PropertyInstance]
 
+LARGE_STATES = 20_000
+"""With more merged states, a search of all states without merging takes too long to wait for a suspected loop."""
+
 
 def run(compiled: Compiled, properties: Instances, options: Options) -> EngineRun:
     """Search a compiled system, and check the properties."""
@@ -90,7 +93,12 @@ class _Rounds:
 
     def run(self) -> EngineRun:
         """Search until every property has its answer."""
-        for explore_some in (self._search_merged, self._search_single_ids, self._search_unmerged):
+        for explore_some in (
+            self._search_merged,
+            self._search_single_ids,
+            self._find_near_loops,
+            self._search_unmerged,
+        ):
             pending = [instance for instance in self.properties if instance not in self.answers]
             over = self._reason_to_stop()
             if over:
@@ -140,6 +148,22 @@ class _Rounds:
                 answer = answer_renamed(self.compiled, self.answers[instance], other, classes)
                 if answer is not None:
                     self.answers[other] = answer
+
+    def _find_near_loops(self, pending: Instances) -> None:
+        """Refute what the first states without merging can, because a search looks for loops only when it ends."""
+        suspected = [instance for instance in pending if instance in self.unmerged]
+        if not suspected or self.runs[-1].states <= LARGE_STATES or self.options.checkpoints is not None:
+            return
+        near = self._remaining().with_at_most(self.runs[-1].states)  # at most as much again
+        near = attrs.evolve(near, states_if_near=0, find_ends=False, between_levels=lambda *_: None)
+        explored = explore(self.compiled, suspected, near)
+        if stopped_by(explored.run.cut) is StoppedBy.USER:
+            self._record(explored)
+            return
+        # The run is not recorded, because its bound must not void the proofs of the complete searches.
+        refuted = {answer.instance: answer for answer in explored.run.answers if answer.verdict is Verdict.REFUTED}
+        self.answers |= refuted
+        self.time.note(refuted=bool(refuted), resumed=False)
 
     def _search_unmerged(self, pending: Instances) -> None:
         """Answer the rest, without merging anything."""
