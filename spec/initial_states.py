@@ -43,8 +43,8 @@ def refuse_sample(initial: object) -> None:
         raise SpecError(initial.too_wide)
 
 
-class _TooWide(BaseException):
-    """Ends the listing. It has the message for a check, and passes the `except Exception` of a user."""
+class _TooWide(Exception):
+    """Ends the listing. It has the message for a check."""
 
 
 def listed_states(initial: Any) -> Any:
@@ -70,6 +70,8 @@ def _all_states(function: Callable[[], Any]) -> list[Any]:
     run: InitialRun | None = InitialRun([])
     while run is not None:
         states += _results(function, run)
+        if run.too_wide:
+            raise _TooWide(run.too_wide)
         has_wide_range |= run.has_wide_range
         run = run.following()
     return ChosenStates(states) if has_wide_range else states
@@ -101,7 +103,7 @@ def _results(function: Callable[[], Any], run: InitialRun) -> list[Any]:
         result = function()
         states += map(run.kept, result if isinstance(result, (list, Iterator)) else [result])
     except Disabled:
-        if states:
+        if states and not run.too_wide:
             message = "require() or an empty choice ends the generator of the initial states after a yield.\n"
             raise SpecError(message + "  write `if condition: yield ...`, so that it goes on") from None
     finally:
@@ -126,6 +128,8 @@ class InitialRun:
     distance: int = 0
     """The sum of their distances from the simplest ones."""
     has_wide_range: bool = False
+    too_wide: str = ""
+    """The error for a range that it could not list. It is kept here, because the function may catch any exception."""
     state_class: Any = None
     _replaced: list[tuple[Any, str, Any]] = Factory(list)
     """The states whose messages were replaced, each with the field and its old value."""
@@ -162,7 +166,8 @@ class InitialRun:
         count, rng = size_of(numbers), self.rng
         branches = math.prod(self.counts) * count
         if rng is None and is_too_wide(count, branches, self.runs):
-            raise _TooWide(f"the initial states: {too_wide(numbers, branches, at(current_line()))}")
+            self.too_wide = f"the initial states: {too_wide(numbers, branches, at(current_line()))}"
+            raise Disabled
         self.has_wide_range |= is_wide(count, branches)
         index = self._pick(count, drawn_index(numbers, rng, lambda: rng.choice([None, *self.numbers])) if rng else 0)
         self.numbers.append(numbers[index])

@@ -52,7 +52,7 @@ def implements(system: System[S], abstract: System[A], seen_as: Callable[[S], A]
     if (mapping := function_behind(seen_as)) and (call := external_inputs_of(mapping).nondeterministic):
         raise impure(mapping.__name__, f"calls {call}")
     behaviour = _Behaviour(abstract, seen_as, name)
-    for state in system.initial_states:
+    for state in system.sampled_initial_states:
         start = behaviour.row_of(state)
         if start not in behaviour.compiled.initial_rows():
             message = f"{name}: the first state is seen as {behaviour.text(start)}, which is no first state of it.\n"

@@ -12,7 +12,7 @@ from clusterproof.components import Action, Budget, Component
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import SpecError
 from clusterproof.fairness import Promise
-from clusterproof.initial_states import listed_states
+from clusterproof.initial_states import listed_states, refuse_sample
 from clusterproof.limits import Limit
 from clusterproof.processes.states import processes_in, with_processes
 from clusterproof.system_mistakes import listed_domains, refuse_mistakes
@@ -247,7 +247,13 @@ class System(Generic[S]):
 
     @property
     def initial_states(self) -> tuple[S, ...]:
-        """The states to start from. Raises SpecError if there are none."""
+        """The states to start from. Raises SpecError if there are none, or too many to list."""
+        refuse_sample(self.initial)
+        return self.sampled_initial_states
+
+    @property
+    def sampled_initial_states(self) -> tuple[S, ...]:
+        """The states to start from, or a sample if they are too many to list. Raises SpecError if there are none."""
         initial: Any = self.initial
         several = isinstance(initial, (list, tuple)) and not hasattr(initial, "_fields")  # a NamedTuple is one value
         states: tuple[S, ...] = tuple(initial) if several else (initial,)

@@ -90,7 +90,7 @@ def is_cluster(system: System[Any]) -> bool:
     """Whether the states of a system are those of a Kubernetes cluster."""
     from clusterproof.models.kubernetes.state import Cluster
 
-    return isinstance(system.initial_states[0], Cluster)
+    return isinstance(system.sampled_initial_states[0], Cluster)
 
 
 def visible_fields(states: States, whole: Compiled, serials: Sequence[Serials]) -> States:

@@ -51,7 +51,7 @@ class GroupResult:
                 states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=quoting("", subject.incomplete)
             )
             result = attrs.evolve(result, explorations=(nothing,))
-        states = 0 if subject.unstarted else len(subject.system.initial_states)
+        states = 0 if subject.unstarted else len(subject.system.sampled_initial_states)
         return cls(
             result=result,
             initial_states=states,

@@ -197,6 +197,22 @@ def test_initial_states_are_drawn_and_prove_nothing() -> None:
         check_system(system)
 
 
+def test_a_sample_of_initial_states_does_not_pass_for_all() -> None:
+    """Neither a bare `except` nor another system with the same initial states gets a proof from a sample."""
+
+    def start() -> Till:
+        try:
+            return Till(first=choose(range(HUGE)))
+        except BaseException:
+            return Till()
+
+    system = System(start, components=setting(range(2)).components, properties=[small])
+    with pytest.raises(SpecError, match="too many to try each"):
+        check_system(system)
+    with pytest.raises(SpecError, match="too many to try each"):
+        System(system.initial_states, components=system.components)
+
+
 @pytest.mark.parametrize("engine", ["reference", "learned"])
 def test_check_refuses_a_range_that_is_too_wide(engine: Any) -> None:
     """Every engine names the line, and suggests a smaller range or `explore`."""

@@ -95,7 +95,7 @@ def run_of_trace(path: Path, consent: Consent) -> tuple[Trace, ClusterRun]:
         trace, run = played_again(recorded, request_of(recorded, path, consent))
         return trace, ClusterRun(run)
     done = execute_again(recorded, path, consent)
-    require_cluster(str(path), done.subject.system.initial_states[0])
+    require_cluster(str(path), done.subject.system.sampled_initial_states[0])
     return done.trace, ClusterRun(run_of(done.compiled, done.recorded.run))
 
 
@@ -118,7 +118,7 @@ def instant_of_target(request: Request, title: str) -> Instant:
     preparation = Preparation(bounds=request.all_bounds(), first_only=True)
     subject = resolve(attrs.evolve(request, settings=settings), preparation, title=title)
     warn_of_unread(subject)
-    require_cluster(subject.title, subject.system.initial_states[0])
+    require_cluster(subject.title, subject.system.sampled_initial_states[0])
     state = subject.system.initial_states[0] if subject.is_cluster else _settled(subject.system, preparation)
     if state is None or state.kubectl.applied < state.kubectl.to_apply:
         why = subject.incomplete or preparation.cut or "it does not converge"

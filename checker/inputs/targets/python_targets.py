@@ -88,7 +88,7 @@ def _facts(title: str, system: System[Any], asked: Collection[str]) -> tuple[tup
         for a, b in inside.items()
         if not a.fault and (b is not unbounded or dashed(a.name) in asked)
     ]
-    count = len(system.initial_states)
+    count = len(system.sampled_initial_states)
     facts = [
         ("system", system.name or title),
         ("components", ", ".join(component.name for component in system.components)),
