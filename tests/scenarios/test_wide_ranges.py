@@ -213,6 +213,13 @@ def test_a_sample_of_initial_states_does_not_pass_for_all() -> None:
         System(system.initial_states, components=system.components)
 
 
+@pytest.mark.parametrize("sliced", [False, True])
+def test_a_pinned_number_need_not_be_in_the_sample(sliced: bool) -> None:
+    """A pinned test takes its own number, also if an earlier release found it in a slice."""
+    with pytest.raises(AssertionError, match="n=1234"):
+        assert_fixed(setting(range(2_000)), ["user.put() -> n=1234"], property_name="small", sliced=sliced)
+
+
 @pytest.mark.parametrize("engine", ["reference", "learned"])
 def test_check_refuses_a_range_that_is_too_wide(engine: Any) -> None:
     """Every engine names the line, and suggests a smaller range or `explore`."""

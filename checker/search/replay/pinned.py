@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 
 import attrs
@@ -21,6 +21,7 @@ from clusterproof.checker.search.shared.timeless_loops import is_timeless, with_
 from clusterproof.data_classes import define
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
+from clusterproof.runtime.single_steps import steps_labelled
 from clusterproof.wording import with_object
 
 MAX_STEPS = 10_000
@@ -191,11 +192,11 @@ class _Completion:
         while self.eager and self._take_first(lambda step: self._is_report(step) and self._is_awaited(step)):
             pass
         if step_name[0] is not self.whole.clock:
-            self._take_when_possible(lambda step: (step.instance, step.label) == step_name)
+            self._take_when_possible(lambda: steps_labelled(self.whole, self.row, *step_name))
             return
         left = seconds_of(step_name)
         while left > 0:  # the timers of others stop the clock on the way
-            self._take_when_possible(lambda step: step.instance is self.whole.clock)
+            self._take_when_possible(lambda: self._possible(lambda step: step.instance is self.whole.clock))
             left -= seconds_of(self.steps[-1])
 
     def repeat(self, loop: Sequence[StepName]) -> int | None:
@@ -214,15 +215,22 @@ class _Completion:
         while self._take_first(lambda step: step.instance not in done and self.whole.is_fair(step.instance)):
             done.add(self.steps[-1][0])
 
-    def _take_when_possible(self, is_wanted: Callable[[Step], bool]) -> None:
-        while not self._take_first(is_wanted):
+    def _take_when_possible(self, wanted: Callable[[], Iterable[Step]]) -> None:
+        while not self._take_one_of(wanted()):
             by_others = self._take_first(lambda step: step.instance not in self.named and self._is_awaited(step))
             if not by_others and not self._take_first(self._is_awaited):
                 raise ReplayError("a step of the slice is not possible")
 
     def _take_first(self, is_wanted: Callable[[Step], bool]) -> bool:
         """Take the first possible step of some kind. Returns whether there was one."""
-        step = next(filter(is_wanted, self.whole.steps(self.row).steps), None)
+        return self._take_one_of(self._possible(is_wanted))
+
+    def _possible(self, is_wanted: Callable[[Step], bool]) -> Iterator[Step]:
+        """The possible steps of some kind. They have only a sample of a wide range."""
+        return filter(is_wanted, self.whole.steps(self.row).steps)
+
+    def _take_one_of(self, steps: Iterable[Step]) -> bool:
+        step = next(iter(steps), None)
         if step is None:
             return False
         if len(self.steps) >= MAX_STEPS:
