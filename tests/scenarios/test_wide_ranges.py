@@ -220,6 +220,11 @@ def test_a_pinned_number_need_not_be_in_the_sample(sliced: bool) -> None:
         assert_fixed(setting(range(2_000)), ["user.put() -> n=1234"], property_name="small", sliced=sliced)
 
 
+def test_a_deadline_is_decided_wherever_a_check_lists_the_range() -> None:
+    """A range that is too wide only for deadlocks and loops is no error in an action with a deadline."""
+    assert not explored(guessing(6_000, 5_990, within_seconds=2), examples=1, steps=3).traces
+
+
 @pytest.mark.parametrize("engine", ["reference", "learned"])
 def test_check_refuses_a_range_that_is_too_wide(engine: Any) -> None:
     """Every engine names the line, and suggests a smaller range or `explore`."""
