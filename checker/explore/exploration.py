@@ -18,13 +18,20 @@ from clusterproof.checker.explore.scopes import ScopeChoice, ScopeContexts
 from clusterproof.checker.explore.stop import StopConditions, StopExploration
 from clusterproof.checker.explore.tally import Tally
 from clusterproof.checker.explore.workers import Workers
-from clusterproof.checker.results.stop_reason import USER_ERROR, StoppedBy, StopReason, seconds_bound, stopped_by
+from clusterproof.checker.results.stop_reason import (
+    INTERRUPTED,
+    USER_ERROR,
+    StoppedBy,
+    StopReason,
+    seconds_bound,
+    stopped_by,
+)
 from clusterproof.checker.search.shared.search_options import Progress, SearchOptions
 from clusterproof.checker.search.shared.stopping import Watchdog
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.events import events_among
 from clusterproof.data_classes import define
-from clusterproof.deadlines import Overdue
+from clusterproof.deadlines import Overdue, deadline
 from clusterproof.errors import ImpureError, UserCodeError
 
 MAX_PASSING = 500
@@ -96,9 +103,10 @@ class Exploration:
         rounds = Rounds(self._contexts, self.profile, self.seed, self.show > 0, self.focus)
         with closing(Workers(rounds, self.workers)) as workers:
             try:
-                self._add_reports(workers)
+                with deadline(self.stop.stops_functions):
+                    self._add_reports(workers)
             except Overdue:
-                self.cut = seconds_bound(self.profile.seconds)
+                self.cut = INTERRUPTED if self.stop.interrupted else seconds_bound(self.profile.seconds)
             for report in workers.ahead() if stopped_by(self.cut) in _BY_CHANCE else ():
                 self._add(report)
         self.cut = self.cut or StopReason(f"{self.examples:,} examples")
@@ -106,7 +114,8 @@ class Exploration:
     def _add_reports(self, workers: Workers) -> None:
         for report in workers.reports():
             if report is not None:
-                self._add(report)
+                with deadline(lambda: False):  # what a walk has found must not get lost
+                    self._add(report)
             self.stop.other_bytes, self.stop.expects_finding = workers.other_bytes, workers.has_refuted
             self.cut = self._reason_to_end()
             if self.cut:

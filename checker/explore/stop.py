@@ -27,6 +27,9 @@ from clusterproof.system import Bounds
 SHARE_OF_SHRINKING = 0.3
 """The fraction of the time that is reserved for shrinking, once something was found."""
 
+FIRST_WALK_SECONDS = 10.0
+"""The time beyond the bound that a long evaluation gets in the first walk, without which there is no result."""
+
 MORE_SECONDS = 10.0
 """The time for which the search continues after the first counterexample, because other claims may be false, too."""
 
@@ -81,6 +84,11 @@ class StopConditions:
         now = work_clock.now()
         if now > self.until or (self._has_walked and now > self.started + self.profile.seconds):
             raise Overdue
+
+    def stops_functions(self) -> bool:
+        """Whether a long evaluation, such as that of very many branches, has to end in the middle of a step."""
+        grace = 0.0 if self._has_walked else FIRST_WALK_SECONDS
+        return bool(self.interrupted) or work_clock.now() > min(self.until, self.started + self.profile.seconds + grace)
 
     def note_found(self) -> None:
         """Record that something was refuted."""

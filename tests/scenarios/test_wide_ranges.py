@@ -203,7 +203,7 @@ def test_a_sample_of_initial_states_does_not_pass_for_all() -> None:
     def start() -> Till:
         try:
             return Till(first=choose(range(HUGE)))
-        except BaseException:
+        except BaseException:  # noqa: BLE001
             return Till()
 
     system = System(start, components=setting(range(2)).components, properties=[small])
@@ -223,6 +223,21 @@ def test_a_pinned_number_need_not_be_in_the_sample(sliced: bool) -> None:
 def test_a_deadline_is_decided_wherever_a_check_lists_the_range() -> None:
     """A range that is too wide only for deadlocks and loops is no error in an action with a deadline."""
     assert not explored(guessing(6_000, 5_990, within_seconds=2), examples=1, steps=3).traces
+
+
+def test_the_bound_of_explore_ends_a_step_with_very_many_branches(monkeypatch: pytest.MonkeyPatch) -> None:
+    """A search ends although its first step would try a hundred million combinations, and it claims no success."""
+    monkeypatch.setattr("clusterproof.checker.explore.stop.FIRST_WALK_SECONDS", 0.0)
+    user = Component("user")
+
+    @user.action
+    def spell(s: Till) -> None:
+        require("".join(choose(tuple("abcdefghij")) for _ in range(8)) == "unspelt")
+        s.is_done = True
+
+    result = explore_system(System(Till(), components=[user], properties=[small]), bounds=Bounds(seconds=0.5))
+    assert result.coverage is not None
+    assert (result.coverage.walks, result.verdict) == (0, None)
 
 
 @pytest.mark.parametrize("engine", ["reference", "learned"])
