@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import Any
 
 from clusterproof.assumption_kinds import BudgetAssumption
+from clusterproof.checker.check.finer_clocks import has_own_slow_step
 from clusterproof.checker.search.shared.answers import has_clock
 from clusterproof.checker.search.shared.marks import marks_named_by
 from clusterproof.runtime.compiled import Compiled
@@ -34,9 +35,7 @@ def assumptions_of(compiled: Compiled, *, has_ticked: bool = False) -> tuple[str
     if has_clock(compiled):
         ticks = compiled.ticks or has_ticked
         lines += TIMED_ASSUMPTIONS[:1] if ticks else TIMED_ASSUMPTIONS
-        slow = (each.action for each in compiled.instances if each.action and not (each.urgent or each.fault))
-        has_own_slow_step = any(compiled.schema.is_own or not is_built_in(each.function) for each in slow)
-        lines += [SLOW_STEPS] if has_own_slow_step and not ticks else []
+        lines += [SLOW_STEPS] if has_own_slow_step(compiled) and not ticks else []
     budgets = system.budgets.items()
     lines += (
         BudgetAssumption(f"budget {dashed(action.name)}: {getattr(budget, 'value', budget)}")

@@ -19,6 +19,7 @@ from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.runtime.clock import LAST_SECONDS, TICKS, seconds_left
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance
 
 PROOF_STATES = 1_000_000
@@ -53,6 +54,19 @@ def _has_slow_steps(compiled: Compiled) -> bool:
     return compiled.schema.is_own and has_clock(compiled) and is_slow
 
 
+def has_own_slow_step(compiled: Compiled) -> bool:
+    """Whether a step of the user, which is no fault, may wait."""
+    slow = {each.action for each in compiled.instances if each.action and not (each.urgent or each.fault)}
+    return any(compiled.schema.is_own or not is_built_in(each.function) for each in slow)
+
+
+def skipped_seconds(compiled: Compiled) -> list[Limit]:
+    """The limit of a user's slow steps in a built-in model, which has too many states to repeat its proofs."""
+    if compiled.schema.is_own or compiled.ticks or not (has_clock(compiled) and has_own_slow_step(compiled)):
+        return []
+    return [Limit(LimitKind.JUMPING_CLOCK, detail="a slow step of yours may also come in between")]
+
+
 def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticking | None:
     """Search again for each result that needs all states, and replace it. None if there is no such result."""
     left = [each for each, result in results.items() if _needs_all_states(each, result)]
@@ -78,14 +92,15 @@ def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticki
     return Ticking(states=states, cut=cut)
 
 
-def repeat_in_halves(compiled: Compiled, results: Results, search: SearchInHalves) -> None:
+def repeat_in_halves(compiled: Compiled, results: Results, search: SearchInHalves, *, has_checkpoints: bool) -> None:
     """Limit each proof of liveness that does not stand if a timer of one second can be started again before it ends.
 
     A trace has whole seconds, so such a run refutes nothing. A loop can put off a longer timer with whole seconds, too.
+    has_checkpoints: whether a search may come from one, which does not say what timers its steps have started.
     """
     proved = (each for each, result in results.items() if result.verdict is Verdict.PROVED and not result.limits)
     left = [each for each in proved if each.prop.kind in LIVENESS]
-    if not (left and _has_slow_steps(compiled) and compiled.schema.one_second_timers):
+    if not (left and _has_slow_steps(compiled) and (compiled.schema.one_second_timers or has_checkpoints)):
         return
     stride = LAST_SECONDS if len(compiled.clock_slots) == 1 and not compiled.ticks else TICKS
     run = search(left, stride, HALVES_STATES)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import Any
 
+from clusterproof.checker.check.finer_clocks import skipped_seconds
 from clusterproof.checker.check.mistakes import networks_of, stopped_clock
 from clusterproof.checker.check.network_entries import ENTRIES, misread_entries
 from clusterproof.checker.check.origins import Origins
@@ -21,11 +22,13 @@ def with_limits(compiled: Compiled, results: Results, fired: Collection[str]) ->
     """The results of a search, each with its limits. fired: the actions that have changed a state."""
     system = compiled.system
     complete = [each for each, result in results.items() if result.rests_on_every_state]
-    stopped = stopped_clock(compiled, fired)
+    of_clock = [*stopped_clock(compiled, fired), *skipped_seconds(compiled)]
     is_users = compiled.schema.is_own or system.has_processes
     in_code = _limits_in_code(compiled, {each.prop for each in complete}) if complete and is_users else {}
     return results | {
-        each: limited(results[each], [*system.limits(each.prop, each.arguments), *in_code.get(each.prop, ()), *stopped])
+        each: limited(
+            results[each], [*system.limits(each.prop, each.arguments), *in_code.get(each.prop, ()), *of_clock]
+        )
         for each in complete
     }
 

@@ -149,7 +149,8 @@ class Run:
             results = self._answer(obligations.open)
             if has_early_steps(self.whole):
                 self.ticking = repeat_proofs(self.whole, results, self._search_again)
-            repeat_in_halves(self.whole, results, self._search_in_halves)
+            has_checkpoints = self.options.checkpoints is not None
+            repeat_in_halves(self.whole, results, self._search_in_halves, has_checkpoints=has_checkpoints)
         if not obligations.open and self.last and self.last.error:  # with a property, the property reports it
             return [PropertyResult(name="actions", verdict=Verdict.ERROR, reason=self.last.error)]
         results = with_limits(self.whole, results, self.fired)

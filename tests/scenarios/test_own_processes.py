@@ -51,7 +51,7 @@ from clusterproof.testing import (
     system_from,
 )
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:.*a slow step of yours")]
 
 WORKERS = ONE, OTHER = NodeId("kind-worker"), NodeId("kind-worker2")
 QUIET = {"crash-container": 0, "stop-control-plane": 0}

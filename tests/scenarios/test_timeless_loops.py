@@ -114,3 +114,23 @@ def test_a_cluster_names_the_moments_of_a_slow_step() -> None:
 
     assert SLOW_STEPS in assumptions(caller)
     assert SLOW_STEPS not in assumptions()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("seconds", "timing", "codes"), [(5, "timed", ["jumping-clock"]), (5, "ticks", []), (None, "timed", [])]
+)
+def test_a_slow_step_limits_the_proofs_of_a_cluster(seconds, timing, codes) -> None:
+    """The step could come between two timers, which only a clock that ticks tries."""
+
+    @process(fair=weak)
+    async def caller(_: Cluster) -> None:
+        await label("call", within_seconds=seconds)
+
+    quiet = {"crash-container": 0, "stop-control-plane": 0}
+    system = system_from(manifests=workload("web"), faults=quiet, components=[caller], properties=["replicas-converge"])
+
+    result = check_system(attrs.evolve(system, timing=timing), audit=False)
+
+    assert result.verdict is Verdict.PROVED
+    assert [each.kind.code for each in result.caveats] == codes
