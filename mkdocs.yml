@@ -26,6 +26,7 @@ nav:
       - examples/overlap/README.md
       - examples/full-pool/README.md
       - examples/drain/README.md
+      - examples/maintenance/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
   - Check and explore: [events.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, check-files.md, ci.md, large-checks.md]
