@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from random import Random
 from types import FunctionType, MethodType
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn, TypeGuard, TypeVar
 
 from attrs import Factory, evolve
 
@@ -37,9 +37,14 @@ class ChosenStates(list[S]):
         self.too_wide = too_wide
 
 
+def is_sample(initial: object) -> TypeGuard[ChosenStates[Any]]:
+    """Whether some initial states are only a sample, from which nothing may be proved."""
+    return isinstance(initial, ChosenStates) and bool(initial.too_wide)
+
+
 def refuse_sample(initial: object) -> None:
-    """Raise SpecError if some initial states are only a sample, from which nothing may be proved."""
-    if isinstance(initial, ChosenStates) and initial.too_wide:
+    """Raise SpecError for a sample."""
+    if is_sample(initial):
         raise SpecError(initial.too_wide)
 
 

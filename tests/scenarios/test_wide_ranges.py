@@ -213,6 +213,16 @@ def test_a_sample_of_initial_states_does_not_pass_for_all() -> None:
         System(system.initial_states, components=system.components)
 
 
+def test_a_pinned_test_on_a_sample_says_so() -> None:
+    """Its sample may lack the initial state that had the bug."""
+    system = System(
+        lambda: Till(second=choose(range(HUGE))), components=setting(range(2)).components, properties=[small]
+    )
+
+    with pytest.warns(UserWarning, match="a sample of the initial states"):
+        assert_fixed(system, [], property_name="small")
+
+
 @pytest.mark.parametrize("sliced", [False, True])
 def test_a_pinned_number_need_not_be_in_the_sample(sliced: bool) -> None:
     """A pinned test takes its own number, also if an earlier release found it in a slice."""
