@@ -6,6 +6,7 @@ which is the usual substitute on Linux and a seventh wider, or in Arial if the l
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Iterator
 from itertools import accumulate, islice, takewhile
@@ -42,7 +43,7 @@ _TO_LAST_JOINT = re.compile(r".*[-/._,:=(\[]")
 
 def width_of(text: str, size: int, *, is_bold: bool = False) -> float:
     """The width that a line of text needs at most."""
-    return sum(_widths(text, size, is_bold=is_bold))
+    return math.fsum(_widths(text, size, is_bold=is_bold))  # `sum` rounds differently from Python 3.12 on
 
 
 def _widths(text: str, size: int, *, is_bold: bool) -> Iterator[float]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from bisect import bisect_left
 from collections.abc import Collection, Iterator, Sequence
 from itertools import accumulate, groupby
@@ -93,7 +94,7 @@ class _Canvas:
         self.captions = [[], *(wrapped(caption(trace, row), MAX_CAPTION, SIZE, CAPTION_LINES) for row in self.rows[1:])]
         self.messages = [each for each in trace.messages if (each.ended or each.sent) in self.row_of]
         self.margin = [each for each in self._margin() if any(each.cells)]
-        self.left = MARGIN + sum(each.width for each in self.margin) + 10
+        self.left = MARGIN + math.fsum(each.width for each in self.margin) + 10
         self.lanes: dict[str, float] = {}
         self.right = self._place_lanes()
         mark = "reached" if trace.kind in phrases.WITNESS_KINDS else "FALSE"
@@ -109,7 +110,7 @@ class _Canvas:
             self.notes.append(("no room", f"{which} 1 to {rows[-MAX_ROWS][0] - 1}; the trace has all"))
         self.width = round(max(MIN_WIDTH, self.right + self._width_of_table() + MARGIN))
         self.further = [*map(self._further_lines, range(len(self.rows)))]
-        height = MAX_HEIGHT - AROUND_ROWS - sum(self.further) - (SIZE + 6) * len(self.notes)
+        height = MAX_HEIGHT - AROUND_ROWS - math.fsum(self.further) - (SIZE + 6) * len(self.notes)
         self.row_height = max(MIN_ROW, min(MAX_ROW, height // len(self.rows)))
         self.y: float = MARGIN
         self.tops: list[float] = []
@@ -237,7 +238,7 @@ class _Canvas:
         for column in columns:
             if column in read[:1]:
                 self._write(x + 6, top - 46, [READS], RED, SIZE - 2)
-                end = x + sum(each.width for each in read) - 6
+                end = x + math.fsum(each.width for each in read) - 6
                 self.shapes.append(Line((x + 6, top - 37), (end, top - 37), RED, 1, has_head=False))
             self._write(x + 6, top - 27, [column.owner], GREY, SIZE - 2)
             self._write(x + 6, top - 12, [column.name], RED if column.is_read else INK, is_bold=True)
@@ -271,7 +272,7 @@ class _Canvas:
         width = width_of(text, size) + 4
         corners = ((max(self.left, min(x - width / 2, self.right - width)), y) for x, y in middles)
         boxes = [Box(x, y - 7, width, 14, self._background(y)) for x, y in corners]
-        box = min(boxes, key=lambda one: sum(_overlap(one, each) for each in self.covers))
+        box = min(boxes, key=lambda one: math.fsum(_overlap(one, each) for each in self.covers))
         self.covers.append(box)
         self._write(box.x + 2, box.y + 7, [text], ink, size)
 
