@@ -72,7 +72,7 @@ def run_all_loops() -> None:
         check_system(hotel(2, days_are_short), engine="learned", symmetry=False)
     for width in (np.uint8, np.uint16, np.uint32):
         # Small systems need neither large values nor many ways back in a loop.
-        with mock.patch.object(Columns, "kind", width), mock.patch.object(compiled_loops, "FORWARD_CLOSINGS", 0):
+        with mock.patch.object(Columns, "kind", width), mock.patch.object(compiled_loops, "FORWARD_CLOSINGS", 1):
             for system in (hotel(3, days_are_short), hotel(3, days_follow_days, all_sleep)):
                 for symmetry in (False, True):
                     check_system(system, engine="learned", symmetry=symmetry)

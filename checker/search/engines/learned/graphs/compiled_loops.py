@@ -20,7 +20,10 @@ SATISFIES, SATISFIES_IF_DISABLED = 1, 2
 a state in which it is disabled."""
 
 FORWARD_CLOSINGS = 3
-"""A loop is closed by a forward search this often. Then one backward search finds the paths from all states."""
+"""A loop is closed by a forward search this often. Then one backward search finds the paths from all states.
+
+It must be at least 1, because only a forward search finds a way from the start back to itself.
+"""
 
 NO_STATES = np.empty(0, np.uint32)
 
