@@ -97,6 +97,7 @@ def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
 def only_jumps(monkeypatch: pytest.MonkeyPatch) -> None:
     """Take no proof and no walk between two timers: walks in machine code and checkpoints do not go there."""
     monkeypatch.setattr("clusterproof.checker.check.run.has_early_steps", lambda _: False)
+    monkeypatch.setattr("clusterproof.checker.check.run.repeat_in_halves", lambda *_, **__: None)
     monkeypatch.setattr("clusterproof.checker.explore.rounds.has_early_steps", lambda _: False)
 
 
