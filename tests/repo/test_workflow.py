@@ -383,4 +383,4 @@ def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: p
     (repository / "clusterproof.yaml").write_text("source: [k8s]")
     commit(repository)
     codes, (comment,) = pushed(checkout, repository, sound)
-    assert (codes, comment.count("has ended without a result")) == ({"drill": 2, "check": 2}, 2)
+    assert (codes, comment.count("clusterproof.yaml:1")) == ({"drill": 2, "check": 2}, 1)
