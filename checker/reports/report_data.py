@@ -31,7 +31,6 @@ if TYPE_CHECKING:
     from clusterproof.models.kubernetes.api.omissions import Omission
 
 ALL_PROVED = "everything that was checked is PROVED"
-NONE_WAS_FOUND = "no counterexample was found"
 
 
 @frozen(kw_only=True)
@@ -191,20 +190,19 @@ class ReportData:
         """Why the run passes or fails."""
         worst = combined(self.judgement.verdicts)
         reasons = {
-            0: NONE_WAS_FOUND if self.result.coverage else ALL_PROVED,
+            0: "no counterexample was found" if self.result.coverage or self.simulated_count else ALL_PROVED,
             1: "something is REFUTED",
             2: "nothing was checked",
             3: "something is UNDETERMINED",
             4: "something is an ERROR",
         }
         reason = reasons[self.exit_code]
+        has_tried_nothing = self.result.verdict is None and not self.simulated_count
         if self.exit_code == 0 and self.subject.is_emptied:
             reason = "the change removes the last workload"
-        elif self.exit_code == 0 and self.simulated_count and worst is Verdict.PROVED:
-            reason = "every finding is accepted or known" if any(map(is_expected, self.answers)) else NONE_WAS_FOUND
-        elif self.exit_code == 0 and self.result.verdict is None and any(e.is_unchanged for e in self.result.cells):
+        elif self.exit_code == 0 and has_tried_nothing and any(e.is_unchanged for e in self.result.cells):
             reason = "nothing that is checked has changed"
-        elif self.exit_code == 0 and self.result.verdict is None:
+        elif self.exit_code == 0 and has_tried_nothing:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
         elif self.exit_code == 0 and any(map(is_expected, self.answers)):
             reason = "every finding is accepted or known"
