@@ -18,8 +18,8 @@ from clusterproof.checker.inputs.targets.errors import UsageError, one_line
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.mistakes.changes.comparison import Change
+from clusterproof.checker.recovery.change import EarlierVersion
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.running.events.change import EarlierVersion
 from clusterproof.checker.running.preparing import prepare_subject, reading_in_time
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path

@@ -130,8 +130,8 @@ class CheckFile(pytest.File):
             yield PropertyItem.from_parent(self, name=printable(shown), key=(name, object_name))
 
     def _event_items(self) -> Iterator[pytest.Item]:
-        from clusterproof.checker.running.events.cells import cells_of  # noqa: PLC0415  (loads the simulator)
-        from clusterproof.checker.running.events.plan import EventPlan  # noqa: PLC0415
+        from clusterproof.checker.recovery.cells import cells_of  # noqa: PLC0415  (loads the simulator)
+        from clusterproof.checker.recovery.plan import EventPlan  # noqa: PLC0415
 
         warn_without_recovery(self.subject)
         self.mistakes = judged_mistakes(self.subject.mistakes or (), self.accepted)
@@ -147,7 +147,7 @@ class CheckFile(pytest.File):
         """The result for the selected tests: by `-k`, by name, or all."""
         wanted = {item.key for item in self.session.items if isinstance(item, PropertyItem) and item.parent is self}
         if self.request.events:
-            from clusterproof.checker.running.events.selection import with_only_cells  # noqa: PLC0415
+            from clusterproof.checker.recovery.selection import with_only_cells  # noqa: PLC0415
 
             subject = with_only_cells(self.subject, wanted)
             if len(wanted) < len(self.cells):  # a named property may be about the other cells

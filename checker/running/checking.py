@@ -20,7 +20,7 @@ def check_subject(
     if subject.is_idle:
         result = CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     elif subject.request.events:
-        from clusterproof.checker.running.events.proving import check_events  # loads the model
+        from clusterproof.checker.recovery.proving import check_events  # loads the model
 
         result = check_events(subject, check, progress, machines)
     elif subject.groups:
@@ -41,6 +41,6 @@ def with_events_played(result: CheckResult, subject: Subject, request: Request) 
     is_interrupted = StoppedBy.USER in map(stopped_by, (subject.incomplete, *(e.cut for e in result.explorations)))
     if request.names_a_question or is_interrupted or not subject.is_cluster or subject.is_idle:
         return result
-    from clusterproof.checker.running.events.unasked import with_unasked_events  # loads the model
+    from clusterproof.checker.recovery.unasked import with_unasked_events  # loads the model
 
     return with_unasked_events(result, subject, request)

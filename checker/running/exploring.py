@@ -170,7 +170,7 @@ class _Phases:
 
     def by_events(self) -> CheckResult:
         """The result for a subject with events."""
-        from clusterproof.checker.running.events.drawing import ScenarioTrials, explore_events  # loads the model
+        from clusterproof.checker.recovery.drawing import ScenarioTrials, explore_events  # loads the model
 
         result = explore_events(self.subject, self.search.until(self._at(1)), self.progress)
         return self._with_trials(result, self._at(1), ScenarioTrials)

@@ -145,7 +145,7 @@ class Trials:
 
     def _own_bound(self) -> int | None:
         """The bound on the states of a short trial; None if only that of the check applies."""
-        from clusterproof.checker.running.events.large_searches import bounds_of_check  # loads the model
+        from clusterproof.checker.recovery.large_searches import bounds_of_check  # loads the model
 
         of_check = bounds_of_check(self.subject.request, self.subject.system.bounds).states
         is_by_chance = _stops(self.first) & {StoppedBy.REFUTATION, StoppedBy.SECONDS}  # a faster machine counts more
@@ -161,7 +161,7 @@ class Trials:
         preparation = preparation_for(subject.asked or subject.request, subject.request, bounds, now)
         changed = subject.prepare_changed(changes, preparation)
         if cells:
-            from clusterproof.checker.running.events.selection import with_only_cells  # loads the model
+            from clusterproof.checker.recovery.selection import with_only_cells  # loads the model
 
             changed = with_only_cells(changed, cells)
         check = attrs.evolve(self.check, stop_at_first=False, verify=0, checkpoints=None, audit=False)

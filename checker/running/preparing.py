@@ -35,8 +35,8 @@ def preparation_for(asked: Request, request: Request, bounds: Bounds, started: f
 def prepared(asked: Request, request: Request, preparation: Preparation) -> Subject:
     """The subject of a request. Ctrl-C and the bounds end the search for its initial states."""
     if request.events:  # half a plan gives no report, so Ctrl-C is not deferred
-        from clusterproof.checker.running.events.mistakes import with_mistakes  # these load the model
-        from clusterproof.checker.running.events.planning import events_subject
+        from clusterproof.checker.recovery.mistakes import with_mistakes  # these load the model
+        from clusterproof.checker.recovery.planning import events_subject
 
         return attrs.evolve(with_mistakes(events_subject(asked.target, request, preparation)), asked=asked)
     with deferred_interrupts() as preparation.interrupted:

@@ -16,10 +16,10 @@ from support.kubernetes.builder import Object
 from support.kubernetes.tight_clusters import command, limits_of
 from support.strategies.tight_clusters import Owner, TightCluster
 
+from clusterproof.checker.recovery.room import bound, whole_cluster
+from clusterproof.checker.recovery.room.way_back import WayBack
+from clusterproof.checker.recovery.room.witnesses import Witnesses
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.events.room import bound, whole_cluster
-from clusterproof.checker.running.events.room.way_back import WayBack
-from clusterproof.checker.running.events.room.witnesses import Witnesses
 
 MAX_STATES = 4_000
 

@@ -10,8 +10,8 @@ from support.harness.effort import is_thorough
 from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, quota, webhook, with_metadata, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running.events import event_search, guarantees, planning
-from clusterproof.checker.running.events.plan import Promise
+from clusterproof.checker.recovery import event_search, guarantees, planning
+from clusterproof.checker.recovery.plan import Promise
 from clusterproof.models.kubernetes import one_way_needs
 
 pytestmark = pytest.mark.slow
@@ -61,8 +61,8 @@ LARGE = ("circle", "open circle", "chain", "needs the uncordon", "two pods anywh
 @pytest.fixture
 def cells(tmp_path, monkeypatch):
     """Return a function that gives the cells of an input, without the simulator, which would hide a false proof."""
-    monkeypatch.setattr("clusterproof.checker.running.events.proving.played_alone", lambda *_: ())
-    monkeypatch.setattr("clusterproof.checker.running.events.variants.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.recovery.variants.played_alone", lambda *_: ())
 
     def checked(name: str, *options: str):
         event, objects, *_ = INPUTS[name]

@@ -12,7 +12,7 @@ from support.kubernetes.builder import HOSTNAME, apart, autoscaler, budget, quot
 from support.strategies.manifests import Drawn, autoscaled, daemon_under_quota, manifests, zonal_disks
 
 from clusterproof.checker.inputs.clusters import whole
-from clusterproof.checker.running.events import group_keys, guards, planning
+from clusterproof.checker.recovery import group_keys, guards, planning
 
 pytestmark = pytest.mark.slow
 

@@ -13,10 +13,10 @@ from support.kubernetes.small_clusters import SmallCluster, small, small_cluster
 
 from clusterproof import Bounds
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.recovery.event_search import EventResult, EventSearch
+from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.building import source_of
-from clusterproof.checker.running.events.event_search import EventResult, EventSearch
-from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.engines import choice
 from clusterproof.models.kubernetes.api.traffic import Backend, Sender, Traffic

@@ -27,7 +27,7 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running.events import planning
+from clusterproof.checker.recovery import planning
 
 pytestmark = pytest.mark.slow
 

@@ -13,10 +13,10 @@ from support.kubernetes.builder import HOSTNAME, ZONE
 from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker
 
 from clusterproof.checker.inputs.clusters import dumped_pods, own_nodes
-from clusterproof.checker.running.events import planning
-from clusterproof.checker.running.events.room import bound, counting, drains, pods, settling
-from clusterproof.checker.running.events.room.load import Load
-from clusterproof.checker.running.events.room.way_back import Premise, WayBack
+from clusterproof.checker.recovery import planning
+from clusterproof.checker.recovery.room import bound, counting, drains, pods, settling
+from clusterproof.checker.recovery.room.load import Load
+from clusterproof.checker.recovery.room.way_back import Premise, WayBack
 
 POOLS = [worker("n1", 1000, "a", pool="a"), worker("n2", 1000, "b", pool="b")]
 FRONT = {"tier": "front"}

@@ -50,7 +50,7 @@ ABOUT_CLUSTERS = (
     "checker/reports/starter_file.py",
     "checker/reports/starter_summary.py",
     "checker/reports/starter_workflow.py",
-    "checker/running/events/",
+    "checker/recovery/",
     "checker/search/cluster_simulator/",
     "checker/search/outages/",
     "checker/mistakes/",

@@ -17,9 +17,9 @@ from support.kubernetes.builder import apart, as_text, budget, claim, mounts, no
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.pytest_plugin import check_files
+from clusterproof.checker.recovery import proving
+from clusterproof.checker.recovery.event_search import EventSearch
 from clusterproof.checker.results.stop_reason import states_bound
-from clusterproof.checker.running.events import proving
-from clusterproof.checker.running.events.event_search import EventSearch
 from clusterproof.testing import PropertyFailed, SpecWarning, check, system_from
 
 pytestmark = pytest.mark.slow

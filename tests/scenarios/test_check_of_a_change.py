@@ -35,9 +35,9 @@ from support.kubernetes.builder import (
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.running.events.group_keys import GroupKeys
-from clusterproof.checker.running.events.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.running.events.planning import events_subject
+from clusterproof.checker.recovery.group_keys import GroupKeys
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.planning import events_subject
 
 Objects = list[Object | str]
 
@@ -178,7 +178,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     left_out = {"image", "command_line", "environment", "annotations", "data", "written", "others"}
     left_out |= {"made", "not_modelled", "described", "facts"}
     model = ("components", "state", "decisions", "recovery", "setup/initial")
-    folders = [*(f"models/kubernetes/{each}" for each in model), "properties", "checker/running/events"]
+    folders = [*(f"models/kubernetes/{each}" for each in model), "properties", "checker/recovery"]
     files = (
         file for each in (*folders, "checker/search/cluster_simulator") for file in (checkout.root / each).rglob("*.py")
     )

@@ -11,7 +11,7 @@ from support.kubernetes.builder import app, as_text, budget, env, init, probe, s
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
-from clusterproof.checker.running.events import large_searches, proving
+from clusterproof.checker.recovery import large_searches, proving
 from clusterproof.testing import system_from
 
 pytestmark = pytest.mark.slow

@@ -12,8 +12,8 @@ from support.kubernetes.builder import apart, app, as_text, budget, disk, mounts
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.change.judging import since_version
 from clusterproof.checker.drill.result import DrillResult
+from clusterproof.checker.recovery import large_searches
 from clusterproof.checker.reports.answers import Answer
-from clusterproof.checker.running.events import large_searches
 
 pytestmark = pytest.mark.slow
 

@@ -11,8 +11,8 @@ from support.kubernetes.builder import Object, apart, as_text, autoscaler, budge
 from support.kubernetes.full_nodes import Checked, asking, checked, nodes
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.running.events import large_searches
-from clusterproof.checker.running.events.room import whole_cluster
+from clusterproof.checker.recovery import large_searches
+from clusterproof.checker.recovery.room import whole_cluster
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 
 pytestmark = pytest.mark.slow

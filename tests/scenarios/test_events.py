@@ -117,7 +117,7 @@ def test_the_flawed_version_fails_and_the_mended_one_passes(run, flaw, command):
 @pytest.mark.parametrize("flaw", PAIRS)
 def test_the_search_needs_no_simulator(run, flaw, monkeypatch):
     """The search refutes each flaw by itself, so that no proof rests on the simulated runs."""
-    monkeypatch.setattr("clusterproof.checker.running.events.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
     event, flawed, _ = PAIRS[flaw]
 
     assert set(cells(run(f"check --event {event}", *flawed)).values()) == {"REFUTED"}
@@ -153,7 +153,7 @@ def test_a_finding_says_that_its_disk_is_assumed(run):
 
 def test_a_broken_placement_blames_no_event(run, monkeypatch):
     """Pods that never start on different nodes come before a rollout that hangs, which is still named."""
-    monkeypatch.setattr("clusterproof.checker.running.events.proving.played_alone", lambda *_: ())
+    monkeypatch.setattr("clusterproof.checker.recovery.proving.played_alone", lambda *_: ())
     sharing = workload("web", replicas=2, pod=mounts("data"))
     found = run(
         "check --event rollout --event upgrade", workload("db", pod=mounts("own")), sharing, disk(), disk("own")
@@ -396,7 +396,7 @@ def test_an_interrupted_simulation_is_named(run, monkeypatch):
     def interrupted(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("clusterproof.checker.running.events.unasked.played_alone", interrupted)
+    monkeypatch.setattr("clusterproof.checker.recovery.unasked.played_alone", interrupted)
     found = run("check", edge(1))
 
     assert (found["code"], "Ctrl-C ended the simulation of events" in found["screen"]) == (0, True)

@@ -84,7 +84,7 @@ def verdicts(found) -> list[str]:
 
 def test_planning_ends_without_a_check(check, press, capsys):
     """Ctrl-C after the last group was planned is not lost."""
-    steps = press("running.events.planning.excused_lines")
+    steps = press("recovery.planning.excused_lines")
 
     assert (check("--event upgrade", *BLOCKED), steps) == (None, [])
     assert capsys.readouterr().err == "clusterproof: interrupted\n"
@@ -93,12 +93,12 @@ def test_planning_ends_without_a_check(check, press, capsys):
 @pytest.mark.parametrize(
     ("stage", "objects"),
     [
-        ("running.events.guards.Guards.divided_plan", GUARDED),
-        ("running.events.guarantees.with_audit", GUARDED),
+        ("recovery.guards.Guards.divided_plan", GUARDED),
+        ("recovery.guarantees.with_audit", GUARDED),
         ("running.simulation.Simulation.broken_by", BLOCKED),
-        ("running.events.variants.played_alone", SCALED),
-        ("running.events.room.witnesses.Witnesses._played", FULL),
-        ("running.events.event_search.EventSearch.searched", SCALED),
+        ("recovery.variants.played_alone", SCALED),
+        ("recovery.room.witnesses.Witnesses._played", FULL),
+        ("recovery.event_search.EventSearch.searched", SCALED),
     ],
 )
 def test_a_stage_ends_at_once(check, press, stage, objects):
@@ -125,13 +125,13 @@ def test_an_audit_ends_at_once(check, press, audit, options):
 
 def test_a_finding_of_a_simulation_is_kept(check, press):
     """The report has what the screen has already shown, although the group's simulations have not ended."""
-    press("running.events.proving.report_refuted")
+    press("recovery.proving.report_refuted")
     found = check("--event upgrade", *BLOCKED)
 
     assert (found["exit_code"], sorted(verdicts(found))) == (1, ["REFUTED", "UNDETERMINED"])
 
 
-@pytest.mark.parametrize("stage", ["running.events.proving.joined_cells", "cli.commands.check.check_report"])
+@pytest.mark.parametrize("stage", ["recovery.proving.joined_cells", "cli.commands.check.check_report"])
 def test_a_late_signal_loses_no_report(check, press, stage):
     """After the last search, Ctrl-C changes no verdict, and the files are written."""
     press(stage)
@@ -141,7 +141,7 @@ def test_a_late_signal_loses_no_report(check, press, stage):
 
 def test_a_dropped_stage_is_named(check, press, capsys):
     """No reason of a verdict says that Ctrl-C came, so a warning does."""
-    press("running.events.proving.joined_cells")
+    press("recovery.proving.joined_cells")
 
     assert check("--event upgrade --try-fixes off", *BLOCKED)["interrupted"]
     assert "Ctrl-C has cut the check short" in capsys.readouterr().out
@@ -163,7 +163,7 @@ def test_half_a_trial_is_no_trial(check, press, monkeypatch):
     check_subject = fix_trials.check_subject
 
     def with_a_signal(*given):
-        press("running.events.event_search.with_audit")
+        press("recovery.event_search.with_audit")
         return check_subject(*given)
 
     monkeypatch.setattr(fix_trials, "check_subject", with_a_signal)

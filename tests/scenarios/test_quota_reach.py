@@ -30,7 +30,7 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import quota_reach
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.running.events.planning import events_subject
+from clusterproof.checker.recovery.planning import events_subject
 from clusterproof.models.kubernetes.setup.workloads import replicas_of
 
 PLAIN, BUT, REFUTED = "PROVED", "PROVED, but", "REFUTED"

@@ -34,10 +34,10 @@ from support.kubernetes.builder import (
 from support.kubernetes.tight_clusters import worker
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.recovery import guarantees, planning, variants
+from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.recovery.simplifications import Cover, Simplification
 from clusterproof.checker.running.building import source_of
-from clusterproof.checker.running.events import guarantees, planning, variants
-from clusterproof.checker.running.events.plan import EventPlan
-from clusterproof.checker.running.events.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.testing import system_from
 

@@ -23,8 +23,8 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.recovery import large_searches
 from clusterproof.checker.running import fix_trials
-from clusterproof.checker.running.events import large_searches
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.setup.initial.groups import independent_groups

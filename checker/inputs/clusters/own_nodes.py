@@ -1,4 +1,4 @@
-"""Chooses the nodes of a cluster on which a group is searched alone. `running/events/room/` answers for the others."""
+"""Chooses the nodes of a cluster on which a group is searched alone. `recovery/room/` answers for the others."""
 
 from __future__ import annotations
 

@@ -15,8 +15,8 @@ from clusterproof import Bounds, System
 from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.running.building import source_of
-from clusterproof.checker.running.events.plan import EventPlan
 from clusterproof.checker.search.engines.termination.depth_first import DepthFirst
 from clusterproof.checker.search.engines.termination.engine import declarations
 from clusterproof.checker.search.engines.termination.random_runs import MissedStartError, RandomRuns

@@ -1,0 +1,79 @@
+"""Plays each event alone on the simulator. That finds most flaws long before a search has its initial states."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from itertools import product
+from typing import Any
+
+from clusterproof import Action
+from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.questions import LOSS, OUTAGE, ROLLOUT, Question
+from clusterproof.checker.results.result import PropertyKey, PropertyResult
+from clusterproof.checker.running.simulation import Simulation, with_sampled_start
+from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario, ScenarioPlayer
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
+from clusterproof.models.kubernetes.components.user_commands import COMMANDS
+from clusterproof.system import Bounds
+from clusterproof.wording import dashed
+
+MAX_DEPLOYMENT_STEPS = 20_000
+"""A deployment that takes more steps probably never ends."""
+
+
+def simulation_of(plan: EventPlan, group: WorkloadGroup, preparation: Preparation, times: int = 1) -> Simulation:
+    """The simulation in which all events may happen to a group. times: as in `with_questions`."""
+    request = with_sampled_start(plan.request_for(group, group.questions, times))
+    return Simulation(plan.subject_for(request, preparation))
+
+
+def one_placement(seconds: float | None = None) -> Preparation:
+    """The options for the single initial state in which events are played alone."""
+    return Preparation(bounds=Bounds(states=MAX_DEPLOYMENT_STEPS, seconds=seconds), first_only=True)
+
+
+def action_of(question: Question) -> Action[Any]:
+    """The action of the model that starts an event."""
+    if question.start == ROLLOUT:
+        return next(each.action for each in COMMANDS[ROLLOUT].steps if each.kind == Ref.named(question.workload).kind)
+    return {**FAULTS, **USER_ACTIONS}[question.start]
+
+
+def played_alone(
+    plan: EventPlan, group: WorkloadGroup, simulation: Simulation, may_play: Callable[[Question], bool]
+) -> Iterator[tuple[Question | None, PropertyResult]]:
+    """What each question breaks. It is None for what is broken without any event.
+
+    may_play: is asked before each run of a question.
+    """
+    if simulation.subject.unstarted or not simulation.subject.system.is_timed:
+        return
+    is_named = bool(plan.request.properties)
+    always = simulation.broken_by(Scenario(), judges_steps=is_named)
+    if simulation.failure:
+        return
+    yield from ((None, simulation.result(each)) for each in always)
+    broken: dict[tuple[str, str], set[PropertyKey]] = {}
+    # A rollout takes the most steps. A failure although the worker returns says more than one without it.
+    for question in sorted(group.questions, key=lambda each: (each.start == ROLLOUT, each.start == LOSS)):
+        known = broken.setdefault(question.column, {each.instance.key for each in always})
+        asked = plan.properties_for(group, [question])
+        player = simulation.player()
+        for move, starts_late in product(_moves(question, player), player.late_starts):
+            if not may_play(question):
+                break
+            judges_steps = is_named or question.start == OUTAGE
+            found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=judges_steps)
+            known.update(each.instance.key for each in found)
+            own = (each for each in found if dashed(each.instance.prop.name) in asked)  # not those of other events
+            yield from ((question, simulation.result(each, [question.event])) for each in own)
+
+
+def _moves(question: Question, player: ScenarioPlayer) -> list[Move]:
+    """A rollout is that of one workload. Other events strike each workload."""
+    action = action_of(question)
+    if question.workload:
+        return [Move(action, player.targets(action).index((Ref.named(question.workload).qualified_name,)))]
+    return player.moves_of(action)

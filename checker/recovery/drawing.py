@@ -1,0 +1,282 @@
+"""`explore --event`: plays each event alone, and then lets Hypothesis draw and shrink scenarios of several."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+import attrs
+from hypothesis import strategies as st
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.explore.minimal import minimal_failure
+from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
+from clusterproof.checker.interrupts import deferred_interrupts
+from clusterproof.checker.recovery.alone import action_of, one_placement, played_alone, simulation_of
+from clusterproof.checker.recovery.cells import (
+    Owners,
+    joined_cells,
+    owners_in,
+    with_cells,
+    with_one_trace_for_each_cell,
+    without_bystanders,
+)
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.playback import Playback
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.whole_cluster import for_simulations
+from clusterproof.checker.recovery.room.witnesses import Witnesses
+from clusterproof.checker.recovery.simplifications import SIMULATED_SIZES, Cover, limited_cells
+from clusterproof.checker.recovery.variants import Failure
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.cell import EventCell, joined_cell
+from clusterproof.checker.results.coverage import PROVES_NOTHING
+from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason, quoting, seconds_bound
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.trial import Trial
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.errors import message_and_code
+from clusterproof.checker.running.fix_trials import NotTried, trial_of
+from clusterproof.checker.running.joined_groups import in_requested_order
+from clusterproof.checker.running.joined_searches import joined_searches
+from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.running.random_trials import NO_TIME
+from clusterproof.checker.running.simulation import Simulation
+from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.data_classes import define
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import dashed
+
+SEVERAL = "combined"
+"""The column for scenarios of several events."""
+MAX_MOVES = 4
+INSTANTS = (None, 0, 1, 2, 3, 5, 8)
+"""The delays after a move, the simplest first."""
+ORDERS = 256
+DRAWING_END = 0.8
+"""The share of the time after which only fixes are tried."""
+PLAYED = (Cover.NOTHING, *SIMULATED_SIZES, Cover.RUN_WITH_GUESS)
+"""The simplifications that matter without a proof."""
+NOTHING_FOUND = joined_reasons(["no scenario broke it", PROVES_NOTHING])
+
+
+def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, *, draws: bool = True) -> CheckResult:
+    """One verdict for each property and object. The time limit counts from now. draws: False only plays each alone."""
+    plan = EventPlan.of(subject)
+    if not subject.system.is_timed:
+        raise UsageError("explore plays events with a clock; leave --timing untimed out, or use check")
+    if not plan.groups:
+        return CheckResult(engine="explore", timing=subject.system.timing)
+    plan = for_simulations(plan)
+    with deferred_interrupts() as interrupted:
+        scenarios = _Scenarios(plan, search, work_clock.now(), interrupted)
+        results = [*map(scenarios.alone, plan.groups)]
+        for number, group in enumerate(plan.groups):
+            progress.tasks("groups of workloads", number, len(plan.groups))
+            known = [one for one in results[number].properties if one.traces]
+            if draws and results[number].transitions and not (known and search.stops_after_finding):
+                results += scenarios.drawn(group, known, groups_left=len(plan.groups) - number)
+    result = joined_searches(results)
+    parts = [part for each in results for part in each.cells]
+    several = grouped((each.key, each) for each in parts if each.event == SEVERAL and each.verdict is Verdict.REFUTED)
+    cells = (*joined_cells(plan, parts), *(joined_cell(*each) for each in several.items()))
+    properties = tuple(map(with_one_trace_for_each_cell, result.properties))
+    return in_requested_order(attrs.evolve(result, properties=properties, cells=cells), subject)
+
+
+@define(eq=False)
+class _Scenarios:
+    """Plays the scenarios of a plan within one time limit."""
+
+    plan: EventPlan
+    search: OneSearch
+    started: float
+    interrupted: list[bool]
+    has_finding: bool = False
+    _witnesses: Witnesses | None = attrs.field(init=False)
+
+    @_witnesses.default
+    def _of_the_room(self) -> Witnesses | None:
+        end = self.started + self.search.seconds
+        return None if self.plan.room is None else Witnesses(self.plan, self.plan.room, lambda: not self._cut(end))
+
+    @property
+    def seed(self) -> int:
+        seed = profile_named(self.search.profile).seed if self.search.seed is None else self.search.seed
+        assert seed is not None
+        return seed
+
+    def alone(self, group: WorkloadGroup) -> CheckResult:
+        """The result for single events. Unless all were played, it is incomplete."""
+        end = self.started + self.search.seconds
+        simulation = simulation_of(self.plan, group, attrs.evolve(self._preparation(end), for_walks=True))
+        found = []
+        for failure in played_alone(self.plan, group, simulation, lambda _: not self._cut(end)):
+            found.append(failure)
+            self.has_finding = True
+        records = tuple(each for each in group.simplifications if each.cover in PLAYED and not found)
+        playback = Playback.of(self.plan, attrs.evolve(group, simplifications=records), lambda: not self._cut(end))
+        found += ((each.question, each.result) for each in (*playback.refuted, *self._shortages(group)))
+        limits = [e for own in group.questions for e in limited_cells(playback.unanswered(own), own, group.rows(own))]
+        self.has_finding |= bool(found)
+        problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
+        cut = self._cut(end) or (quoting("", problem) if problem else None)
+        by_question = grouped((each, one) for by, one in found for each in ([by] if by else group.questions))
+        result = self._result(group, simulation, by_question, cut)
+        others = self._open_cells(group, simulation, result.properties)
+        return attrs.evolve(result, cells=(*result.cells, *others, *limits))
+
+    def _shortages(self, group: WorkloadGroup) -> list[Failure]:
+        """What the pods of the other groups do to it on described nodes."""
+        if self._witnesses is None:
+            return []
+        for question in group.questions:
+            self._witnesses.look_for(group, question, group.rows(question))
+        return [each for each in self._witnesses.found if not {*each.workloads}.isdisjoint(group.workloads)]
+
+    def _open_cells(
+        self, group: WorkloadGroup, simulation: Simulation, results: Sequence[PropertyResult]
+    ) -> Iterator[EventCell]:
+        """The parts of the cells for the properties that no scenario has broken."""
+        owners = _owners(simulation)
+        for question in group.questions:
+            asked = self.plan.properties_for(group, [question])
+            own = [one for one in results if dashed(one.name) in asked and not one.traces]
+            yield from with_cells(group, question, own, owners)[1]
+
+    def drawn(self, group: WorkloadGroup, earlier: Sequence[PropertyResult], groups_left: int) -> Iterator[CheckResult]:
+        """The result for the scenarios that Hypothesis draws in a share of the time; none if no time is left."""
+        now = work_clock.now()
+        end = now + (self.started + DRAWING_END * self.search.seconds - now) / groups_left
+        if self._cut(end):
+            return
+        preparation = attrs.evolve(self._preparation(now + SHARE_OF_SECONDS * (end - now)), first_only=False)
+        simulation = simulation_of(self.plan, group, preparation, times=MAX_MOVES)
+        if simulation.subject.unstarted:
+            return
+        is_named, known = bool(self.plan.request.properties), {one.key for one in earlier}
+
+        def broken_by(drawn: tuple[Scenario, int]) -> list[Counterexample]:
+            """A scenario judges only the properties of its own events."""
+            scenario, placement = drawn
+            actions = {move.action for move in scenario.moves}
+            asked = self.plan.properties_for(group, [each for each in group.questions if action_of(each) in actions])
+            broken = simulation.broken_by(scenario, known, placement, judges_steps=is_named)
+            return [each for each in broken if dashed(each.instance.prop.name) in asked]
+
+        found = minimal_failure(
+            _scenarios(simulation),
+            broken_by,
+            examples=self.search.examples or profile_named(self.search.profile).scenarios,
+            seed=self.seed,
+            database=self.search.database,
+            name=" ".join([self.plan.title, *self.plan.request.events, *group.workloads]),
+            may_go_on=lambda: not self._cut(end),
+        )
+        self.has_finding |= bool(found)
+        results = grouped(
+            (_question_of(each, group, simulation), simulation.result(each, _events_in(each, group, simulation)))
+            for each in found or ()
+        )
+        results = {by: [*without_bystanders(own, _owners(simulation), earlier)] for by, own in results.items()}
+        yield self._result(group, simulation, results, INTERRUPTED if self.interrupted else None)
+
+    def _preparation(self, end: float) -> Preparation:
+        seconds = 0.0 if self._cut(end) else (end - work_clock.now()) / SHARE_OF_SECONDS
+        return attrs.evolve(one_placement(max(seconds, 0.0)), interrupted=self.interrupted)
+
+    def _cut(self, end: float) -> StopReason | None:
+        if self.interrupted:
+            return INTERRUPTED
+        if self.has_finding and self.search.stop_at_first and self.search.stops_after_finding:
+            return FIRST_REFUTATION
+        return seconds_bound(self.search.seconds) if work_clock.now() > end else None
+
+    def _result(
+        self,
+        group: WorkloadGroup,
+        simulation: Simulation,
+        found: Mapping[Question, Sequence[PropertyResult]],
+        cut: StopReason | None,
+    ) -> CheckResult:
+        """The result with the parts of the refuted cells."""
+        judged = [with_cells(group, question, own, _owners(simulation)) for question, own in found.items()]
+        refuted = [one for results, _ in judged for one in results if one.traces]
+        cells = tuple(each for _, parts in judged for each in parts if each.verdict is not Verdict.UNDETERMINED)
+        end = cut or quoting("", PROVES_NOTHING)
+        result = simulation.summary(refuted, cut or NOTHING_FOUND, end, self.seed, self.search.profile)
+        return attrs.evolve(result, cells=cells)
+
+
+def _owners(simulation: Simulation) -> Owners:
+    return owners_in(simulation.subject.system.initial_states[0].scope)
+
+
+def _scenarios(simulation: Simulation) -> st.SearchStrategy[tuple[Scenario, int]]:
+    """A scenario, and the placement in which it begins. Its moves include the user's own faults and actions."""
+    player = simulation.player()
+    moves = st.builds(
+        Move,
+        action=st.sampled_from(player.disturbances),
+        target=st.integers(0, max(len(player.targets(each)) for each in player.disturbances)),
+        instants=st.sampled_from(INSTANTS),
+        is_repaired=st.sampled_from((True, False)),
+    )
+    scenarios = st.builds(
+        Scenario,
+        moves=st.lists(moves, min_size=1, max_size=MAX_MOVES).map(tuple),
+        order=st.integers(0, ORDERS),
+        starts_late=st.sampled_from(player.late_starts),
+    )
+    return st.tuples(scenarios, st.integers(0, len(simulation.subject.system.initial_states) - 1))
+
+
+def _question_of(found: Counterexample, group: WorkloadGroup, simulation: Simulation) -> Question:
+    """The only event of a scenario, if it has just one. All other scenarios share a column."""
+    moves = [step for step, _ in found.path.steps if step.action in simulation.player().disturbances]
+    for each in group.questions if len(moves) == 1 else ():
+        is_target = not each.workload or Ref.named(each.workload).qualified_name in moves[0].arguments
+        if action_of(each) is moves[0].action and is_target:
+            return each
+    return Question(SEVERAL, "")
+
+
+def _events_in(found: Counterexample, group: WorkloadGroup, simulation: Simulation) -> list[str]:
+    names = {each: dashed(each.name) for each in simulation.player().disturbances}
+    names |= {action_of(each): each.event for each in group.questions}
+    return [names[step.action] for step, _ in found.path.steps if step.action in names]
+
+
+@define(eq=False, kw_only=True)
+class ScenarioTrials:
+    """Tries fixes by the same scenarios, on the changed manifests."""
+
+    first: CheckResult
+    subject: Subject
+    search: OneSearch
+    progress: ProgressLine
+    until: float
+    """The end of all trials, by `work_clock.now`."""
+
+    def of(self, traces: Sequence[Trace]) -> Trial:
+        """Try the fixes of a finding."""
+        first = attrs.evolve(self.first, properties=tuple(one for one in self.first.properties if one.traces))
+        needs_one_event = all(len(each.events) <= 1 for each in traces)
+        return trial_of(traces, first, lambda changes: self._explored(changes, needs_one_event=needs_one_event))
+
+    def _explored(self, changes: Sequence[SuggestedChange], *, needs_one_event: bool) -> CheckResult:
+        assert self.subject.prepare_changed is not None
+        if work_clock.now() > self.until:
+            raise NotTried(NO_TIME)
+        search = attrs.evolve(self.search.until(self.until), database=None, stop_at_first=False)
+        try:
+            changed = self.subject.prepare_changed(changes, Preparation(separate_groups=True))
+            return explore_events(changed, search, self.progress, draws=not needs_one_event)
+        except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
+            raise NotTried(message_and_code(error)[0]) from None

@@ -1,0 +1,341 @@
+"""The search of one question about one group, in every placement and order."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Iterator, Sequence
+from typing import Self
+
+import attrs
+
+from clusterproof.checker.check.complete import with_audit
+from clusterproof.checker.inputs.clusters.subjects import chosen_properties
+from clusterproof.checker.inputs.targets.division import with_only_groups_of
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.recovery.cells import Owners, owners_in, repeats, with_cells, workloads_behind
+from clusterproof.checker.recovery.guarantees import with_allowance
+from clusterproof.checker.recovery.impossible import limits_of_event
+from clusterproof.checker.recovery.large_searches import allowance_of, as_simulated, is_too_large
+from clusterproof.checker.recovery.plan import EventPlan, Promise, WorkloadGroup
+from clusterproof.checker.recovery.planning import with_its_guards
+from clusterproof.checker.recovery.playback import is_real
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.records import no_room
+from clusterproof.checker.recovery.room.whole_cluster import WholeSearch
+from clusterproof.checker.recovery.simplifications import SEARCHED_SIZES, Simplification, limited_cells
+from clusterproof.checker.render.focus import is_event
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.cell import EventCell
+from clusterproof.checker.results.reasons import joined_reasons
+from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, stopped_by
+from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.joined_groups import GroupResult
+from clusterproof.checker.running.joined_properties import cells_with_time_limit, joined
+from clusterproof.checker.running.one_check import CONTRADICTED, OneCheck, with_time_left, without_proofs
+from clusterproof.checker.running.separate_groups import check_groups
+from clusterproof.checker.search.engines.searches import CONTRADICTION
+from clusterproof.checker.search.shared.machines import ShowProgress
+from clusterproof.checker.search.shared.time_left import TimeLeft
+from clusterproof.data_classes import define, frozen
+from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.models.kubernetes.api.manifests import is_workload
+from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.properties.own import workload_of
+from clusterproof.system import Bounds
+
+EXCEEDS_THE_MODEL = StopReason("too many pods or objects to search or simulate; use clusterproof drill")
+TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
+"""The last is also the reason if not even the placements were found."""
+
+
+@frozen(kw_only=True)
+class EventResult(GroupResult):
+    """The result of such a search, together with that of the simulator."""
+
+    cells: tuple[EventCell, ...] = ()
+    unsearched: StopReason | None = None
+    """Why its system was not built, although that could have decided something."""
+    lifted: frozenset[Limit] = frozenset()
+    """As in `EventSearch`."""
+    simulated: EventResult | None = None
+    """What is reported in its place, if the search has passed its allowance: see `large_searches.py`."""
+
+    def with_time_limit(self, limit: StopReason) -> Self:
+        """See `GroupResult`."""
+        return attrs.evolve(GroupResult.with_time_limit(self, limit), cells=cells_with_time_limit(self.cells, limit))
+
+
+@frozen(kw_only=True, eq=False)
+class EventSearch:
+    """One question about one group."""
+
+    plan: EventPlan
+    group: WorkloadGroup
+    question: Question
+    refuted: tuple[PropertyResult, ...] = ()
+    """What the simulator has found for its cells."""
+    within_reach: frozenset[PropertyKey] = frozenset()
+    """Those of them whose runs this search has, too. It must not prove them."""
+    is_decided: bool = False
+    """Whether the simulator has refuted all that it asks."""
+    is_simulated: bool = False
+    """Whether the simulator has played its event, and has ended every run."""
+    limit_if_large: LimitKind | None = None
+    """What its cells get if it exceeds its bound on states. Without it, they are UNDETERMINED."""
+    too_late: StopReason | None = None
+    """Why its simulations have not ended. They also try other sizes, so no cell is proved without them."""
+    unanswered: tuple[Simplification, ...] = attrs.field()
+    """The simplifications that limit its cells. These are all that concern it, until something answers them."""
+    lifted: frozenset[Limit] = frozenset()
+    """The limits that the guarantees about its guards have answered."""
+    assumed: tuple[str, ...] = ()
+    """Further assumptions, which come first."""
+
+    @unanswered.default
+    def _all_simplifications(self) -> tuple[Simplification, ...]:
+        return tuple(each for each in self.group.simplifications if each.concerns(self.question))
+
+    @property
+    def request(self) -> Request:
+        """The ordinary request that its traces keep."""
+        return self.plan.request_for(self.group, [self.question])
+
+    def run(self, check: OneCheck, bounds: Bounds, progress: ShowProgress) -> EventResult:
+        """Build its system and search it. The audit is divided among all searches of the plan."""
+        if self.is_decided:
+            return self._without_system(())
+        if self.group.exceeds_the_model:
+            return self.skipped(EXCEEDS_THE_MODEL)
+        if self.too_late:
+            return self.skipped(self.too_late)
+        search = self
+        if self.is_simulated:
+            bounds, kind = allowance_of(self.plan.request, self.question, bounds)
+            search = attrs.evolve(self, limit_if_large=kind)
+        return _Attempts(check, bounds, progress).at_all_sizes(search)
+
+    def searched(self, check: OneCheck, bounds: Bounds, progress: ShowProgress, delays: Delay) -> EventResult:
+        """Search the model of its group once. delays: what its guards may do to it."""
+        request = self.request
+        separate = request.reductions and request.sliced is not False
+        preparation = Preparation(bounds=bounds, separate_groups=separate, known_models=self.plan.known_models)
+        subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
+        subject = attrs.evolve(subject, system=with_delays(subject.system, delays))
+        check = attrs.evolve(check, audit=False)
+        if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search
+            check = attrs.evolve(check, stop_at_first=False)
+        if subject.groups:  # they share the resources of nodes
+            touched = with_only_groups_of(subject, self.question.workload) if self.question.workload else subject
+            result, subject = check_groups(touched, check, ProgressLine(io.StringIO()))
+        else:
+            result = joined(check.result(subject, progress))
+            left = with_time_left(subject, bounds, preparation).system.bounds
+            result = with_audit(result, subject.system, left, sum(len(each.questions) for each in self.plan.searched))
+        first = subject.system.initial_states[0]
+        limits = [*limits_of_event(self.question, result, first)]
+        found = self._with_cells(GroupResult.of(subject, result), first.scope, limits)
+        if self.limit_if_large is None or not any(map(is_too_large, result.properties)):
+            return found
+        return attrs.evolve(found, simulated=self._only_simulated(subject, result, limits))
+
+    def _only_simulated(self, subject: Subject, result: CheckResult, limits: Sequence[Limit]) -> EventResult:
+        """The result without a verdict where the search was too large. limits: those of its event."""
+        assert self.limit_if_large is not None
+        constants, is_setting = subject.system.initial_states[0].scope, self.limit_if_large is LimitKind.LARGE_SEARCH
+        event = "" if is_setting else self.question.event  # one line then tells all such cells of a row
+        of_rows = [Limit(self.limit_if_large, row, event) for row in self.group.rows(self.question)]
+        owners, refuted = owners_in(constants), self.within_reach.union(one.key for one in self.refuted)
+        result = as_simulated(
+            result, subject.system, refuted, lambda one: (*of_rows, *limits, *self._voiding(one, owners))
+        )
+        found = self._with_cells(GroupResult.of(subject, result), constants, limits)
+        if is_setting:
+            return found
+        # An event that the user has not named takes no proof from a property.
+        others = tuple(one for one in found.result.properties if not one.is_simulated)
+        return attrs.evolve(found, result=attrs.evolve(found.result, properties=others))
+
+    def skipped(self, reason: StopReason) -> EventResult:
+        """Each property is UNDETERMINED for each workload. No system is built, so its other objects are unknown."""
+        if self.is_decided:
+            return self._without_system(())
+        first_parts = {each.name: each for each in reversed(chosen_properties(self.request))}
+        unknown = [
+            PropertyResult(
+                name=name, object_name=row, kind=each.kind, doc=each.doc, verdict=Verdict.UNDETERMINED, reason=reason
+            )
+            for name, each in first_parts.items()
+            for row in self.group.workloads
+            if workload_of(each) in ("", row)
+        ]
+        nothing = Exploration(states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=reason)
+        return attrs.evolve(self._without_system(unknown, nothing), unsearched=reason)
+
+    def portable(self) -> EventSearch:
+        """See `Search`."""
+        return attrs.evolve(self, plan=self.plan.portable())
+
+    def _without_system(self, properties: Sequence[PropertyResult], *explorations: Exploration) -> EventResult:
+        result = CheckResult(
+            engine=self.plan.request.engine,
+            timing=self.group.scope.timing,
+            properties=tuple(properties),
+            explorations=explorations,
+            assumptions=self.group.inputs.assumed,
+        )
+        found = GroupResult(result=result, initial_states=0, incomplete="", independence_property="")
+        return self._with_cells(found, self.group.constants)
+
+    def _with_cells(self, found: GroupResult, constants: ClusterScope, limits: Sequence[Limit] = ()) -> EventResult:
+        """The result of the search together with that of the simulator, whose traces are real in any case."""
+        result, properties = self._compared(found.result)
+        simulated, owners = {one.key for one in properties}, owners_in(constants)
+        for one in result.properties:
+            if one.key not in simulated:
+                traces = (_with_event(each, self.question) for each in one.traces)
+                standing = tuple(each for each in one.limits if each not in self.lifted)
+                own = attrs.evolve(one, traces=tuple(traces), reason=self._reason(one, result), limits=standing)
+                properties.append(limited(own, (*limits, *self._voiding(one, owners))))
+        properties, cells = with_cells(self.group, self.question, properties, owners)
+        return EventResult(
+            result=attrs.evolve(result, properties=tuple(properties), assumptions=(*self.assumed, *result.assumptions)),
+            initial_states=found.initial_states,
+            incomplete=found.incomplete,
+            independence_property="",
+            cells=(*cells, *self._limited_cells()),
+            lifted=self.lifted,
+        )
+
+    def _limited_cells(self) -> Iterator[EventCell]:
+        standing = (each for each in self.unanswered if each.limit not in self.lifted)
+        return limited_cells(standing, self.question, self.group.rows(self.question))
+
+    def _voiding(self, one: PropertyResult, owners: Owners) -> Iterator[Limit]:
+        """The limits of simplifications that leave no proof of a property."""
+        behind = workloads_behind(one, owners)
+        for each in self.unanswered:
+            if each.limit.kind.effect is Effect.VOIDS and not (behind and behind.isdisjoint(each.rows)):
+                yield each.limit
+
+    def _reason(self, one: PropertyResult, result: CheckResult) -> str:
+        """A search that is too large names what has joined its workloads."""
+        is_stopped = any(stopped_by(each.cut) in TOO_LARGE for each in result.explorations)
+        has_several = sum(map(is_workload, self.group.objects or self.plan.whole.names)) > 1
+        if one.verdict is not Verdict.UNDETERMINED or not (is_stopped and has_several and self.group.joined_by):
+            return one.reason
+        return joined_reasons([f"several workloads are one search, because {self.group.joined_by}", one.reason])
+
+    def _compared(self, result: CheckResult) -> tuple[CheckResult, list[PropertyResult]]:
+        """The verdicts of the search and of the simulator. A contradiction is an ERROR, and no other proof stands.
+
+        Equal pods and nodes are searched once, so the search may have refuted the property for another of them.
+        """
+        unproved = {one.name for one in result.properties if one.verdict not in (Verdict.PROVED, None)}
+        proved = (one for one in result.properties if one.verdict is Verdict.PROVED and one.key in self.within_reach)
+        wrong = {one.key for one in proved if one.object_name in self.group.workloads or one.name not in unproved}
+        simulated = [
+            attrs.evolve(one, verdict=Verdict.ERROR, reason=CONTRADICTION) if one.key in wrong else one
+            for one in self.refuted
+        ]
+        return without_proofs(result, CONTRADICTED) if wrong else result, simulated
+
+
+@define(eq=False)
+class _Attempts:
+    """The searches that one question needs to answer its simplifications. They share one time limit."""
+
+    check: OneCheck
+    bounds: Bounds
+    progress: ShowProgress
+    _limit: TimeLeft = attrs.field(init=False)
+
+    @_limit.default
+    def _from_now(self) -> TimeLeft:
+        return TimeLeft(self.bounds.seconds)
+
+    def at_all_sizes(self, search: EventSearch) -> EventResult:
+        """Search the other sizes at which placements matter, and then the smallest."""
+        is_void = any(each.limit.kind.effect is Effect.VOIDS for each in search.unanswered)
+        for record in [each for each in search.unanswered if each.cover in SEARCHED_SIZES and not is_void]:
+            plan = search.plan.altered({AUTOSCALED: SEARCHED_SIZES[record.cover]})
+            other = EventSearch(plan=plan, group=search.group, question=search.question)
+            found = self._optional().beside_guards(other)
+            if found.is_stopped_by(StoppedBy.USER):
+                return search.skipped(INTERRUPTED)
+            search = _with_other_size(search, record, found)
+        return self.beside_guards(search)
+
+    def beside_guards(self, search: EventSearch) -> EventResult:
+        """Search with the delays that other groups may cause. No trace may rest on one, because none need happen."""
+        promise, late = search.group.promises.get(search.question, Promise()), search.group.room_delay(search.question)
+        if promise.fallback is not None and not search.refuted:
+            found = self._optional().once(attrs.evolve(search, lifted=promise.answered), promise.delays | late)
+            if found.is_stopped_by(StoppedBy.USER):
+                return search.skipped(INTERRUPTED)
+            if _is_proved(found):
+                return found
+        promise = promise.fallback or promise
+        search = attrs.evolve(search, lifted=promise.answered)
+        delayed = self.once(search, promise.delays | late)
+        if not (promise.delays | late and delayed.refuted):
+            return delayed
+        again = self._without_checkpoints(self.bounds)
+        alone = again.once(search)
+        if _proved(alone) <= _proved(delayed):
+            return alone
+        if late:
+            return again.beside_all_pods(search)
+        group = with_its_guards(search.plan, search.group)
+        followed = frozenset(each.limit for each in search.group.modelled_guards)
+        together = attrs.evolve(search, group=group, within_reach=frozenset(), lifted=followed)
+        return together.skipped(EXCEEDS_THE_MODEL) if group.exceeds_the_model else again.once(together)
+
+    def beside_all_pods(self, search: EventSearch) -> EventResult:
+        """Search the whole cluster on its real nodes, because it matters how long a pod waits for room."""
+        group, question, room = search.group, search.question, search.plan.room
+        assert room is not None
+        whole = WholeSearch.of(search.plan, group.workloads, [question], from_dump=False)
+        if whole is not None and whole.can_prove and whole.can_refute:
+            plan = whole.plan
+            return self.once(EventSearch(plan=plan, group=plan.groups[0], question=question, refuted=search.refuted))
+        record = no_room(room, group, question, group.rows(question))
+        return self.once(attrs.evolve(search, unanswered=(*search.unanswered, record)))
+
+    def once(self, search: EventSearch, delays: Delay = Delay.NONE) -> EventResult:
+        """Search in the time that is left."""
+        return search.searched(self.check, attrs.evolve(self.bounds, seconds=self._limit.left()), self.progress, delays)
+
+    def _optional(self) -> _Attempts:
+        """The attempts that can only lift a limit or find a flaw, and so have an allowance."""
+        return self._without_checkpoints(with_allowance(self.bounds))
+
+    def _without_checkpoints(self, bounds: Bounds) -> _Attempts:
+        left = attrs.evolve(bounds, seconds=self._limit.left())
+        return _Attempts(attrs.evolve(self.check, checkpoints=None), left, self.progress)
+
+
+def _with_other_size(search: EventSearch, record: Simplification, found: EventResult) -> EventSearch:
+    """A proof at another size answers its record, unless it has needed a limit that the smallest may do without."""
+    if _is_proved(found) and found.lifted >= search.group.promises.get(search.question, Promise()).answered:
+        return attrs.evolve(search, unanswered=tuple(each for each in search.unanswered if each is not record))
+    size = SEARCHED_SIZES[record.cover]
+    refuted = (e for e in found.result.properties if e.verdict is Verdict.REFUTED and not repeats(e, search.refuted))
+    real = (one for one in refuted if is_real(search.plan, size, has_event=all(each.events for each in one.traces)))
+    return attrs.evolve(search, refuted=(*search.refuted, *real))
+
+
+def _proved(found: EventResult) -> set[PropertyKey]:
+    return {one.key for one in found.result.properties if one.verdict is Verdict.PROVED}
+
+
+def _is_proved(found: EventResult) -> bool:
+    return {one.verdict for one in found.result.properties} - {None} == {Verdict.PROVED}
+
+
+def _with_event(trace: Trace, question: Question) -> Trace:
+    """Blame the event, unless a placement is broken without any."""
+    return attrs.evolve(trace, events=(question.event,)) if any(map(is_event, trace.steps)) else trace

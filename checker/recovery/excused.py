@@ -1,0 +1,107 @@
+"""Names the workloads that need not recover from some event."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from clusterproof.assumption_kinds import DetailLine
+from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
+from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.recovery.plan import EventPlan, Promise
+from clusterproof.checker.recovery.questions import (
+    JOB_KINDS,
+    LOSS,
+    ROLLOUT,
+    UNASKED_KINDS,
+    events_of,
+    questions_of,
+    with_questions,
+)
+from clusterproof.checker.results.cell import EventCell
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.properties.excuses import Excuse, excuses
+from clusterproof.properties.workloads import CONVERGE
+from clusterproof.wording import dashed, listed
+
+MAX_JOBS = 3
+
+
+def shared_control_planes(scope: ClusterScope) -> list[str]:
+    """The control-plane nodes that also take ordinary pods. No fault of a worker strikes them."""
+    return [f"Node/{n}" for n in scope.nodes if n in scope.control_planes and scope.is_worker(n)]
+
+
+def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
+    """The excuse of each cell in which a worker may stay away. A DaemonSet misses no pod then, so it does not wait."""
+    without_pods = _without_pods(plan)
+    for group in plan.groups:
+        found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
+        own = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
+        for question in group.questions:
+            waiting = dict.fromkeys(group.promises.get(question, Promise()).waiting, Excuse.NEED.value) | own
+            if not waiting:
+                continue
+            request = plan.request_for(group, [question])
+            if LOSS in request.faults and request.faults[LOSS].budget and CONVERGE in map(dashed, request.properties):
+                rows = (row for row in group.rows(question) if row in waiting and row not in without_pods)
+                yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+
+
+def _without_pods(plan: EventPlan) -> set[str]:
+    """The workloads that have no pod which could wait, and to which no scaler and no action may give one."""
+    manifests = plan.whole.described.applied[0]
+    empty = {full_name(each) for each in workloads_of(manifests) if replicas_of(each) == 0}
+    if not empty or plan.whole.own or any(each.action in ("apply", "scale") for each in plan.request.actions):
+        return set()
+    return empty.difference(scalers(manifests), open_counts(manifests))
+
+
+def _excuses_in(scope: ClusterScope) -> dict[str, str]:
+    workers = (n for n in scope.nodes if n not in scope.control_planes)
+    found = (each for n in workers for each in excuses(scope, n).items())
+    return {name: excuse.value for name, excuse in found if Ref.named(name).kind not in UNASKED_KINDS}
+
+
+def excused_lines(plan: EventPlan) -> Iterator[str]:
+    """The workloads of a plan that need not recover, with the reasons."""
+    if not plan.groups:
+        return
+    asked = dict.fromkeys(each for group in plan.groups for each in group.questions)
+    request = with_questions(plan.request, [*asked])
+    if CONVERGE not in map(dashed, request.properties):
+        return
+    losing = [each.constants for each in plan.groups if each.scope.may_wait_for_a_worker()]
+    if LOSS in request.faults and losing:
+        yield from _after_a_loss(plan, losing, request)
+    workloads = sorted({name for each in plan.groups for name in each.workloads})
+    manifests = plan.whole.described.applied[0]
+    rolled = {each.workload for each in questions_of(plan.request, manifests) if each.start == ROLLOUT}
+    of_argo = [*map(full_name, rollouts_in(manifests))]
+    others = [
+        name for name in workloads if name not in (*rolled, *of_argo) and Ref.named(name).kind not in UNASKED_KINDS
+    ]
+    if any(ROLLOUT in each.starts for each in events_of(plan.request)):
+        if others:
+            yield f"{listed(others)}: no rollout replaces the pods, as with OnDelete or a pause"
+        if of_argo:
+            yield f"{listed(of_argo)}: the releases of an Argo Rollout are not modelled"
+    if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
+        yield f"{listed(jobs, MAX_JOBS)}: a Job need not run again"
+    if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
+        yield f"{listed(bare)}: nothing replaces a pod without a controller"
+
+
+def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
+    without_pods = _without_pods(plan)
+    found = sorted(each for scope in scopes for each in _excuses_in(scope).items() if each[0] not in without_pods)
+    for excuse, names in grouped((excuse, name) for name, excuse in found).items():
+        yield DetailLine(f"{', '.join(names)} may wait until a lost worker returns, because {excuse}")
+    if request.faults[LOSS].budget != 1 or scopes[0].user.drains:
+        yield "all workloads may wait while a second node is away or being drained"
+    if shared := shared_control_planes(scopes[0]):
+        yield f"{listed(shared)}: a worker that also runs the control plane is never lost"

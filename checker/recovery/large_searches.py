@@ -1,0 +1,92 @@
+"""Lets a search that passes its allowance of states end without a verdict, so that size alone fails no run.
+
+Only the report sees such a result. Whatever rests on a search, such as the drain of another group, sees UNDETERMINED.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Collection, Iterable, Sequence
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.check.obligations import Obligations
+from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
+from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
+from clusterproof.limits import Effect, Limit, LimitKind
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.system import Bounds, System
+
+MAX_STATES = 20_000
+"""The allowance of each search with `large_searches: simulate`."""
+MAX_ADDED_STATES = 100_000
+"""Without that setting, the allowance of a search that `--event all` adds for a circular wait."""
+
+
+def _has_allowance(request: Request) -> bool:
+    """Whether the setting applies. The simulations need a clock, and play no fault or action that the user names."""
+    has_more = request.actions or upgrades_of(request) or any(each.budget for each in request.faults.values())
+    is_played = bool(request.events) and not has_more and request.settings.get("timing") != "untimed"
+    return request.simulates_large_searches and is_played
+
+
+def bounds_of_check(request: Request, bounds: Bounds) -> Bounds:
+    """The bounds of all searches of a check. A bound on states that the user has given stays."""
+    if _has_allowance(request) and bounds.states is None:
+        return attrs.evolve(bounds, states=MAX_STATES)
+    return bounds
+
+
+def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[Bounds, LimitKind | None]:
+    """The bounds of a search whose simulations have passed, and the limit of its cells if it exceeds their states.
+
+    There is no such limit if the user's bound ends the search before its allowance does. It is then UNDETERMINED.
+    """
+    states = math.inf if bounds.states is None else bounds.states
+    if _has_allowance(request) and states >= MAX_STATES:
+        return bounds, LimitKind.LARGE_SEARCH
+    if question.is_added and states > MAX_ADDED_STATES:
+        return attrs.evolve(bounds, states=MAX_ADDED_STATES), LimitKind.ONLY_SIMULATED
+    return bounds, None
+
+
+def is_too_large(one: PropertyResult) -> bool:
+    """Whether the bound on states has left a property undecided."""
+    return one.verdict is Verdict.UNDETERMINED and StoppedBy.STATES in map(stopped_by, parts_of(one.reason))
+
+
+def as_simulated(
+    result: CheckResult,
+    system: System[Any],
+    refuted: Collection[PropertyKey],
+    further_limits: Callable[[PropertyResult], Iterable[Limit]],
+) -> CheckResult:
+    """The result in which the simulations answer for the properties that the search was too large for.
+
+    refuted: what the simulations have broken.
+    further_limits: the limits that a proof of a property would have, besides those of the system.
+    """
+    instances = grouped((each.key, each) for each in Obligations.of(Compiled(system), None).open)
+
+    def answered(one: PropertyResult) -> PropertyResult:
+        if not is_too_large(one) or one.key in refuted or one.kind == "reachable":
+            return one
+        of_system = (limit for each in instances.get(one.key, ()) for limit in system.limits(each.prop, each.arguments))
+        return _simulated(one, [*of_system, *further_limits(one)])
+
+    return attrs.evolve(result, properties=tuple(map(answered, result.properties)))
+
+
+def _simulated(one: PropertyResult, limits: Sequence[Limit]) -> PropertyResult:
+    """What would void a proof also voids a simulation. Otherwise a workload would pass by being large."""
+    one = attrs.evolve(one, limits=tuple(dict.fromkeys(limits)))
+    if voiding := [str(each) for each in one.limits if each.kind.effect is Effect.VOIDS]:
+        return attrs.evolve(one, reason=joined_reasons(voiding))
+    return attrs.evolve(one, verdict=None, reason=ONLY_SIMULATED, is_simulated=True)

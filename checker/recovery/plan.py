@@ -1,0 +1,196 @@
+"""The plan of a check of events: its independent groups of workloads, and what is asked about each."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import Self
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.autoscaled import Sizes
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.subjects import subject_in
+from clusterproof.checker.inputs.clusters.whole import WholeCluster
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.recovery.questions import Question, with_questions
+from clusterproof.checker.recovery.room.settling import Room
+from clusterproof.checker.recovery.simplifications import Simplification
+from clusterproof.checker.reports.shared_traces import with_relative_paths
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped, reachable
+from clusterproof.limits import Limit
+from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.model import KnownModels
+from clusterproof.models.kubernetes.one_way_needs import Delay, OneWayNeed
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.wording import dashed
+
+
+@frozen(kw_only=True, eq=False)
+class Guard:
+    """A webhook or a Service that one group needs, and that another one serves."""
+
+    need: OneWayNeed
+    server: WorkloadGroup
+    """The group with its pods, without the guards of that group."""
+    client: tuple[str, ...]
+    """The objects of the group that needs it."""
+    limit: Limit
+    """What stands on the client's cells unless the server is proved, without any limit."""
+    is_modelled: bool
+    """Whether a search of both groups would follow it. A wait is followed only with `dependencies=on`."""
+    holds_drains: bool = False
+    """Whether any client of the server may hold up a drain until it answers."""
+
+
+@frozen(kw_only=True)
+class Promise:
+    """What the search of a group may take for granted about its guards during one event."""
+
+    delays: Delay = Delay.NONE
+    """What the guards may do to it."""
+    answered: frozenset[Limit] = frozenset()
+    """The limits that a proof with these delays lifts."""
+    waiting: frozenset[str] = frozenset()
+    """Its workloads that need one which may wait for a lost worker."""
+    fallback: Promise | None = None
+    """The same without the waits that only have a limit otherwise; None if these add no delays."""
+
+
+@frozen(kw_only=True, eq=False)
+class WorkloadGroup:
+    """Workloads that no others can influence, except through its guards."""
+
+    workloads: tuple[str, ...]
+    objects: tuple[str, ...]
+    """As `Request.group`: empty for the whole cluster."""
+    questions: tuple[Question, ...]
+    inputs: Inputs
+    """Its objects and its nodes."""
+    scope: Scope
+    """The faults and actions of all events together."""
+    constants: ClusterScope
+    """Its model in that scope."""
+    sizes: Mapping[str, Sizes] = attrs.Factory(dict)
+    """Its autoscaled workloads, if the user has chosen no size, and asks for recovery."""
+    has_smallest_size: bool = False
+    """Whether its model has these at their smallest size. Otherwise it has their autoscalers, and the written size."""
+    simplifications: tuple[Simplification, ...] = ()
+    """How its model differs from the manifests."""
+    needed: Mapping[str, set[str]] = attrs.Factory(dict)
+    """For each workload in its model, those that it needs there, such as the pods of its webhook."""
+    joined_by: str = ""
+    """Why its model has several workloads."""
+    guards: tuple[Guard, ...] = ()
+    """What it needs of other groups, and what those need in turn: see `guards.py`."""
+    drain_blockers: Mapping[OneWayNeed, frozenset[str]] = attrs.Factory(dict)
+    """For each modelled need that it serves, the objects of the clients that may hold up a drain until it answers."""
+    unmodelled_blockers: Mapping[OneWayNeed, Limit] = attrs.Factory(dict)
+    """For each other need with such clients, the limit that stands unless it comes back without the uncordon."""
+    promises: Mapping[Question, Promise] = attrs.Factory(dict)
+    """What is proved about its guards."""
+    waits_for_room: frozenset[Question] = frozenset()
+    """The questions in which its pods may have to wait until their old places are free."""
+    judged_elsewhere: frozenset[str] = frozenset()
+    """Workloads that a guard brings into its model, but whose cells another group decides."""
+    exceeds_the_model: bool = False
+    """Whether its workloads together have too many pods or objects for a system."""
+    is_idle: bool = False
+    """Whether no search could decide any of its cells."""
+
+    @property
+    def modelled_guards(self) -> list[Guard]:
+        """The guards that a joined search would follow, beginning with this group."""
+        modelled = [each for each in self.guards if each.is_modelled]
+        clients = reachable(grouped((each.client, each.server.objects) for each in modelled), self.objects)
+        return [each for each in modelled if each.client in clients]
+
+    @property
+    def with_modelled_guards(self) -> tuple[str, ...]:
+        """Its objects, and those of the groups that serve these guards."""
+        return tuple(sorted({*self.objects, *(name for each in self.modelled_guards for name in each.server.objects)}))
+
+    def room_delay(self, question: Question | None) -> Delay:
+        """What the pods of other groups may do to it."""
+        return Delay.BINDINGS if question in self.waits_for_room else Delay.NONE
+
+    def needing(self, workloads: Collection[str]) -> list[str]:
+        """Its workloads that are among some, or need one of them. What limits the proof of those limits theirs.
+
+        Another workload is in its model only because they need it, or because it may hold their drain.
+        """
+        if not self.judged_elsewhere.isdisjoint(workloads):
+            return [*self.workloads]
+        return [each for each in self.workloads if not reachable(self.needed, each).isdisjoint(workloads)]
+
+    def rows(self, question: Question) -> tuple[str, ...]:
+        """The workloads whose cells a question decides."""
+        return (question.workload,) if question.workload else self.workloads
+
+
+@frozen(kw_only=True, eq=False)
+class EventPlan:
+    """The questions of a subject with events. It can be sent to another process."""
+
+    title: str
+    request: Request
+    whole: WholeCluster
+    groups: tuple[WorkloadGroup, ...]
+    """The smallest first."""
+    room: Room | None = None
+    """What answers for the other groups on described nodes. Without it, the groups cannot take each other's room."""
+    all_groups: tuple[WorkloadGroup, ...] = ()
+    """With a room, the groups before any selection. They still take room, and may hold up a drain."""
+    known_models: KnownModels = attrs.Factory(KnownModels)
+    """What its last searches in this process have left to the next ones. It changes no result."""
+
+    @staticmethod
+    def of(subject: Subject) -> EventPlan:
+        """The plan of a subject from `events_subject`."""
+        assert isinstance(subject, EventSubject)
+        return subject.plan
+
+    @property
+    def searched(self) -> list[WorkloadGroup]:
+        """The groups to simulate and search. Idle ones count if there are no others, so that there is a verdict."""
+        return [each for each in self.groups if not each.is_idle] or [*self.groups]
+
+    def only(self, keep: Callable[[WorkloadGroup, Question], bool]) -> Self:
+        """The plan with some of its questions."""
+        kept = ((group, tuple(each for each in group.questions if keep(group, each))) for group in self.groups)
+        return attrs.evolve(self, groups=tuple(attrs.evolve(group, questions=own) for group, own in kept if own))
+
+    def portable(self) -> Self:
+        """The same plan for another machine: see `Search`."""
+        return attrs.evolve(self, request=with_relative_paths(self.request))
+
+    def altered(self, settings: Mapping[str, str], described: Inputs | None = None) -> Self:
+        """The plan for simulations with further settings, and with other inputs than `whole.described`."""
+
+        def with_settings(request: Request) -> Request:
+            return attrs.evolve(request, settings={**request.settings, **settings})
+
+        whole = self.whole
+        if described is not None:
+            whole = attrs.evolve(self.whole, request=with_settings(self.whole.request), described=described)
+        return attrs.evolve(self, request=with_settings(self.request), whole=whole)
+
+    def request_for(self, group: WorkloadGroup, questions: Sequence[Question], times: int = 1) -> Request:
+        """The ordinary request for some questions about a group. times: as in `with_questions`."""
+        return attrs.evolve(with_questions(self.request, questions, times), group=group.objects)
+
+    def properties_for(self, group: WorkloadGroup, questions: Sequence[Question]) -> set[str]:
+        """The names, with hyphens, of the properties that such a request asks for."""
+        return set(map(dashed, self.request_for(group, questions).properties))
+
+    def subject_for(self, request: Request, preparation: Preparation) -> Subject:
+        """The subject of such a request. No property counts as named, because it may be about another group."""
+        return attrs.evolve(subject_in(self.whole, self.title, request, preparation), named=())
+
+
+@frozen(kw_only=True)
+class EventSubject(Subject):
+    """The subject of a request with events. Its system only provides information: each search builds its own."""
+
+    plan: EventPlan

@@ -1,0 +1,341 @@
+"""Reads a cluster once, divides it into groups, and chooses the questions for each."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from functools import partial
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited_capacity
+from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND, fixed_size
+from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
+from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.dumped_pods import as_described
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING
+from clusterproof.checker.inputs.clusters.facts.dependencies.one_way import without_waits
+from clusterproof.checker.inputs.clusters.inputs import Inputs, read_inputs
+from clusterproof.checker.inputs.clusters.patching import patched_inputs, patched_objects
+from clusterproof.checker.inputs.clusters.quotas_in_events import request_about_quotas
+from clusterproof.checker.inputs.clusters.subjects import CheckedCluster, chosen_properties, with_together_lines
+from clusterproof.checker.inputs.clusters.whole import WholeCluster
+from clusterproof.checker.inputs.targets import builtins
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import (
+    AUTOSCALED,
+    OWN,
+    PLACEMENT,
+    ROOM,
+    SHARED,
+    UPGRADES,
+    Request,
+)
+from clusterproof.checker.inputs.targets.resolving import named_cluster
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.recovery.excused import excused_lines
+from clusterproof.checker.recovery.group_keys import GroupKeys
+from clusterproof.checker.recovery.guarded_groups import name_of_need, with_guards
+from clusterproof.checker.recovery.left_out import simplifications_of
+from clusterproof.checker.recovery.plan import EventPlan, EventSubject, WorkloadGroup
+from clusterproof.checker.recovery.questions import (
+    JOB_KINDS,
+    Question,
+    events_of,
+    means_recovery,
+    questions_of,
+    with_questions,
+)
+from clusterproof.checker.recovery.room.counting import room_of, summary_of, with_room
+from clusterproof.checker.recovery.room.records import (
+    with_other_room,
+    with_room_of_guards,
+    with_settled_room,
+)
+from clusterproof.checker.recovery.room.settling import Room
+from clusterproof.deadlines import stop_if_overdue
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api import Topology
+from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS, is_workload
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.manifests import ManifestError
+from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
+from clusterproof.models.kubernetes.model import constants_of
+from clusterproof.models.kubernetes.moments import groups_may_lack_moments
+from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait
+from clusterproof.models.kubernetes.setup.initial.groups import Group
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.properties.excuses import needed_workloads
+from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.system import Bounds
+from clusterproof.wording import dashed, listed
+
+
+def events_subject(title: str, request: Request, preparation: Preparation) -> EventSubject:
+    """The subject of a request with events. Raises UsageError or ManifestError."""
+    _refuse_wrong_names(request)
+    if all(means_recovery(each, request) for each in request.properties):
+        request = attrs.evolve(request, properties=())
+    title, request = named_cluster(request, title)
+    plain = builtins.with_manifests(with_questions(request, ()))
+    inputs = preparation.inputs or read_inputs(plain, may_be_empty=preparation.had_workloads)
+    questions = [*questions_of(request, inputs.applied[0])]
+    if not questions:
+        why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
+        raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
+    is_single = _has_single_events(request) and not (request.own_properties or preparation.own)
+    request = request_about_quotas(request, inputs, has_single_events=is_single)
+    whole = WholeCluster.of(inputs, with_questions(request, ()), preparation)
+    plan, cluster, groups = _whole_plan(whole, title, request, questions)
+    subject = attrs.evolve(
+        with_together_lines(_description(cluster, request, plan), groups),
+        room=None if plan.room is None else summary_of(plan.room, whole, questions),
+        inputs=inputs,
+        named=tuple(dict.fromkeys(dashed(each) for each in request.properties if not means_recovery(each, request))),
+        omits_recovery=_omits_recovery(request, questions),
+        is_emptied=preparation.had_workloads and not any(inputs.applied[0].of_kinds(*WORKLOAD_KINDS)),
+        own=whole.own,
+        shares_timers=len(groups) > 1 and any(groups_may_lack_moments(cluster.scope, g.constants) for g in plan.groups),
+        prepare_changed=partial(_changed_subject, request, inputs, plan),
+    )
+    return with_plan(subject, plan)
+
+
+def _whole_plan(
+    whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
+) -> tuple[EventPlan, CheckedCluster, Sequence[Group]]:
+    """The plan with all questions, and the cluster and the groups for the usual events."""
+    room = room_of(whole, request)
+    if room is not None or ROOM in request.settings:  # nothing may rest on nodes of its own unless the room is counted
+        request = with_room(request, SHARED if room is None else OWN)
+    # A circular wait joins its workloads only for the events that follow it.
+    first, *others = grouped((CHECKED_EVENTS[each.event].is_for_cycles, each) for each in questions).values()
+    cluster, groups = _divided(whole, title, request, first)
+    plan = _plan(cluster, request, first, groups, room)
+    for further in others:
+        if whole.facts.cycles.workloads or not all(each.is_added for each in further):
+            with_needs, joined = _divided(whole, title, request, further)
+            plan = attrs.evolve(plan, groups=(*plan.groups, *_plan(with_needs, request, further, joined, room).groups))
+
+    def is_asked(group: WorkloadGroup, question: Question) -> bool:
+        """`all` adds its event for circular waits only to the groups that have one."""
+        return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
+
+    plan = plan.only(is_asked)
+    return attrs.evolve(plan, all_groups=() if room is None else plan.groups), cluster, groups
+
+
+def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
+    """The subject that checks a plan, and names its excused workloads."""
+    excused = tuple(excused_lines(plan))
+    facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
+    fields = attrs.asdict(subject, recurse=False)
+    fields.update(plan=plan, excused=excused, facts=tuple(facts))
+    return EventSubject(**fields)
+
+
+def _refuse_wrong_names(request: Request) -> None:
+    """A wrong name is reported before a long reading."""
+    events_of(request)
+    if request.ranges:
+        raise UsageError.at(request.place_of_setting(request.ranges[0]), "events take no range; write one value")
+    if PLACEMENT in request.settings:
+        why = "events are proved for every placement, and only a trace names one; leave it out"
+        raise UsageError.at(request.place_of_setting(PLACEMENT), why)
+    refuse_unknown_settings(request)
+    chosen_properties(with_questions(request, ()))
+
+
+def _omits_recovery(request: Request, questions: Sequence[Question]) -> bool:
+    default = with_questions(attrs.evolve(request, properties=()), questions).properties
+    return not set(default).issubset(map(dashed, with_questions(request, questions).properties))
+
+
+def _description(cluster: CheckedCluster, request: Request, plan: EventPlan) -> Subject:
+    """What reports say about the cluster. Only a named property needs its objects, which show if it is about any."""
+    largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
+    if plan.room is not None or plan.whole.dumped.staying:  # the user knows the nodes as they are written
+        largest = as_described(plan.whole.inputs.topology)
+        cluster = _on_nodes(cluster, largest)
+    subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if request.properties else cluster.described()
+    asked = {question.event for group in plan.groups for question in group.questions}
+    events = ", ".join(each.name for each in events_of(request) if each.name in asked or not each.is_for_cycles)
+    scope = scope_line(largest or cluster.inputs.topology, cluster.whole.facts.scope, events=events)
+    facts = (*(each for each in subject.facts if each[0] not in ("", "faults", "actions", "start")), ("scope", scope))
+    return attrs.evolve(subject, request=request, incomplete="", unstarted=False, scope=scope, facts=facts)
+
+
+def _on_nodes(cluster: CheckedCluster, topology: Topology) -> CheckedCluster:
+    return attrs.evolve(cluster, inputs=attrs.evolve(cluster.inputs, topology=topology))
+
+
+def _divided(
+    whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
+) -> tuple[CheckedCluster, Sequence[Group]]:
+    """The cluster in which some events may happen, and its independent groups; none if it must stay whole."""
+    with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
+    cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
+    may_divide = request.reductions and request.sliced is not False and not request.group
+    if not may_divide:
+        return cluster, ()
+    if request.settings.get(ROOM) == OWN:
+        cluster = _on_nodes(cluster, with_unlimited_capacity(whole.inputs.topology, cluster.inputs.applied[0]))
+    if not _has_single_events(request):
+        return cluster, cluster.groups(for_proofs=True)
+    waits = [each for each in whole.facts.waits if each.can_be_proved] if request.is_on(SETTING) else []
+    groups = _groups_without(cluster, waits)
+    served = {name for each in groups if not each.only_services for name in each.objects}
+    # A Service over several groups has no group that could be proved first, so its clients join them all.
+    divisible = [each for each in waits if f"Service/{each.service}" in served]
+    return cluster, groups if divisible == waits else _groups_without(cluster, divisible)
+
+
+def _groups_without(cluster: CheckedCluster, waits: Sequence[Wait]) -> Sequence[Group]:
+    """The groups that neither a webhook nor one of these waits joins."""
+    if waits:
+        applied = tuple(without_waits(each, waits) for each in cluster.inputs.applied)
+        cluster = attrs.evolve(cluster, inputs=attrs.evolve(cluster.inputs, applied=applied))
+    return cluster.groups(for_proofs=True, one_way=True)
+
+
+def _plan(
+    cluster: CheckedCluster, request: Request, questions: Sequence[Question], groups: Sequence[Group], room: Room | None
+) -> EventPlan:
+    """Groups that share the resources of nodes stay together, because each search must prove their shares."""
+    divided = [request.group]
+    if len(groups) > 1 and not any(each.is_crowded or each.shares for each in groups):
+        by_size = sorted(groups, key=lambda each: len(each.objects) + each.pods)
+        divided = [tuple(sorted(each.objects)) for each in by_size if not each.objects <= cluster.whole.stand_ins]
+    whole, by_objects = cluster.whole, {tuple(sorted(e.objects)) if len(groups) > 1 else (): e for e in groups}
+    waits = whole.facts.waits if _has_single_events(request) else {}
+    planned: list[WorkloadGroup] = []
+    needs: dict[tuple[str, ...], list[OneWayNeed]] = {}
+    for objects in divided:
+        planned.append(planned_group(whole, attrs.evolve(request, group=objects), questions, room))
+        if objects in by_objects:
+            planned[-1] = attrs.evolve(planned[-1], joined_by=by_objects[objects].joined_by)
+            needs[objects] = [*by_objects[objects].guards, *(each for each in waits if each.workload in objects)]
+    guarded = tuple(each for each in with_guards(whole, planned, needs) if each.questions)
+    if room is not None:
+        guarded = tuple(with_room_of_guards(room, each) for each in guarded)
+    return EventPlan(title=cluster.title, request=request, whole=whole, groups=guarded, room=room)
+
+
+def _has_single_events(request: Request) -> bool:
+    """Whether each search asks for the recovery of a deployed cluster from one event, as `guards.py` requires."""
+    is_plain = not (request.properties or request.faults or request.actions or UPGRADES in request.settings)
+    return is_plain and request.settings.get("start", "deployed") == "deployed"
+
+
+def with_its_guards(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
+    """The group with the same cells, whose model also has the guards that a search can follow, and their pods."""
+    if not group.modelled_guards:
+        return group
+    return joined_group(plan, group, group.with_modelled_guards, [each.need for each in group.modelled_guards])
+
+
+def joined_group(
+    plan: EventPlan, group: WorkloadGroup, objects: Iterable[str], needs: Iterable[OneWayNeed]
+) -> WorkloadGroup:
+    """The group with the same cells, in a model of more objects, which these needs join."""
+    request = attrs.evolve(plan.request, group=tuple(sorted(objects)))
+    joined = planned_group(plan.whole, request, group.questions, plan.room, rows=group.workloads)
+    names = grouped((isinstance(each, Wait), name_of_need(each)) for each in needs)
+    reasons = [
+        f"pods need {listed(dict.fromkeys(own))}"
+        if is_wait
+        else f"{listed(dict.fromkeys(own))} may refuse their requests"
+        for is_wait, own in names.items()
+    ]
+    # No guarantee is asked for a joined group, so the limits of the waits that it ignores stand.
+    ignored = {*group.unmodelled_blockers.values(), *(each.limit for each in group.guards if not each.is_modelled)}
+    kept = (each for each in group.simplifications if each.limit in ignored)
+    return attrs.evolve(joined, joined_by="; ".join(reasons), simplifications=(*joined.simplifications, *kept))
+
+
+def planned_group(
+    whole: WholeCluster, request: Request, questions: Sequence[Question], room: Room | None, rows: Sequence[str] = ()
+) -> WorkloadGroup:
+    """The group that a request names, with the questions about it. rows: its own workloads, if not all are."""
+    stop_if_overdue()
+    everything = whole.names if room is not None else whole.names | whole.stand_ins
+    workloads = tuple(name for name in sorted(request.group or everything) if is_workload(name))
+    rows = rows or [name for name in workloads if name not in whole.stand_ins]
+    own = tuple(each for each in questions if not each.workload or each.workload in workloads)
+    asked = with_questions(request, own)
+    inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
+    # The user can check fewer objects at a time, but cannot leave out the pods of a dump.
+    may_exceed = bool(whole.dumped.of_workload) or (bool(request.group) and len(workloads) > 1)
+    constants, exceeds = _model_of(inputs, scope, may_exceed=may_exceed)
+    group = WorkloadGroup(
+        workloads=tuple(rows),
+        judged_elsewhere=frozenset(workloads).difference(rows),
+        objects=request.group,
+        questions=own,
+        inputs=inputs,
+        scope=scope,
+        constants=constants,
+        needed=needed_workloads(constants) if len(workloads) > 1 else {},
+        exceeds_the_model=exceeds,
+    )
+    is_smallest, names_recovery = (
+        fixed_size(asked) == "min",
+        any(means_recovery(e, request) for e in request.properties),
+    )
+    if is_smallest or (names_recovery and not request.actions and AUTOSCALED not in request.settings):
+        sizes = {name: whole.sizes[name] for name in workloads if name in whole.sizes}
+        group = attrs.evolve(group, sizes=sizes, has_smallest_size=is_smallest)
+    group = attrs.evolve(group, simplifications=tuple(simplifications_of(whole, asked, group)))
+    if room is not None:
+        group = with_settled_room(room, group)
+    is_plain = not (request.properties or request.faults or request.actions)
+    return attrs.evolve(group, is_idle=is_plain and _has_only_harmless_jobs(group, whole))
+
+
+def _model_of(inputs: Inputs, scope: Scope, *, may_exceed: bool) -> tuple[ClusterScope, bool]:
+    """The constants of a group, and whether it is too large for a system. Raises ManifestError unless it may be."""
+    try:
+        return constants_of(inputs.applied, inputs.topology, scope), len(inputs.topology.nodes) > MAX_NODES
+    except ManifestError:
+        if not may_exceed:
+            raise
+        return constants_of(inputs.applied, inputs.topology, scope, for_check=False), True
+
+
+def _has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
+    """A Job need not run again. But a budget or a finalizer may keep its pod, and it may be refused or have needs."""
+    if any(Ref.named(name).kind not in JOB_KINDS for name in group.workloads):
+        return False
+    model = group.constants
+    if model.budgets or model.quotas or model.webhooks or model.has_needs:
+        return False
+    limits = whole.facts.limits(group.scope, group.workloads)
+    return all(each.is_cluster_wide or each.limit.is_minor for each in limits)
+
+
+def _changed_subject(
+    request: Request, inputs: Inputs, plan: EventPlan, changes: Sequence[SuggestedChange], preparation: Preparation
+) -> Subject:
+    """The subject for the trial of a fix. It has only the groups that the fix changes."""
+    patched = patched_inputs(inputs, builtins.with_manifests(request), changes)
+    changed, before = patched_objects(changes), {each.objects for each in plan.groups}
+    # A fix that breaks a cycle must still pass the event, and all workloads of the cycle with it.
+    touched = [each for each in plan.groups if not each.objects or not changed.isdisjoint(each.objects)]
+    if not request.properties:
+        added = {each.event: None for group in touched for each in group.questions if each.is_added}
+        request = attrs.evolve(request, events=(*request.events, *added))
+    subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))
+    if patched.topology != inputs.topology:
+        return subject
+    if not changed <= subject.plan.whole.names:  # such as a claim or a webhook, which no group lists
+        known, keys = {*map(GroupKeys(plan).of, plan.groups)}, GroupKeys(subject.plan)
+        touched += [each for each in subject.plan.groups if keys.of(each) not in known] or subject.plan.groups
+    changed.update(name for each in touched for name in each.workloads)
+    changed.update(with_other_room(plan.groups, subject.plan.groups))
+
+    def is_changed(group: WorkloadGroup, _: Question) -> bool:
+        objects = (*group.objects, *(name for each in group.guards for name in each.server.objects))
+        return not group.objects or group.objects not in before or not changed.isdisjoint(objects)
+
+    return with_plan(subject, subject.plan.only(is_changed))

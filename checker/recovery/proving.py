@@ -1,0 +1,304 @@
+"""`check --event`: simulates each event, runs the list of searches, and joins their results."""
+
+from __future__ import annotations
+
+import io
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from functools import partial
+from itertools import takewhile
+from typing import Any
+
+import attrs
+from attrs import field
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.check.selection import report_refuted
+from clusterproof.checker.inputs.clusters.subjects import chosen_properties
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.interrupts import deferred_interrupts, immediate_interrupts, was_interrupted
+from clusterproof.checker.recovery.alone import one_placement, played_alone, simulation_of
+from clusterproof.checker.recovery.cells import joined_cells, repeats, with_one_trace_for_each_cell
+from clusterproof.checker.recovery.event_search import EventResult, EventSearch
+from clusterproof.checker.recovery.guarantees import Guarantees
+from clusterproof.checker.recovery.guards import Guards
+from clusterproof.checker.recovery.large_searches import bounds_of_check
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.playback import Playback
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.drains import with_drains_of_others
+from clusterproof.checker.recovery.room.sharing import in_every_placement, with_shortages, with_whole_searches
+from clusterproof.checker.recovery.room.witnesses import Witnesses
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.reductions import Reduction
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, share_of
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.joined_groups import combined_results, in_requested_order
+from clusterproof.checker.running.joined_properties import joined, with_time_limit
+from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.running.scheduler import Scheduler
+from clusterproof.checker.running.separate_groups import OWN_TIMERS
+from clusterproof.checker.search.processes.tasks import Processes, processes_for
+from clusterproof.checker.search.shared.machines import Machines
+from clusterproof.checker.search.shared.memory import collect_garbage
+from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
+from clusterproof.data_classes import define
+from clusterproof.system import Bounds
+
+SIMULATED_SHARE = 0.5
+"""The share of the time that simulations may take, so that a large group leaves some for the proofs of the others."""
+GROUPS_PER_PROCESS = 4
+"""The number of groups for which it pays to start a process that simulates them."""
+
+
+def check_events(
+    subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None = None
+) -> CheckResult:
+    """One verdict for each property and object, which is the most serious of all events, and the cells."""
+    plan, bounds = EventPlan.of(subject), bounds_of_check(subject.request, subject.system.bounds)
+    if not plan.groups:
+        return CheckResult(engine=subject.request.engine, timing=subject.system.timing)
+    limit = TimeLeft(bounds.seconds)
+    scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
+    guarantees = Guarantees(plan, scheduler)
+    with deferred_interrupts() as interrupted:
+        plan = Guards(plan, guarantees, lambda: limit.left(SIMULATED_SHARE) != 0).divided_plan()
+        if guarantees.is_interrupted:
+            interrupted.append(True)
+        simulations = _Simulations(scheduler=scheduler, progress=progress, interrupted=interrupted)
+        searches = simulations.of(plan)
+        if plan.room is not None:
+            searches = simulations.with_the_room(plan, searches, subject.system.bounds)
+    if interrupted or (check.stop_at_first and any(each.refuted for each in searches)):
+        found = [each.skipped(INTERRUPTED if interrupted else FIRST_REFUTATION) for each in searches]
+    else:
+        found = scheduler.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
+        found = [each.simulated or each for each in with_drains_of_others(plan, searches, found, scheduler)]
+    result = attrs.evolve(_joined(subject, plan, searches, found), seconds=work_clock.now() - limit.started)
+    return in_requested_order(with_time_limit(result, share_of(limit.over())), subject)
+
+
+@define(eq=False, kw_only=True)
+class _Simulations:
+    """Turns the questions of a plan into searches, each with what the simulator has found."""
+
+    scheduler: Scheduler
+    progress: ProgressLine
+    interrupted: list[bool]
+    _has_refuted: bool = field(init=False, default=False)
+    _times: dict[WorkloadGroup, GroupTime] = field(init=False, factory=dict)
+
+    def of(self, plan: EventPlan) -> list[EventSearch]:
+        """The searches of all groups."""
+        groups, found = plan.searched, dict[WorkloadGroup, list[EventSearch]]()
+        self._times |= {group: GroupTime(self.scheduler.check.more_seconds(plan.request)) for group in groups}
+
+        def show() -> None:
+            self.progress.tasks("simulations", len(found), len(groups))
+
+        for group, searches in self._in_other_processes(plan, show):
+            found[group] = searches or self._of_group(plan, group, show)
+        for group in groups:
+            if group not in found:
+                found[group] = self._of_group(plan, group, show)
+        return [each for group in groups for each in found[group]]
+
+    def _in_other_processes(
+        self, plan: EventPlan, show: Callable[[], None]
+    ) -> Iterator[tuple[WorkloadGroup, list[EventSearch]]]:
+        """The searches of some groups. There are none for a group that this process has to simulate again.
+
+        Other processes could neither agree on the first finding, nor share a bound on memory.
+        """
+        groups, check = plan.searched, self.scheduler.check
+        processes = processes_for(len(groups) // GROUPS_PER_PROCESS, check.workers)
+        if processes == 1 or check.stop_at_first or self.scheduler.bounds.memory_bytes is not None:
+            return
+        work = partial(_without_findings, plan, self.scheduler.limit)
+        numbers = takewhile(lambda _: self._may_go_on(), range(len(groups)))
+        for number, found in Processes(work=work, max_processes=processes, while_waiting=show).run(numbers):
+            yield groups[number], [EventSearch(plan=plan, group=groups[number], **fields) for fields in found]
+
+    def _of_group(self, plan: EventPlan, group: WorkloadGroup, show: Callable[[], None]) -> list[EventSearch]:
+        """Simulate a group. After its first finding, that counts against its own time."""
+        limit, time = self.scheduler.limit, self._times[group]
+        own_limit = TimeLeft(None, time.more_seconds)
+
+        def may_go_on() -> bool:
+            show()
+            return self._may_go_on() and own_limit.left(SIMULATED_SHARE) != 0
+
+        def note(one: PropertyResult) -> None:
+            own_limit.note(refuted=True, resumed=False)
+            self._note(one)
+
+        searches = [EventSearch(plan=plan, group=group, question=each) for each in group.questions]
+        if may_go_on() and not group.exceeds_the_model:
+            searches = [*_searches_of(plan, group, limit, may_go_on, note)]
+        if own_limit.refuted_at is not None:
+            time.spend(work_clock.now() - own_limit.refuted_at, began_with=time.more_seconds)
+        if may_go_on():
+            return searches
+        too_late = time.share_over() if own_limit.left(SIMULATED_SHARE) == 0 else share_of(limit.over())
+        return [attrs.evolve(each, too_late=too_late) for each in searches]
+
+    def with_the_room(self, plan: EventPlan, searches: list[EventSearch], bounds: Bounds) -> list[EventSearch]:
+        """The searches with what simulations and searches of the whole cluster say where counting has left a doubt.
+
+        These answer for many groups at once, so the refutation of one does not shorten them.
+        bounds: those of the user. A proof for which no simulation can stand in must not stop at an allowance.
+        """
+        assert plan.room is not None
+        searches = with_shortages(searches, Witnesses(plan, plan.room, self._may_go_on), self._note)
+        prove = partial(self._proved, bounds)
+        searches = with_whole_searches(searches, self.of, prove)
+        return in_every_placement(searches, prove) if self.scheduler.check.is_strict else searches
+
+    def times_of(self, searches: Sequence[EventSearch]) -> list[GroupTime]:
+        """For each search, the time of its group. A simulated shortage lets it begin, too."""
+        for search in searches:
+            if search.refuted:
+                self._times[search.group].note_refutation()
+        return [self._times[each.group] for each in searches]
+
+    def _proved(self, bounds: Bounds, whole: EventPlan) -> list[EventResult]:
+        """Search the whole cluster at once, and show no finding."""
+        if not self._may_go_on():
+            return []
+        share = TimeLeft(self.scheduler.limit.left(SIMULATED_SHARE))
+        quiet = attrs.evolve(self.scheduler.check, checkpoints=None, stop_at_first=False, expects_findings=True)
+        scheduler = attrs.evolve(self.scheduler, check=quiet, bounds=bounds, limit=share)
+        silent = _Simulations(scheduler=scheduler, progress=ProgressLine(io.StringIO()), interrupted=self.interrupted)
+        found = scheduler.run(silent.of(whole), lambda *_: None)
+        self.interrupted.extend(True for each in found if each.is_stopped_by(StoppedBy.USER))
+        return found
+
+    def _may_go_on(self) -> bool:
+        """Whether a further simulation may begin."""
+        if self.interrupted or (self.scheduler.check.stop_at_first and self._has_refuted):
+            return False
+        return self.scheduler.limit.left(SIMULATED_SHARE) != 0
+
+    def _note(self, one: PropertyResult) -> None:
+        """Show a finding at once."""
+        self._has_refuted = True
+        report_refuted([one], self.progress.on_refuted or self.progress.note_refuted)
+
+
+def _without_findings(plan: EventPlan, limit: TimeLeft, number: int) -> list[dict[str, Any]]:
+    """Simulate a group in any process, and return the fields of its searches, apart from the plan and the group.
+
+    It gives up at a finding and returns none, because only the first process can show findings at once.
+    """
+    group, findings = plan.searched[number], list[PropertyResult]()
+
+    def may_go_on() -> bool:
+        return not (findings or was_interrupted()) and limit.left(SIMULATED_SHARE) != 0
+
+    searches = [] if group.exceeds_the_model else [*_searches_of(plan, group, limit, may_go_on, findings.append)]
+    own = attrs.filters.exclude("plan", "group")
+    return [attrs.asdict(each, recurse=False, filter=own) for each in searches] if may_go_on() else []
+
+
+def _searches_of(
+    plan: EventPlan,
+    group: WorkloadGroup,
+    limit: TimeLeft,
+    may_go_on: Callable[[], bool],
+    on_refuted: Callable[[PropertyResult], None],
+) -> Iterator[EventSearch]:
+    """Simulate a group, and yield a search for each of its questions."""
+    collect_garbage(plan.request.all_bounds().memory_bytes)
+    with deferred_interrupts() as interrupted:
+        simulation = simulation_of(plan, group, attrs.evolve(one_placement(limit.left()), interrupted=interrupted))
+    found: list[tuple[Question | None, PropertyResult]] = []
+    played: set[Question] = set()
+
+    def may_play(question: Question) -> bool:
+        played.add(question)  # if it may not, the time is over, and the caller drops the whole group
+        return may_go_on()
+
+    with suppress(KeyboardInterrupt), immediate_interrupts():
+        for by, one in played_alone(plan, group, simulation, may_play):
+            if one.object_name not in group.judged_elsewhere:
+                found.append((by, one))
+                on_refuted(one)
+    playback, at_any_size = Playback.of(plan, group, may_go_on), [*found]
+    for by, one, _ in playback.refuted:
+        known = (other for column, other in at_any_size if column is None or (by and column.column == by.column))
+        if not repeats(one, known):
+            at_any_size.append((by, one))
+            on_refuted(one)
+    for question in group.questions:
+        search = EventSearch(
+            plan=plan,
+            group=group,
+            question=question,
+            unanswered=tuple(playback.unanswered(question)),
+            assumed=tuple(playback.assumed()),
+            is_simulated=question in played and not simulation.failure,
+        )
+        names = {each.name for each in chosen_properties(search.request)}
+        own = (one for by, one in at_any_size if by is None or by.column == question.column)
+        if refuted := tuple(one for one in own if one.name in names):
+            asked = {each.key for each in simulation.open_instances if each.prop.name in names}
+            asked -= {(name, each) for name in names for each in group.judged_elsewhere}
+            search = attrs.evolve(
+                search,
+                refuted=refuted,
+                within_reach=frozenset(one.key for by, one in found if by in (None, question)),
+                is_decided=asked <= {one.key for one in refuted},
+            )
+        yield search
+
+
+def _progress_of(searches: Sequence[EventSearch], progress: ProgressLine) -> Callable[[int, EventResult], None]:
+    """The callback that shows the findings of a search, and counts the cells whose searches have all ended."""
+    cells = [[(row, each.question.event) for row in each.group.rows(each.question)] for each in searches]
+    waiting = Counter(cell for own in cells for cell in own)
+    progress.cells = 0, len(waiting)
+
+    def on_found(number: int, found: EventResult) -> None:
+        report_refuted(found.result.properties, progress.on_refuted or progress.note_refuted)
+        if not found.is_stopped_by(StoppedBy.SECONDS):
+            waiting.subtract(cells[number])
+        progress.cells = sum(count <= 0 for count in waiting.values()), len(waiting)
+
+    return on_found
+
+
+def _joined(
+    subject: Subject, plan: EventPlan, searches: Sequence[EventSearch], found: Sequence[EventResult]
+) -> CheckResult:
+    are_groups = plan.groups[0].objects != subject.request.group
+    result = joined(combined_results([*_without_partial_proofs(searches, found)], are_groups=are_groups))
+    if subject.shares_timers and Reduction.COMPOSITION in result.reductions and OWN_TIMERS not in result.assumptions:
+        result = attrs.evolve(result, assumptions=(*result.assumptions, OWN_TIMERS))
+    cells = tuple(joined_cells(plan, (cell for each in found for cell in each.cells)))
+    properties = tuple(map(with_one_trace_for_each_cell, result.properties))
+    return attrs.evolve(result, properties=properties, cells=cells)
+
+
+def _without_partial_proofs(searches: Sequence[EventSearch], found: Sequence[EventResult]) -> Iterator[CheckResult]:
+    """A skipped search lists no pods and nodes. So no other proves its properties for its group, or for a node."""
+    pairs = [*zip(searches, found, strict=True)]
+    unsearched = {
+        (one.name, group): each.unsearched
+        for search, each in pairs
+        if each.unsearched
+        for one in each.result.properties
+        for group in (search.group, None)
+    }
+
+    def without_proof(one: PropertyResult, group: WorkloadGroup) -> PropertyResult:
+        is_shared = not one.object_name or one.object_name.startswith("Node/")
+        reason = unsearched.get((one.name, None if is_shared else group))
+        if reason and one.rests_on_every_state:
+            return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=reason)
+        return one
+
+    for search, each in pairs:
+        properties = tuple(without_proof(one, search.group) for one in each.result.properties)
+        yield attrs.evolve(each.result, properties=properties)

@@ -1,0 +1,111 @@
+"""Decides whether the room of a cluster is counted, reads its pods, and sums them up for the report."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Sequence
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND
+from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes, with_workloads
+from clusterproof.checker.inputs.clusters.inputs import reads_dumped_state
+from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.whole import WholeCluster
+from clusterproof.checker.inputs.clusters.workers import workers_of
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN, ROOM, SHARED, UPGRADES, Request
+from clusterproof.checker.recovery.questions import LOSS, Question, with_questions
+from clusterproof.checker.recovery.room.bound import Start
+from clusterproof.checker.recovery.room.load import Load
+from clusterproof.checker.recovery.room.pods import PodsReader
+from clusterproof.checker.recovery.room.settling import Room
+from clusterproof.checker.results.room import MAX_MARGIN, Margin, RoomSummary
+from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import can_score
+from clusterproof.models.kubernetes.model import constants_of
+from clusterproof.models.kubernetes.one_way_needs import serving_workloads
+from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
+from clusterproof.properties.excuses import needed_workloads
+
+MARGIN_STEP = 5
+
+
+def with_room(request: Request, room: str) -> Request:
+    """The request whose groups have the nodes for themselves, or share them."""
+    return attrs.evolve(request, settings={**request.settings, ROOM: room})
+
+
+def room_of(whole: WholeCluster, request: Request) -> Room | None:
+    """The room of a cluster; None if its nodes are assumed, or if the arguments do not cover the request."""
+    if not (_has_sized_nodes(whole) and _has_one_event(whole, request)):
+        return None
+    size = request.settings.get(AUTOSCALED, "written")
+    size = "max" if size == BY_DEMAND else size
+    asked = with_questions(attrs.evolve(request, settings={**request.settings, AUTOSCALED: size, ROOM: SHARED}), ())
+    inputs, dumped = whole.inputs_for(asked), whole.dumped
+    manifests = with_workloads(inputs.applied[0], [each.workload for each in dumped.stand_ins.values() if each.ends])
+    scope = constants_of([manifests], inputs.topology, whole.scope_for(asked), for_check=False)
+    # In these cases, a full node does more than take a choice from the scheduler.
+    if scope.scheduler != "any-feasible-node" or any(e.node_name or not can_score(e) for e in possible_specs(scope)):
+        return None
+    unhealthy = unhealthy_nodes(inputs.topology)
+    reader = PodsReader(scope=scope, manifests=manifests, dumped=dumped, sizes=whole.sizes, unhealthy=unhealthy)
+    needs = needed_workloads(scope)
+    for wait in (each for each in whole.facts.waits if each.service in scope.services):
+        needs.setdefault(wait.workload, set()).update(serving_workloads(scope, wait))
+    return Room(load=Load(scope=scope, pods={each.name: each for each in reader.all_pods()}), needs=needs, size=size)
+
+
+def _has_sized_nodes(whole: WholeCluster) -> bool:
+    """Whether the user has said how many nodes there are, and how large."""
+    given = whole.request
+    has_sizes = bool(SIZES.keys() & given.settings.keys()) and bool(given.cluster or "workers" in given.settings)
+    return reads_dumped_state(given) and (bool(given.nodes) or has_sizes)
+
+
+def _has_one_event(whole: WholeCluster, request: Request) -> bool:
+    """Whether each search begins in a deployed cluster, has one event, and may leave out the other groups."""
+    has_more = request.faults or request.actions or UPGRADES in request.settings or whole.own or request.own_properties
+    may_divide = request.reductions and request.sliced is not False and not request.group
+    is_deployed = request.settings.get("start", "deployed") == "deployed"
+    return may_divide and is_deployed and not has_more and request.choice(ROOM, OWN, SHARED) == OWN
+
+
+def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -> RoomSummary:
+    """What was counted."""
+    load, topology = room.load, whole.inputs.topology
+    workers, unhealthy = workers_of(topology.nodes), unhealthy_nodes(topology)
+    own = (each for each in load.pods.values() if not (each.is_stand_in or each.ends))
+    loss = next((each for each in questions if each.start == LOSS), None)
+    return RoomSummary(
+        workers=len(workers),
+        closed=tuple(n for n in workers if n in unhealthy or load.scope.nodes[n].unschedulable),
+        own_pods=sum(each.at_rest for each in own),
+        other_pods=len(whole.dumped.staying) + sum(len(each.pods) for each in whole.dumped.stand_ins.values()),
+        size=room.size if whole.sizes else "",
+        has_placement=load.has_dump,
+        others_without_room=() if loss is None else _others_without_room(room, loss),
+        margin=None if loss is None else _margin(room, loss),
+    )
+
+
+def _others_without_room(room: Room, loss: Question) -> tuple[str, ...]:
+    stand_ins = (name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends)
+    return tuple(name for name in stand_ins if name in room.settle([name], loss).lacking)
+
+
+def _margin(room: Room, loss: Question) -> Margin | None:
+    """The largest growth at which all pods still run, and the room after the loss is still settled."""
+    own = [name for name, each in room.load.pods.items() if not (each.is_stand_in or each.ends)]
+    found = room.settle(own, loss)
+    if found.lacking:
+        return None
+
+    def is_too_much(percent: int) -> bool:
+        grown = attrs.evolve(room, load=room.load.grown(percent))
+        # Nothing is asked of a pod that waits for its worker, but it must still fit there.
+        is_overfull = grown.load.overcommitted - room.load.overcommitted or len(grown.waiting) > len(room.waiting)
+        return bool(is_overfull or grown.settle_from(own, loss, found.start).lacking)
+
+    steps = range(MARGIN_STEP, MAX_MARGIN + 1, MARGIN_STEP)
+    percent = MARGIN_STEP * bisect_left(steps, True, key=is_too_much)
+    return Margin(percent=percent, in_every_placement=found.start is Start.EVERY_PLACEMENT)

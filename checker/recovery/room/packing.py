@@ -1,0 +1,143 @@
+"""Invents placements, pod by pod, as the scheduler may choose them. Such a placement can refute, but proves nothing."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import partial
+from typing import Any
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.placement import Placement
+from clusterproof.checker.recovery.room.load import Free, Load, take
+from clusterproof.checker.recovery.room.pods import Pods
+from clusterproof.data_classes import define
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts, fits
+from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import inter_pod_affinity
+from clusterproof.models.kubernetes.decisions.scheduling.node_ports import node_ports
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import SCORED_RESOURCES
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import pod_topology_spread
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
+
+_POD_FILTERS = (node_ports, pod_topology_spread, inter_pod_affinity)
+"""The scheduler's filters that read other pods, apart from their resources."""
+
+Preference = Callable[["Packing", Pods, str], Any]
+"""A sort key for a pod on a node. The pod takes the node with the smallest."""
+
+
+@define(eq=False)
+class Packing:
+    """A placement in progress. It lacks the pods that end, because the lasting ones are deployed first."""
+
+    load: Load
+    free: Free
+    on_node: dict[str, list[tuple[Pods, Amounts]]]
+    added: list[tuple[Pods, str]] = attrs.Factory(list)
+    """The pods that the dump lacks, each with its node."""
+    left: list[Pods] = attrs.Factory(list)
+    """One entry for each pod without a node."""
+
+    @classmethod
+    def of_dump(cls, load: Load) -> Packing:
+        """The pods that the dump shows, if there is one. The others are left."""
+        on_node = {n: [each for each in there if not each[0].ends] for n, there in load.on_node.items()}
+        free = load.without((n, requests) for n, there in on_node.items() for _, requests in there)
+        left = [each for each in load.movable if not each.ends for _ in range(each.unplaced - each.stranded)]
+        return cls(load, free, on_node, left=left)
+
+    def copy(self) -> Packing:
+        """The same, for further changes."""
+        free = {n: Counter(each) for n, each in self.free.items()}
+        return Packing(self.load, free, {n: [*each] for n, each in self.on_node.items()}, [*self.added], [*self.left])
+
+    def place(self, order: Sequence[Pods], prefer: Preference, away: str = "") -> None:
+        """Bind some pods that are left, in order. One that waits for a neighbour is tried again."""
+        while order:
+            waiting = []
+            for pods in order:
+                nodes = sorted(self.with_room_for(pods, away), key=partial(prefer, self, pods))
+                if node := next(self._allowed(pods, nodes), ""):
+                    self._bind(pods, node)
+                else:
+                    waiting.append(pods)
+            order = waiting if len(waiting) < len(order) else ()
+
+    def _bind(self, pods: Pods, node: str) -> None:
+        self.left.remove(pods)
+        self.added.append((pods, node))
+        self.on_node[node].append((pods, pods.requests))
+        take(self.free[node], pods.requests)
+
+    def remove(self, pods: Pods, node: str) -> None:
+        """Stop a pod. Its successor is left."""
+        found = next(each for each in self.on_node[node] if each[0] is pods)
+        self.on_node[node].remove(found)
+        take(self.free[node], found[1], times=-1)
+        self.left.append(pods)
+
+    def with_room_for(self, pods: Pods, away: str = "") -> list[str]:
+        """The nodes on which one more pod fits, whatever the other pods' rules say. away: a node that is not there."""
+        return [n for n, free in self.free.items() if n in pods.nodes and n != away and fits(pods.requests, free)]
+
+    def allows(self, pods: Pods, nodes: Iterable[str]) -> bool:
+        """Whether the rules about other pods allow one more pod on any of some nodes."""
+        return any(self._allowed(pods, nodes))
+
+    def _allowed(self, pods: Pods, nodes: Iterable[str]) -> Iterator[str]:
+        if not pods.related and not pods.pod.spec.required_pod_affinity:
+            return iter(nodes)
+        specs = self.load.scope.nodes.values()
+        infos = {each.name: NodeInfo(spec=each, pods=self._related_on(each.name, pods)) for each in specs}
+        everywhere = [*infos.values()]
+        return (n for n in nodes if not any(each(pods.pod, infos[n], everywhere) for each in _POD_FILTERS))
+
+    def _related_on(self, n: str, pods: Pods) -> tuple[PlacedPod, ...]:
+        there = (*(each for each, _ in self.on_node[n]), *(each for each in self.load.daemon_sets if n in each.nodes))
+        return tuple(attrs.evolve(each.pod, node=n) for each in there if each.name in pods.related)
+
+    def nodes_of(self, pods: Pods) -> list[str]:
+        """The node of each pod of a workload."""
+        return [n for n, there in self.on_node.items() for each, _ in there if each is pods]
+
+    def placement(self) -> Placement:
+        """As a setting."""
+        daemons = ((each, n) for each in self.load.daemon_sets for n in sorted(each.nodes - each.homes))
+        further = grouped((each.name, n) for each, n in (*daemons, *self.added))
+        return Placement(has_dump=any(each.placed for each in self.load.pods.values()), further=further)
+
+
+def by_scores(packing: Packing, pods: Pods, n: str) -> tuple[int, float]:
+    """Like the default scores: apart from its siblings, and on the emptiest node."""
+    empty, free = packing.load.empty[n], packing.free[n]
+    room = sum(free[name] / empty[name] for name in SCORED_RESOURCES if empty[name] > 0)
+    return sum(each is pods for each, _ in packing.on_node[n]), -room
+
+
+def size_of(load: Load, pods: Pods) -> float:
+    """The largest share of any node that one pod takes."""
+    nodes = (load.empty[n] for n in pods.nodes)
+    return max((amount / e[name] for e in nodes for name, amount in pods.requests.items() if e[name] > 0), default=0.0)
+
+
+def as_written(load: Load) -> Packing:
+    """The placement after the missing pods have come in the order of the manifests."""
+    packing = Packing.of_dump(load)
+    packing.place([*packing.left], by_scores)
+    return packing
+
+
+def best_deployment(load: Load) -> Packing:
+    """A placement in which all pods run, if a few usual ways to pack find one. Otherwise the best of these."""
+    best, sizes = as_written(load), {each: size_of(load, each) for each in load.movable}
+    for prefer in (by_scores, _fullest) if best.left else ():
+        packing = Packing.of_dump(load)
+        packing.place(sorted(packing.left, key=lambda each: (len(each.nodes), -sizes[each])), prefer)
+        best = min(best, packing, key=lambda each: len(each.left))
+    return best
+
+
+def _fullest(packing: Packing, pods: Pods, n: str) -> float:
+    return -by_scores(packing, pods, n)[1]

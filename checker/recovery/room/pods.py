@@ -1,0 +1,280 @@
+"""What counting needs to know about the pods of each workload: their size, their number, and where they may go."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import NamedTuple
+
+from clusterproof.checker.inputs.clusters.autoscaled import Sizes
+from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods
+from clusterproof.checker.recovery.questions import JOB_KINDS
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.jobs import CronJob, Job
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.topology import HOSTNAME, ZONE
+from clusterproof.models.kubernetes.decisions import percent, scheduler
+from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
+from clusterproof.models.kubernetes.decisions.scheduling.node_ports import ports_conflict
+from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import node_resources_fit
+from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import node_unschedulable
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
+from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
+from clusterproof.models.kubernetes.recovery.equal_states import by_host_only
+from clusterproof.models.kubernetes.setup.constants.jobs import CRON_JOB_RUNS
+from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
+from clusterproof.models.kubernetes.setup.workloads import Workload, replicas_of, workloads_of
+from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId
+from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.models.kubernetes.state.storage_scope import VolumeScope
+from clusterproof.properties.excuses import is_meant_for
+
+Owner = Workload | Job | CronJob
+
+
+class Update(NamedTuple):
+    """How a rollout replaces the pods of a workload."""
+
+    overlaps: bool = False
+    """Whether a new pod may come while the old one still takes its room."""
+    surges: bool = False
+    """Whether there may be more pods than replicas, apart from terminating ones."""
+    needs_surge: bool = False
+    """Whether no old pod stops before a new one is available."""
+    is_one_by_one: bool = False
+
+
+@frozen(kw_only=True, eq=False)
+class Pods:
+    """The pods of one workload."""
+
+    name: str
+    pool: PodPool
+    requests: Amounts
+    """Those of a new pod. No running one is larger."""
+    count: int
+    """The most at rest. For a DaemonSet, this is the number on each node."""
+    nodes: frozenset[str]
+    """The open nodes that its rules about nodes allow, and that may be large enough for it."""
+    parts: tuple[tuple[str, ...], ...]
+    """These and the smaller ones, in sets. The other filters refuse a whole set, or a single node that has a rival."""
+    related: tuple[str, ...]
+    """The workloads whose pods these filters read."""
+    rivals: tuple[str, ...]
+    """Those of them whose pods can close a single node to it."""
+    volumes: tuple[VolumeScope, ...]
+    update: Update
+    placed: tuple[tuple[str, Amounts], ...]
+    """The node and the requests of each pod that a dump shows on a healthy node."""
+    pending: int
+    """The number of its pods in the dump that have no node."""
+    stranded: int
+    """The number of those on unhealthy nodes. They may be replaced at any time, or never."""
+    ends: bool
+    """Whether its pods run to completion."""
+    has_init_containers: bool
+    is_stand_in: bool
+    is_certain: bool
+    """Whether the places, the number and the next size of its pods are known."""
+    is_exact: bool
+    """Whether their rules are known, too, so that a simulation may move them."""
+
+    @property
+    def pod(self) -> PlacedPod:
+        """A new pod, as the scheduler sees it."""
+        return self.pool.templates[0]
+
+    @cached_property
+    def kind(self) -> str:
+        """The kind of the workload."""
+        return Ref.named(self.name).kind
+
+    @property
+    def is_daemon_set(self) -> bool:
+        """Whether it has a pod on each of its nodes."""
+        return self.kind == "DaemonSet"
+
+    @cached_property
+    def allowed(self) -> frozenset[str]:
+        """Its nodes with those that are too small, such as because of the pods that stay there."""
+        return frozenset(n for each in self.parts for n in each)
+
+    @property
+    def at_rest(self) -> int:
+        """The most pods that it has on all nodes while none is replaced."""
+        return len(self.nodes) if self.is_daemon_set else self.count
+
+    @property
+    def is_too_large(self) -> bool:
+        """Whether it lacks a pod even on empty nodes, only because these are too small."""
+        return self.allowed != self.nodes and (self.is_daemon_set or not self.nodes)
+
+    @property
+    def is_resized(self) -> bool:
+        """Whether a running pod is smaller than its successor. A model has only the larger size."""
+        return any(own != self.requests for _, own in self.placed)
+
+    @cached_property
+    def homes(self) -> frozenset[str]:
+        """The nodes on which the dump shows it."""
+        return frozenset(node for node, _ in self.placed)
+
+    @property
+    def unplaced(self) -> int:
+        """How many of its pods no dump puts on a node. A DaemonSet has none, because each pod has only one node."""
+        return 0 if self.is_daemon_set else self.count - len(self.placed)
+
+    def may_be_on(self, nodes: Collection[str]) -> bool:
+        """Whether it may take room on any of some nodes."""
+        return not (self.nodes.isdisjoint(nodes) and self.homes.isdisjoint(nodes))
+
+
+@frozen(kw_only=True, eq=False)
+class PodsReader:
+    """Describes the workloads of a whole cluster, which include the stand-ins."""
+
+    scope: ClusterScope
+    manifests: api.Manifests
+    dumped: DumpedPods
+    sizes: Mapping[str, Sizes]
+    unhealthy: Collection[str]
+
+    def all_pods(self) -> Iterator[Pods]:
+        """The pods of each workload that has any."""
+        owners: list[Owner] = [*workloads_of(self.manifests), *self.manifests.jobs, *self.manifests.cron_jobs]
+        by_name = {str(Ref.to(each)): each for each in owners}
+        found = (self._pods(each, by_name[each.name]) for each in self._pools)
+        return (each for each in found if each.count)
+
+    @cached_property
+    def _pools(self) -> list[PodPool]:
+        return [each for each in pod_pools(self.scope) if each.templates]
+
+    @cached_property
+    def _with_rules(self) -> list[PodPool]:
+        """Only these can influence a pod that has no rule itself."""
+        return [each for each in self._pools if _has_rules(each.templates[0].spec)]
+
+    def _pods(self, pool: PodPool, owner: Owner) -> Pods:
+        pod, dumped = pool.templates[0], self.dumped.of_workload.get(pool.name, ())
+        requests = +pool.requests()
+        candidates = self._pools if _has_rules(pod.spec) else self._with_rules
+        related = [each for each in candidates if scheduler.is_constrained_by(pod, each.templates[0])]
+        rivals = (e for e in related if scheduler.is_constrained_by(by_host_only(pod), by_host_only(e.templates[0])))
+        claims = (each for each in self.scope.claims.values() if not set(each.pods).isdisjoint(pool.pods))
+        volumes = tuple(self.scope.volumes[v] for v in dict.fromkeys(v for each in claims for v in each.volumes))
+        nodes, stand_in = self._nodes(pool, owner, volumes), self.dumped.stand_ins.get(pool.name)
+        running = (each for each in dumped if each.node and each.node not in self.unhealthy)
+        placed = tuple((each.node, +Counter({**each.requests, "pods": 1})) for each in running)
+        pending, stranded = sum(not e.node for e in dumped), sum(e.node in self.unhealthy for e in dumped)
+        is_daemon_set = isinstance(owner, api.DaemonSet)
+        ends = Ref.named(pool.name).kind in JOB_KINDS or pod.spec.restart_policy != "Always"
+        is_each_alone = is_daemon_set or (stand_in is not None and not stand_in.has_all_rules)
+        # The claim of a stand-in may keep it in its zone. If it is local, its pod waits only for its own old place.
+        is_zonal = stand_in is not None and stand_in.has_claims
+        has_its_number = is_daemon_set or len(dumped) <= _count(owner)
+        may_shrink = pool.name in self.dumped.of_unclear_size
+        is_certain = has_its_number and not stranded and not may_shrink
+        return Pods(
+            name=pool.name,
+            pool=pool,
+            requests=requests,
+            count=1 if is_daemon_set else max(_count(owner), len(dumped)),
+            nodes=frozenset(n for n in nodes if may_shrink or self._is_large_enough(n, pod)),
+            parts=tuple((n,) for n in nodes) if is_each_alone else self._parts(pod, nodes, related, volumes, is_zonal),
+            related=tuple(each.name for each in related),
+            rivals=tuple(each.name for each in rivals),
+            volumes=volumes,
+            update=_update(owner, self.sizes.get(pool.name)),
+            placed=placed,
+            pending=pending,
+            stranded=stranded,
+            ends=ends or (stand_in is not None and stand_in.ends),
+            has_init_containers=any(each.init_containers for each in (pod.spec, *(one.spec for one in dumped))),
+            is_stand_in=stand_in is not None,
+            is_certain=is_certain,
+            is_exact=is_certain and (stand_in is None or stand_in.is_exact),
+        )
+
+    def _is_large_enough(self, n: NodeId, pod: PlacedPod) -> bool:
+        return not node_resources_fit(pod, NodeInfo(spec=self.scope.nodes[n]), ())
+
+    def _nodes(self, pool: PodPool, owner: Owner, volumes: Sequence[VolumeScope]) -> list[NodeId]:
+        """The nodes that its group's search, which knows no sizes, may choose."""
+        pod = pool.templates[0]
+        healthy = {n: node for n, node in self.scope.nodes.items() if n not in self.unhealthy}
+        infos = {n: NodeInfo(spec=node, unschedulable=node.unschedulable) for n, node in healthy.items()}
+        nodes = [*healthy]
+        if isinstance(owner, api.DaemonSet):
+            pods_on = self.scope.daemon_sets[DaemonSetId(Ref.named(pool.name).qualified_name)].pods
+            return [n for n in nodes if pods_on.get(n)]
+        nodes = [n for n in nodes if not node_unschedulable(pod, infos[n], ())]
+        nodes = [n for n in nodes if not volumes or any(n in each.nodes for each in volumes)]
+        return [n for n in nodes if is_meant_for(pod.spec, healthy[n])]
+
+    def _parts(
+        self,
+        pod: PlacedPod,
+        nodes: Sequence[NodeId],
+        related: Sequence[PodPool],
+        volumes: Sequence[VolumeScope],
+        is_zonal: bool,
+    ) -> tuple[tuple[str, ...], ...]:
+        """A rule about host names closes only the nodes of rivals, unless it is an affinity or nodes share a name."""
+        if tells_revisions_apart(pod.spec):
+            return tuple((n,) for n in nodes)
+        specs = (pod.spec, *(each.templates[0].spec for each in related))
+        keys = {term.topology_key for each in specs for term in each.required_pod_anti_affinity}
+        keys |= {each.topology_key for each in hard_constraints(pod.spec)}
+        if self._has_own_hostnames:
+            keys.discard(HOSTNAME)
+        keys |= {each.topology_key for each in pod.spec.required_pod_affinity}
+        if is_zonal:
+            keys.add(ZONE)
+
+        def part(n: NodeId) -> object:
+            labels = self.scope.nodes[n].labels
+            return *map(labels.get, keys), *((n in each.nodes, reach_of(self.scope, each, n)) for each in volumes)
+
+        return tuple(map(tuple, grouped((part(n), n) for n in nodes).values()))
+
+    @cached_property
+    def _has_own_hostnames(self) -> bool:
+        return len({each.labels.get(HOSTNAME) for each in self.scope.nodes.values()}) == len(self.scope.nodes)
+
+
+def reach_of(scope: ClusterScope, volume: VolumeScope, n: str) -> str:
+    """A value that is equal for the nodes which can use a volume that was made on one of them."""
+    return {"node": n, "zone": scope.zone_of[NodeId(n)], "cluster": ""}[volume.reach]
+
+
+def tells_revisions_apart(spec: api.PodSpec) -> bool:
+    """Whether a new pod may avoid old ones that it would not avoid if they were new. `related` does not show that."""
+    return any(each.mismatch_label_keys for each in spec.required_pod_anti_affinity)
+
+
+def _has_rules(spec: api.PodSpec) -> bool:
+    terms = spec.required_pod_affinity or spec.required_pod_anti_affinity or hard_constraints(spec)
+    return bool(terms or ports_conflict(spec, spec))
+
+
+def _count(owner: Owner) -> int:
+    if isinstance(owner, CronJob):
+        return CRON_JOB_RUNS * owner.job.parallelism
+    return owner.parallelism if isinstance(owner, Job) else replicas_of(owner) or 0
+
+
+def _update(owner: Owner, sizes: Sizes | None) -> Update:
+    """sizes: a percentage of fewer replicas may allow no unavailable pod."""
+    if isinstance(owner, api.Deployment) and owner.strategy == "RollingUpdate":
+        counts = (owner.replicas, sizes.min) if sizes else (owner.replicas,)
+        limits = [percent.resolve_fenceposts(owner.max_surge, owner.max_unavailable, each) for each in counts]
+        surges, needs_surge = any(surge for surge, _ in limits), not all(unavailable for _, unavailable in limits)
+        return Update(overlaps=True, surges=surges, needs_surge=needs_surge)
+    if isinstance(owner, api.DaemonSet):
+        surges = percent.resolve_fenceposts(owner.max_surge, 0, 1)[0] > 0
+        return Update(overlaps=surges, surges=surges, needs_surge=surges)
+    return Update(is_one_by_one=isinstance(owner, api.StatefulSet) and owner.max_unavailable in (None, 1))

@@ -1,0 +1,153 @@
+"""Settles the room for one group and one question: by the bound or by the way back, in every placement or in one."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from functools import cached_property
+from typing import NamedTuple
+
+import attrs
+
+from clusterproof.checker.recovery.questions import LOSS, ROLLOUT, Question
+from clusterproof.checker.recovery.room.bound import (
+    NO_EVENT,
+    STRIKING,
+    Start,
+    has_first_places,
+    has_room,
+    is_replaced,
+)
+from clusterproof.checker.recovery.room.load import Load
+from clusterproof.checker.recovery.room.packing import best_deployment
+from clusterproof.checker.recovery.room.pods import Pods
+from clusterproof.checker.recovery.room.way_back import WayBack
+from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
+from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.properties.excuses import own_excuse
+
+
+class Settlement(NamedTuple):
+    """What the room means for one question about a group."""
+
+    start: Start
+    lacking: tuple[str, ...] = ()
+    """The workloads that may lack room forever, or evict others. The group alone proves something if there is none."""
+    may_wait: bool = False
+    """Whether a pod of the group may have to wait for room."""
+
+
+@frozen(kw_only=True, eq=False)
+class Room:
+    """Answers for the room of a whole cluster. An event begins while all pods run, except those that are `waiting`."""
+
+    load: Load
+    needs: Mapping[str, Collection[str]]
+    """As in `WayBack`."""
+    size: str
+    """The value of the setting `autoscaled` at which the pods are counted."""
+    _bounds: dict[tuple[Pods, str, Start, str], bool] = attrs.field(init=False, factory=dict)
+
+    def settle(self, workloads: Collection[str], question: Question) -> Settlement:
+        """The answer for the most placements."""
+        found = self.settle_from(workloads, question, Start.EVERY_PLACEMENT)
+        if found.lacking and self.load.has_dump:
+            return self.settle_from(workloads, question, Start.THE_DUMP)
+        return found
+
+    def settle_from(self, workloads: Collection[str], question: Question, start: Start) -> Settlement:
+        """The answer for some placements."""
+        own, event = [self.load.pods[name] for name in workloads if name in self.load.pods], question.start
+        lacking, may_wait = [*self._not_running(own, start)], False
+        for pods in (each for each in own if gets_new_pods(each, question)):
+            if self._has_room(pods, question, start):
+                continue
+            if event == LOSS and self._may_wait_for_its_worker(pods):
+                may_wait = True
+            elif any(self.way_back.broken_premises(pods, event, start)):
+                lacking.append(pods)
+            else:
+                may_wait |= self.way_back.may_wait(pods, event)
+        lacking += self._evicting(question, start)
+        return Settlement(start, tuple(dict.fromkeys(each.name for each in lacking)), may_wait)
+
+    def may_lack_first_place(self, pods: Pods) -> bool:
+        """Whether a pod that no dump shows as running may find no room when it is deployed."""
+        if pods.is_daemon_set:  # with a priority, it makes room for itself
+            return pods not in self.load.preempting and not has_first_places(self.load, pods)
+        return bool(pods.unplaced) and not pods.ends and not self._fits_at_rest(pods, Start.THE_DUMP)
+
+    def is_misplaced(self, pods: Pods) -> bool:
+        """Whether the dump has it where no deployment would put it today, and that place may bind its successors."""
+        is_bound = pods.volumes or pods.pod.spec.required_pod_affinity
+        return bool(is_bound) and not (pods.homes <= pods.nodes and self.way_back.do_rules_allow_homes(pods))
+
+    @cached_property
+    def way_back(self) -> WayBack:
+        """The second argument."""
+        return WayBack(load=self.load, waiting=self.waiting, needs=self.needs)
+
+    @cached_property
+    def waiting(self) -> frozenset[Pods]:
+        """The workloads that lack a pod before any event: in the dump, or in every deployment that was tried."""
+        dumped = (each for each in self.load.movable if each.pending or each.stranded)
+        return frozenset(each for each in (*dumped, *best_deployment(self.load).left) if each.nodes and not each.ends)
+
+    def _fits_at_rest(self, pods: Pods, start: Start) -> bool:
+        return self._has_room(pods, Question("", NO_EVENT), start)
+
+    def _short(self, start: Start) -> list[Pods]:
+        """The workloads that may lack room before any event."""
+        crowded = (each for each in self.load.daemon_sets if self.load.cannot_start(each))
+        waiting = (each for each in self.load.movable if each in self.waiting)
+        return [*crowded, *(each for each in waiting if not self._fits_at_rest(each, start))]
+
+    def _not_running(self, own: Collection[Pods], start: Start) -> Iterator[Pods]:
+        """If not all pods fit, the order of their arrival decides which one waits."""
+        yield from filter(self.load.cannot_start, own)
+        if short := self._short(start):
+            yield from (each for each in own if each in short or self.may_lack_first_place(each))
+
+    def _has_room(self, pods: Pods, question: Question, start: Start) -> bool:
+        """The bound. A Job may start a pod at any time, also beside the new pods of a rollout."""
+        key = pods, question.start, start, question.workload if pods.ends else ""
+        if key not in self._bounds:
+            load, events = self.load, [question.start]
+            if pods.ends:
+                events = [NO_EVENT, question.start] if question.start in STRIKING else [NO_EVENT]
+                if question.workload in load.pods:
+                    load = load.with_surge_of(load.pods[question.workload])
+            self._bounds[key] = all(has_room(load, pods, each, start) for each in events)
+        return self._bounds[key]
+
+    def _may_wait_for_its_worker(self, pods: Pods) -> bool:
+        """Whether nothing is asked of a workload while any worker that it may run on stays away."""
+        if pods.kind not in DEPLOYMENT_KINDS:
+            return not pods.ends
+        scope = self.load.scope
+        return all(own_excuse(scope, pods.pool, NodeId(n)) for n in sorted(pods.nodes | pods.homes))
+
+    def _evicting(self, question: Question, start: Start) -> list[Pods]:
+        """The workloads of any group that may preempt. Their victims move, although the event has spared them.
+
+        A pod also preempts one that its rules avoid, and then as many others as its requests need.
+        """
+        if self.load.is_ample:
+            return []
+        found = [each for each in self._short(start) if each in self.load.preempting]
+        for pods in (each for each in self.load.pods.values() if each in self.load.preempting):
+            if not (gets_new_pods(pods, question) or pods in self.waiting):
+                continue
+            related = (self.load.pods[name] for name in pods.related if name in self.load.pods)
+            avoids_lower = any(each.pod.spec.priority < pods.pod.spec.priority for each in related)
+            may_lack_room = gets_new_pods(pods, question) and not self._has_room(pods, question, start)
+            if avoids_lower or (may_lack_room and any(self.way_back.broken_premises(pods, question.start, start))):
+                found.append(pods)
+        return found
+
+
+def gets_new_pods(pods: Pods, question: Question) -> bool:
+    """Whether a pod of a workload may need a node during a question's event."""
+    if question.start == ROLLOUT:
+        return pods.ends or pods.name == question.workload
+    return pods.ends or is_replaced(pods, question.start)

@@ -1,0 +1,153 @@
+"""Simulates the suspects of a shortage on the whole cluster, and keeps those that fail as ordinary counterexamples.
+
+The model has the groups whose pods move. No step of that run touches another pod, so these only take their room.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from functools import cached_property
+from itertools import islice
+
+import attrs
+
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, PLACEMENT, ROOM, SHARED
+from clusterproof.checker.recovery.alone import action_of, one_placement, simulation_of
+from clusterproof.checker.recovery.cells import owners_in, workloads_behind
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.pods import Pods
+from clusterproof.checker.recovery.room.settling import Room
+from clusterproof.checker.recovery.room.shortages import Suspect, Suspects
+from clusterproof.checker.recovery.variants import Failure, failures_among
+from clusterproof.checker.results.result import PropertyResult
+from clusterproof.checker.running.simulation import Simulation
+from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
+from clusterproof.data_classes import define
+from clusterproof.models.kubernetes.api.manifests import is_workload
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.decisions.preemption import NEVER
+from clusterproof.models.kubernetes.manifests import ManifestError
+from clusterproof.wording import dashed
+
+MAX_SUSPECTS = 3
+"""How many runs are simulated for one workload and one question."""
+
+
+@define(eq=False)
+class Witnesses:
+    """The shortages of one cluster. One run often shows that of several workloads."""
+
+    plan: EventPlan
+    room: Room
+    may_go_on: Callable[[], bool]
+    found: list[Failure] = attrs.field(init=False, factory=list)
+    _deployed: set[Pods] = attrs.field(init=False, factory=set)
+    """The workloads whose first deployment has been tried."""
+    _suspects: Suspects = attrs.field(init=False)
+
+    @_suspects.default
+    def _of_the_load(self) -> Suspects:
+        return Suspects(self.room.load)
+
+    def look_for(self, group: WorkloadGroup, question: Question, rows: Collection[str]) -> None:
+        """Try to refute the cells of some workloads, as far as counting has left a doubt."""
+        for pods in (self.room.load.pods[name] for name in rows if name in self.room.load.pods):
+            if self._is_known(pods, question) or not pods.is_exact or not self.may_go_on():
+                continue
+            if pods not in self._deployed:
+                self._deployed.add(pods)
+                self._try(group, None, pods, self._suspects.before_any_event(pods), question)
+            if not self._is_known(pods, question) and pods.name in self.room.settle([pods.name], question).lacking:
+                self._try(group, question, pods, self._suspects.after(pods, question.start), question)
+            if self.room.is_misplaced(pods):
+                self._try(group, question, pods, self._suspects.as_dumped(pods, question.start), question)
+
+    def of(self, group: WorkloadGroup, question: Question) -> list[Failure]:
+        """What has been found for the cells of a question."""
+        return [e for e in self.found if e.concerns(question) and not {*e.workloads}.isdisjoint(group.workloads)]
+
+    def _is_known(self, pods: Pods, question: Question) -> bool:
+        return any(each.concerns(question) and pods.name in each.workloads for each in self.found)
+
+    def _try(
+        self, group: WorkloadGroup, event: Question | None, pods: Pods, suspects: Iterator[Suspect], asked: Question
+    ) -> None:
+        """event: None for a shortage before any event."""
+        for suspect in islice(suspects, MAX_SUSPECTS):
+            if self._is_known(pods, asked) or not self.may_go_on():
+                return
+            known = {(each.result.key, each.workloads) for each in self.found if each.concerns(asked)}
+            failures = self._played(group, event, pods, suspect)
+            self.found += (each for each in failures if (each.result.key, each.workloads) not in known)
+
+    def _played(self, group: WorkloadGroup, event: Question | None, victim: Pods, suspect: Suspect) -> list[Failure]:
+        objects = {name for each in suspect.moving for name in self._objects_of.get(each.name, [each.name])}
+        workloads = tuple(name for name in sorted(objects) if is_workload(name))
+        modelled = [self.room.load.pods[name] for name in workloads if name in self.room.load.pods]
+        if not all(each.is_exact for each in modelled):
+            return []
+        settings = {ROOM: SHARED, PLACEMENT: str(suspect.placement), AUTOSCALED: self.room.size, "timing": "timed"}
+        plan = self.plan.altered(settings)
+        questions = (event,) if event else ()
+        model = attrs.evolve(group, objects=tuple(sorted(objects)), workloads=workloads, questions=questions)
+        try:
+            simulation = simulation_of(plan, model, one_placement())
+        except (UsageError, ManifestError):  # it has more pods than a model allows
+            return []
+        if simulation.subject.unstarted:
+            return []
+        found = [*_broken(simulation, event, victim, suspect, plan.properties_for(model, model.questions))]
+        if not self._is_faithful(simulation, found, suspect, workloads):
+            return []
+        failures = failures_among(model, simulation, found)
+        if any(each.is_resized for each in modelled):  # only the victim's shortage was confirmed at the real sizes
+            return [each for each in failures if each.workloads == (victim.name,)]
+        return [each for each in failures if not self.plan.whole.stand_ins.issuperset(each.workloads)]
+
+    @cached_property
+    def _objects_of(self) -> dict[str, Collection[str]]:
+        """The objects of each workload's group."""
+        groups = reversed(self.plan.all_groups)
+        return {name: each.objects or self.plan.whole.names for each in groups for name in each.workloads}
+
+    def _is_faithful(
+        self,
+        simulation: Simulation,
+        found: Sequence[tuple[Question | None, PropertyResult]],
+        suspect: Suspect,
+        modelled: Collection[str],
+    ) -> bool:
+        """Whether the run began as planned, and no pod waits in it that would preempt one outside the model."""
+        owners, load = owners_in(simulation.subject.system.initial_states[0].scope), self.room.load
+        at_rest = {name for event, one in found if event is None for name in workloads_behind(one, owners)}
+        if not at_rest <= {each.name for each in suspect.left}:
+            return False
+        outside = [each for name, each in load.pods.items() if name not in modelled and not each.ends]
+        c = simulation.player().state
+        for pods in (load.pods[name] for name in modelled if name in load.pods):
+            own = (pod for p, pod in c.pods.items() if pods.name in owners[f"Pod/{p}"])
+            if pods.pod.spec.preemption_policy == NEVER or all(pod.node for pod in own):
+                continue
+            lower = [each.priority for each in self.plan.whole.dumped.staying if each.node in pods.allowed]
+            lower += (each.pod.spec.priority for each in outside if each.may_be_on(pods.allowed))
+            if any(each < pods.pod.spec.priority for each in lower):
+                return False
+        return True
+
+
+def _broken(
+    simulation: Simulation, event: Question | None, victim: Pods, suspect: Suspect, asked: Collection[str]
+) -> Iterator[tuple[Question | None, PropertyResult]]:
+    """What is broken without any event, and then what the event breaks if the victim's pods come last."""
+    at_rest = simulation.broken_by(Scenario())
+    yield from ((None, simulation.result(each)) for each in at_rest)
+    if event is None or simulation.failure:
+        return
+    action, target = action_of(event), suspect.struck or Ref.named(event.workload).qualified_name
+    move = Move(action, simulation.player().targets(action).index((target,)))
+    scenario = Scenario((move,), last=victim.name, nodes=suspect.after)
+    found = simulation.broken_by(scenario, {each.instance.key for each in at_rest})
+    own = (each for each in found if dashed(each.instance.prop.name) in asked)
+    yield from ((event, simulation.result(each, [event.event])) for each in own)

@@ -1,0 +1,57 @@
+"""Checks only some cells of a plan: for `--workload`, `--part`, `--from` and the selected tests."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+
+import attrs
+
+from clusterproof.checker.inputs.targets.division import share_of_part
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.object_names import the_object
+from clusterproof.checker.inputs.targets.subject import Part, Subject
+from clusterproof.checker.recovery.cells import cells_of
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.planning import with_plan
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.results.cell import CellKey
+from clusterproof.checker.results.mistake import Mistake
+
+
+def with_only(subject: Subject, keep: Callable[[WorkloadGroup, Question], bool]) -> Subject:
+    """The subject with only some questions. Those of one column must stay together, because a cell needs them all."""
+    return with_plan(subject, EventPlan.of(subject).only(keep))
+
+
+def with_only_cells(subject: Subject, cells: Collection[CellKey]) -> Subject:
+    """The subject with the questions that decide these cells."""
+    return with_only(subject, lambda group, each: any((row, each.event) in cells for row in group.rows(each)))
+
+
+def with_only_mistakes(subject: Subject, keep: Callable[[Mistake], bool]) -> Subject:
+    """The subject with only some of its mistakes."""
+    return attrs.evolve(subject, mistakes=subject.mistakes and tuple(filter(keep, subject.mistakes)))
+
+
+def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
+    """The subject with the questions that the rows of `--workload` need. Raises UsageError."""
+    cells = cells_of(EventPlan.of(subject))
+    try:
+        rows = {the_object("workload", name, {row for row, _ in cells}, "--workload") for name in names}
+    except UsageError:
+        if subject.inputs is not None:
+            subject.inputs.refuse_errors()  # it may be the object that was left out
+        raise
+    subject = with_only_mistakes(subject, lambda each: not rows.isdisjoint(each.workloads))
+    return with_only_cells(subject, {cell for cell in cells if cell[0] in rows})
+
+
+def with_only_part(subject: Subject, part: Part) -> Subject:
+    """The subject of one part. Each column of a group belongs to one of them, and the mistakes to the first."""
+    plan = EventPlan.of(subject)
+    sizes = {(group, each.column): len(group.objects) for group in plan.searched for each in group.questions}
+    numbers, part = share_of_part(part, [*sizes.values()], (each.name for each in subject.system.properties))
+    own = {column for number, column in enumerate(sizes) if number in numbers}
+    subject = with_only(subject, lambda group, each: (group, each.column) in own)
+    subject = with_only_mistakes(subject, lambda _: part.number == 1)
+    return attrs.evolve(subject, part=part, facts=(("part", part.description), *subject.facts))
