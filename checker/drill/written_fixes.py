@@ -69,11 +69,11 @@ def deliver_fixes(result: DrillResult, directory: Path, workers: int) -> None:
         lines = [f"The drill was interrupted before it found a change, so nothing is written to {directory}."]
     else:  # kustomize refuses a component without changes
         lines = [f"There are no changes{' to write' * bool(fixes)}, so nothing is written to {directory}."]
-    if asked := len(result.questions):
-        lines.append(f"{counted(asked, 'question')} {'is' if asked == 1 else 'are'} open; nothing is written for that.")
+    if skipped := len(result.questions):
+        lines.append(f"Skipped {counted(skipped, 'change')} that may do harm. The report says what to consider.")
     for each, why in (each for each in reasons if each[1]):
         _, field = result.places(each.workload, each)
-        lines.append(f"Change {each.workload} by hand ({field}), because {why}: {each.what_to_do}.")
+        lines.append(f"Change {each.workload} by hand ({field}), because {why}. {each.what_to_do}")
     print("", *map(printable, lines), sep="\n", file=sys.stderr)
 
 
@@ -165,8 +165,8 @@ def _tried(result: DrillResult, groups: Sequence[_Group], workers: int) -> Itera
     for each, group in failed:
         place, field = result.places(each.workload, each)
         is_overridden = place != field and not isinstance(group.owner, Unit)
-        why = f"{place} sets it after the component, so make the change there" if is_overridden else "make it by hand"
-        yield f"This has no effect on {each.workload}: {each.what_to_do}; {why}."
+        where = f"in {place}, which overrides the component" if is_overridden else "by hand"
+        yield f"One change in the files has no effect on {each.workload}, so make it {where}. {each.what_to_do}"
     if len(failed) < sum(len(each.fixes) for each in groups):
         programs = " and ".join(sorted({"helm" if isinstance(each.owner, Unit) else "kustomize" for each in groups}))
         yield f"Built with {programs} and drilled again: {'the other' if failed else 'all'} changes work."

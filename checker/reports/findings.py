@@ -117,7 +117,7 @@ def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
     """The fixes as lines. Those for one field of several objects are told once, even if their values differ."""
     alike: dict[object, list[SuggestedChange]] = {}
     for change in map(SuggestedChange.of, changes):
-        kinds = tuple((fix.what_to_do if fix.shown else change.field, fix.question) for fix in change.fixes)
+        kinds = tuple((e.what_to_do if e.shown else change.field, e.condition, bool(e.price)) for e in change.fixes)
         alike.setdefault(kinds or (change.place and change.field) or change.text, []).append(change)
 
     def named(found: Iterable[SuggestedChange]) -> str:

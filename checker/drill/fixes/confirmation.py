@@ -58,7 +58,7 @@ def with_memory_requests(
         before = [row.own for row in one.rows]
         for fix in one.fixes:
             seen = [after[row.name].own for row in before if fix.workload in row.workloads and row.broken is None]
-            if (effects := tuple(filter(helps, effects_between(before, seen)))) and not fix.question:
+            if (effects := tuple(filter(helps, effects_between(before, seen)))) and not fix.caution:
                 yield attrs.evolve(fix, effects=effects)
 
     return [attrs.evolve(one, fixes=(*helping(new), *one.fixes)) for one, new in zip(results, tried, strict=True)]

@@ -61,7 +61,7 @@ def _chosen(cause: Cause, harms: Sequence[Harm], fixes: Sequence[ProposedFix]) -
     rules = CODES[cause.code].fixes
     own = (each for each in fixes if each.rule in rules or not rules)
     helping = [each for each in own if _relieves(_promised([each]), harms)]
-    return tuple([each for each in helping if not each.question] or helping[:1])
+    return tuple([each for each in helping if not each.caution] or helping[:1])
 
 
 def _promised(fixes: Sequence[ProposedFix]) -> Outcomes:
@@ -112,7 +112,7 @@ def _smallest_cure(trials: JointTrials, own: _Candidate, fixes: Sequence[Propose
         return Cure(fixes=tuple(sorted(patch, key=lambda each: each not in own.fixes)), after=after)
 
     best = cure(own.fixes)
-    with_safe = [each for each in fixes if each in own.fixes or not each.question]
+    with_safe = [each for each in fixes if each in own.fixes or not each.caution]
     if len(with_safe) > len(own.fixes) and _is_better(joint, best.after, own.harms):
         larger = cure(with_safe)
         if _is_better(larger.after, best.after, own.harms):

@@ -54,7 +54,7 @@ class FixRule:
         """The fix for the workload with a full name; None if there is nothing to change."""
         target = target_of(application, workload)
         fix = self.make(target)
-        if fix and not fix.question and self.reach is not Reach.NONE:  # a trial lets all nodes mount a missing claim
+        if fix and not fix.caution and self.reach is not Reach.NONE:  # a trial lets all nodes mount a missing claim
             for claim in Invented(claims=missing_claims(application.manifests)).of(target.workload)[:1]:
                 return attrs.evolve(fix, condition=f"several nodes can mount the claim {claim.name} at a time")
         return fix

@@ -83,14 +83,14 @@ class _Search:
         cause = cause_of(fix, workload, self.written, fixed)
         proposed = ProposedFix.of(fix, rule.name, workload, cause, result[0])
         self.found.append(attrs.evolve(proposed, is_stacked=self.application is not self.written))
-        if not fix.question:
+        if not fix.caution:
             self.application, self.rows = fixed, result[1]
 
     def _situation(self, workload: str) -> object:
         """The fixes of a workload and the harm to its Services. Fixes of other workloads count if they change that."""
         cells = ((row.name, *cell) for row in self.rows if workload in row.workloads for cell in row.outcomes.items())
         harm = tuple((name, event, each.badness) for name, event, each in cells if is_harm(each))
-        return harm, sum(each.workload == workload and not each.question for each in self.found)
+        return harm, sum(each.workload == workload and not each.caution for each in self.found)
 
 
 def is_harm(outcome: Outcome) -> bool:
@@ -105,8 +105,8 @@ def _keeps_old_pods(events: Sequence[Event]) -> bool:
 
 def _repeats_question(fix: Fix, effects: Sequence[Effect], found: Sequence[ProposedFix]) -> bool:
     """Whether a fix is a question whose effects an earlier question already promises."""
-    promised = {(e.service, e.event, e.after.badness) for each in found if each.question for e in each.effects}
-    return bool(fix.question and effects) and all((e.service, e.event, e.after.badness) in promised for e in effects)
+    promised = {(e.service, e.event, e.after.badness) for each in found if each.caution for e in each.effects}
+    return bool(fix.caution and effects) and all((e.service, e.event, e.after.badness) in promised for e in effects)
 
 
 def _targeted(rule: FixRule, workload: str, rows: Rows) -> list[Event]:
@@ -134,7 +134,7 @@ def _evaluate(
         return None
     if any(after.lacks and not before.lacks for before, after in zip(rows, tried, strict=True)):
         return None  # pods would wait for a node even before anything happens
-    if fix.question:  # it is tried with all events once the user has answered
+    if fix.caution:  # it is tried with all events once the user has answered
         if any(is_worse(each) and not helps(each) for each in first_effects):
             return None
         return tuple(each for each in first_effects if helps(each)), tried

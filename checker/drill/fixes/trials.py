@@ -80,14 +80,14 @@ def tried_fixes(
     for parts, searches in drill.runner.results(search.fixes, groups, "searches for fixes"):
         for part, (found, fixed_rows) in zip(parts, searches, strict=True):
             fixes.setdefault(part.number, []).extend(found)
-            fixed |= {row.name: row for row in fixed_rows if not all(each.question for each in found)}
+            fixed |= {row.name: row for row in fixed_rows if not all(each.caution for each in found)}
     return [
         ApplicationFixes(
             application,
             own[application],
             fixed_rows=tuple(fixed.get(row.name, row) for row in own[application]),
-            fixes=tuple(each for each in fixes.get(number, ()) if not each.question),
-            questions=tuple(each for each in fixes.get(number, ()) if each.question),
+            fixes=tuple(each for each in fixes.get(number, ()) if not each.caution),
+            questions=tuple(each for each in fixes.get(number, ()) if each.caution),
         )
         for number, application in enumerate(own)
     ]

@@ -88,13 +88,13 @@ class Why(Enum):
     UNAVOIDABLE = "only an outage that does not end counts for this event"
     SAME_AS = "this counts as the finding of {0}"
     # Why a fix is not confirmed
-    UNTRIED_TOGETHER = "does it help in the whole cluster, too? The drill was interrupted before it could try that."
-    NO_GAIN_TOGETHER = "does it help together with the other changes? The drill could not confirm that."
+    UNTRIED_TOGETHER = "The drill was interrupted before it could try this change in the whole cluster."
+    NO_GAIN_TOGETHER = "The drill could not confirm that this change helps together with the other changes."
     NO_ANSWER_TOGETHER = (
-        "does it help in the whole cluster, too? With all changes together, {0} has no answer ({data[0]})."
+        "This change may not help in the whole cluster. With all changes together, {0} has no answer ({data[0]})."
     )
-    NO_ROOM_TOGETHER = "do you have the capacity for it? With all changes together, some pods of {0} do not run."
-    WORSE_TOGETHER = "do you have the capacity for it? With all changes together, {0} gets worse ({data[0]})."
+    NO_ROOM_TOGETHER = "This change may need more capacity. With all changes together, some pods of {0} do not run."
+    WORSE_TOGETHER = "This change may need more capacity. With all changes together, {0} gets worse ({data[0]})."
 
     # What ended an outage when it was tried
     ACT = "act"

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.outcome import Grade, Outcome, ServiceResu
 from clusterproof.checker.drill.model.proposals import ProposedFix
 from clusterproof.checker.drill.outcomes.excuses import same_outage
 from clusterproof.checker.drill.report.diagnostics import Describer
-from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text
+from clusterproof.checker.drill.report.story import action_text, caution_of, diagnosis_of, line_text, reason_text
 from clusterproof.checker.drill.report.words import cell, outage_text, short_names
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
@@ -87,9 +87,9 @@ class _Answers:
         if cure:
             fix = cure.fixes[0]
             place, _ = self._result.places(fix.workload, fix)
-            change = "; ".join(map(_advice, cure.fixes))
+            change = " ".join(map(_advice, cure.fixes))
             if harm and harm.inherited_from:
-                change = f"for {bare_name(fix.workload)}: {change}"
+                change = f"{bare_name(fix.workload)}: {change}"
         elif cause and cause.source:
             place = cause.source
         addresses = [] if fact.stuck else self._addresses.get(row.name, [])
@@ -131,8 +131,7 @@ class _Answers:
 
 
 def _advice(fix: ProposedFix) -> str:
-    question = question_of(fix)
-    return f"{question} If so, {fix.what_to_do}" if question else fix.what_to_do
+    return " ".join(filter(None, (fix.what_to_do, caution_of(fix))))
 
 
 def accepted_outages(result: DrillResult) -> Accepted:

@@ -188,9 +188,9 @@ class Describer:
         if cure:
             yield from (detail for fix in cure.fixes for detail in self._conditions(fix))
             if any(fix.may_lack_room for fix in cure.fixes):
-                yield "fix only if", "-v confirms it: capacity is short, so it may leave these or other pods Pending"
-            elif self._result.are_fixes_tried_alone and not all(fix.question for fix in cure.fixes):
-                yield "not tried", "whether the fix harms other applications; -v tries that"
+                yield "caution", "Capacity is short, so this fix may leave pods Pending. Add -v to test that."
+            elif self._result.are_fixes_tried_alone and not all(fix.caution for fix in cure.fixes):
+                yield "not tried", "The fix may harm other applications. Add -v to test that."
             yield from self._names("still fails with", self._still_needed(finding), is_full=False)
         elif cause.code == "unhealthy-pods":
             yield "help", CODES[cause.code].remedy
@@ -204,16 +204,15 @@ class Describer:
 
     def _conditions(self, fix: ProposedFix) -> Iterator[Detail]:
         if _asks_for_a_second_pod(fix):
-            yield "fix", f"2 replicas, only if {fix.condition} (--twice {self._workloads[fix.workload]})"
+            yield "fix", f"Run 2 replicas, but only if {fix.condition} (--twice {self._workloads[fix.workload]})."
             single = self._result.single_pods.get(fix.workload)
             if single and single.reason:
                 yield "consider", single.reason
             return
-        is_incomplete = _labels_nodes(fix) or fix.rule == "leave-lost-nodes"  # the user has to complete its list
-        if is_incomplete or fix.steps:
+        if fix.caution or fix.steps:
             yield "fix", fix.what_to_do
-        if fix.condition:
-            yield "fix only if", fix.condition
+        if fix.caution:
+            yield "caution", fix.caution
 
     def _still_needed(self, finding: Finding) -> list[ServiceResult]:
         """The Services that take the workload down in the same events, whatever its own fix does."""
@@ -239,7 +238,7 @@ class Describer:
                 lines += [f"--> {diff.place or 'a new object'}", *diff.text_lines()]
             outcomes = (f"{self._events[e.event].label}: {cell(e.after)}" for e in effects)
             lines += dict.fromkeys(outcomes)
-            lines += [f"only if {fix.condition}"] if fix.condition else []
+            lines += [fix.caution] if fix.caution else []
             lines += [f"not confirmed: {reason_text(fix.doubt)}"] if fix.doubt else []
             yield (
                 f"{FURTHER_FIX}, tried {'after the safe fixes before it' if fix.is_stacked else 'alone'}",

@@ -13,7 +13,7 @@ from clusterproof.checker.drill.report.coverage import coverage_json, coverage_n
 from clusterproof.checker.drill.report.diagnostics import Describer
 from clusterproof.checker.drill.report.findings import findings_of
 from clusterproof.checker.drill.report.notes import joined, note_json, says, sentences
-from clusterproof.checker.drill.report.story import action_text, diagnosis_of, line_text, question_of, reason_text
+from clusterproof.checker.drill.report.story import action_text, caution_of, diagnosis_of, line_text, reason_text
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency
 from clusterproof.checker.inputs.clusters.values_to_set import values_to_set
@@ -56,7 +56,7 @@ def json_report(result: DrillResult) -> dict[str, Any]:
         "dependencies": [*map(_dependency, result.dependencies)],
         "changes": [_fix(each, result) | _edits(each, result) for each in result.fixes],
         # A question has no edits, so that no program applies a fix that may do harm.
-        "questions": [{"question": question_of(each)} | _fix(each, result) for each in result.questions],
+        "questions": [{"question": caution_of(each)} | _fix(each, result) for each in result.questions],
         "missing_pauses": [*map(_pause, result.pauses)],
     }
 

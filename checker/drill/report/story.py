@@ -82,9 +82,9 @@ def _advice(reason: Reason) -> Iterator[str]:
             yield placed(selector_advice(selector, labels))
 
 
-def question_of(fix: ProposedFix) -> str:
-    """What the user has to answer before making a fix; empty if it is safe."""
-    return fix.question or reason_text(fix.doubt)
+def caution_of(fix: ProposedFix) -> str:
+    """What the user has to know before making a fix; empty if it is safe."""
+    return fix.caution or reason_text(fix.doubt)
 
 
 def _filled(words: str, record: Clause | Reason, count: int = 1) -> str:

@@ -74,23 +74,25 @@ def _when(window: Window) -> str:
 def fix_text(fix: TriedFix | None) -> str:
     """What to do, and what that costs."""
     if fix is None:
-        return f"no change that was tried helps; {KEEP_APART}"
+        return f"None of the changes that were tried helps. To avoid the outage, {KEEP_APART}."
     if fix.fix is None:
-        gate = f"turn on the feature gate {GATE}, as Kubernetes {VERSION_WITH_GATE} does"
-        policy = "Keep Parallel: pods that wait for their quorum may never start without it"
-        return f"{gate}; it needs a change of the control plane. Until then, {KEEP_APART}. {policy}"
+        return (
+            f"Enable the feature gate {GATE} in the control plane, as Kubernetes {VERSION_WITH_GATE} does by default. "
+            f"Until then, {KEEP_APART}. "
+            "Keep podManagementPolicy: Parallel, because pods that wait for their quorum may never start without it."
+        )
     parts = [fix.fix.what_to_do]
     if fix.needs_workers in _ORDINALS:
-        parts.append(f"it needs a {_ORDINALS[fix.needs_workers]} node")
+        parts.append(f"This change needs a {_ORDINALS[fix.needs_workers]} node.")
     elif fix.needs_workers:
-        parts.append(f"it needs {fix.needs_workers} nodes")
+        parts.append(f"This change needs {fix.needs_workers} nodes.")
     elif fix.needs_room:
-        parts.append("it needs room for one more pod")
+        parts.append("This change needs capacity for one more pod.")
     if fix.may_share_zone:
-        parts.append("its pods may then share a zone, so add a topologySpreadConstraint for zones")
-    if fix.fix.question:
-        parts.append(f"but first: {fix.fix.question}")
-    return "; ".join(parts)
+        parts.append("The pods may then share a zone, so add a topology spread constraint for zones.")
+    if fix.fix.caution:
+        parts.append(fix.fix.caution)
+    return " ".join(parts)
 
 
 def fix_diffs(finding: Finding, plan: OverlapPlan) -> list[Diff]:

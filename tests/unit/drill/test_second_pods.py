@@ -76,15 +76,15 @@ def test_evidence_for_a_second_pod(image: str, container: Any, more: Any, expect
     found = fix("second-pod", one)
 
     assert may_run_twice(one, one.workloads[0]).answer is expected
-    assert (found and bool(found.question)) == {Twice.YES: False, Twice.UNKNOWN: True}.get(expected)
+    assert (found and bool(found.caution)) == {Twice.YES: False, Twice.UNKNOWN: True}.get(expected)
 
 
 def test_fixes_that_can_do_harm_are_questions() -> None:
     """Ending Recreate, letting the only pod go, and evicting a pod with its data need the user's answer."""
-    assert fix("rolling-update", application("own:1", replicas=2, strategy=RECREATE)).question
-    assert fix("budget", application("redis:7", others=(SERVICE, BUDGET))).question
-    assert fix("leave-lost-nodes-early", application("redis:7")).question
-    assert not fix("leave-lost-nodes-early", application("own:1")).question
+    assert fix("rolling-update", application("own:1", replicas=2, strategy=RECREATE)).caution
+    assert fix("budget", application("redis:7", others=(SERVICE, BUDGET))).caution
+    assert fix("leave-lost-nodes-early", application("redis:7")).caution
+    assert not fix("leave-lost-nodes-early", application("own:1")).caution
 
 
 def test_no_short_toleration_for_pods_that_tolerate_everything() -> None:
@@ -93,7 +93,7 @@ def test_no_short_toleration_for_pods_that_tolerate_everything() -> None:
 
     assert fix("leave-lost-nodes-early", one) is None
     assert fix("leave-lost-nodes", one).shown == {"tolerations": []}
-    assert fix("leave-lost-nodes", one).question
+    assert fix("leave-lost-nodes", one).caution
 
 
 @pytest.mark.parametrize(
@@ -156,7 +156,7 @@ def test_a_port_that_is_not_declared_is_a_question() -> None:
 )
 def test_a_port_in_the_arguments_is_no_question(words: str, is_asked: bool) -> None:
     """The arguments can confirm the port of the Service, but not with another host or any equal number."""
-    assert bool(fix("readiness-probe", application("own:1", {"args": words.split()})).question) == is_asked
+    assert bool(fix("readiness-probe", application("own:1", {"args": words.split()})).caution) == is_asked
 
 
 @pytest.mark.parametrize(("name", "drilled"), [("http-metrics", [80]), ("grpc", [80, 90])])

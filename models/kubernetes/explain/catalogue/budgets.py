@@ -34,7 +34,7 @@ def deleting(budgets: Sequence[api.PodDisruptionBudget]) -> Fix:
     """Delete some budgets, because another one selects their pods, too."""
     found = object_fix(*({**head_of_budget(each), "$patch": "delete"} for each in budgets))
     names = " and ".join(f"PodDisruptionBudget/{each.metadata.name}" for each in budgets)
-    return found.saying(f"delete {names}")
+    return found.saying(f"Delete {names}.")
 
 
 def one_at_a_time(target: Target) -> Fix | None:
@@ -52,7 +52,7 @@ def _new_budget(target: Target) -> Fix | None:
     name = f"{workload.metadata.name}-one-at-a-time" if is_taken else workload.metadata.name
     selector = label_selector(_without_jobs(selector_of(workload), target))
     budget = {**_head(name, workload.metadata.namespace), "spec": {"maxUnavailable": 1, "selector": selector}}
-    what_to_do = "add a PodDisruptionBudget that lets one pod go at a time"
+    what_to_do = "Add a PodDisruptionBudget that allows one eviction at a time."
     return Fix(resources=(budget,), shown=budget).saying(what_to_do)
 
 
@@ -62,18 +62,18 @@ def _changed_budget(target: Target, old: api.PodDisruptionBudget) -> Fix | None:
     if (old.max_unavailable == 1 and selector == old.selector) or (old.min_available == 1 and may_grow):
         return None  # with a second pod, minAvailable can stay
     spec: dict[str, Any] = {"maxUnavailable": 1}
-    what_to_do = "let one pod go at a time"
+    what_to_do = "Allow one eviction at a time: use a maxUnavailable of 1"
     if selector != old.selector:
         spec["selector"] = label_selector(selector)
-        what_to_do += ", and leave out the pods of Jobs"
+        what_to_do += ", and exclude the pods of Jobs from the selector"
     elif old.min_available is not None:
-        what_to_do += ", with maxUnavailable instead of minAvailable"
-    elif old.max_unavailable is None:
-        what_to_do += ", with maxUnavailable"
+        what_to_do += " instead of minAvailable"
     spec = spec if old.min_available is None else {"minAvailable": None, **spec}
-    condition = "its only pod may stop during a drain" if replicas_of(target.workload) == 1 and not may_grow else ""
-    found = attrs.evolve(object_fix({**head_of_budget(old), "spec": spec}), costs_an_outage=bool(condition))
-    return found.saying(what_to_do, condition)
+    price = ""
+    if replicas_of(target.workload) == 1 and not may_grow:
+        price = f"{target.workload.metadata.name} has only one pod, so it will be down when its node is drained."
+    found = attrs.evolve(object_fix({**head_of_budget(old), "spec": spec}), costs_an_outage=bool(price))
+    return found.saying(f"{what_to_do}.", price=price)
 
 
 def _without_jobs(selector: api.LabelSelector, target: Target) -> api.LabelSelector:

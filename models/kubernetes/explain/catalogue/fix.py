@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 import attrs
@@ -51,26 +51,38 @@ class Fix:
     steps: str = Factory(_steps_of, takes_self=True)
     """How to apply it, if the API server may refuse it as one update."""
     what_to_do: str = ""
-    """The advice, which ends with these steps."""
+    """The action in imperative sentences, which end with the steps."""
     condition: str = ""
-    """A clause that follows "only if". The fix does harm unless it holds, so `--write-fixes` skips it."""
+    """A clause that follows "only if". The fix does harm unless the condition holds."""
+    price: str = ""
+    """A sentence on the harm that the user has to accept."""
     costs_an_outage: bool = False
-    """Whether its condition asks the user to accept an outage, which is then no harm for a trial."""
+    """Whether the price is an outage, which is then no harm for a trial."""
 
     @property
-    def question(self) -> str:
-        """The condition as a question for the user; empty if there is none."""
-        return f"can you confirm that {self.condition}?" if self.condition else ""
+    def caution(self) -> str:
+        """The condition and the price as sentences. Only the user can accept them, so `--write-fixes` skips the fix."""
+        return caution_for([self])
 
     @property
     def documents(self) -> tuple[Yaml, ...]:
         """The patches and the new objects."""
         return *self.patches, *self.resources
 
-    def saying(self, what_to_do: str, condition: str = "") -> Fix:
-        """The same patches with their words."""
-        what_to_do = ": ".join(filter(None, (what_to_do, self.steps)))
-        return attrs.evolve(self, what_to_do=what_to_do, condition=condition)
+    def saying(self, what_to_do: str, condition: str = "", price: str = "") -> Fix:
+        """The same patches with their words. what_to_do: whole sentences, to which the steps are added."""
+        if what_to_do and self.steps:
+            what_to_do += f" To do so, {self.steps}."
+        return attrs.evolve(self, what_to_do=what_to_do, condition=condition, price=price)
+
+
+def caution_for(fixes: Sequence[Fix]) -> str:
+    """The conditions and the prices of fixes that are made together, as sentences; empty if all of them are safe."""
+    sentences = [each.price for each in fixes if each.price]
+    if conditions := dict.fromkeys(each.condition for each in fixes if each.condition):
+        changes = "this change" if len(fixes) == 1 else "these changes"
+        sentences.insert(0, f"Make {changes} only if {', and if '.join(conditions)}.")
+    return " ".join(dict.fromkeys(sentences))
 
 
 def head_of(api_version: str, kind: str, name: str, namespace: str = "") -> dict[str, Any]:

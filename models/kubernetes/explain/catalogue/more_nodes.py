@@ -18,8 +18,8 @@ from clusterproof.wording import counted
 
 def add_nodes(nodes: MoreNodes, *, is_counted: bool = False) -> SuggestedChange:
     """The advice to add nodes. is_counted: whether it names their number, which only a trial can confirm."""
-    text = f"add {counted(nodes.number, 'node') if is_counted else 'nodes'} like {nodes.like}"
-    text += f" to the pool {nodes.pool}" if nodes.pool else ""
+    text = f"Add {counted(nodes.number, 'node') if is_counted else 'nodes'} like {nodes.like}"
+    text += f" to the pool {nodes.pool}." if nodes.pool else "."
     return SuggestedChange(text, adds_nodes=True, fixes=(Fix(nodes=nodes, shown={}, what_to_do=text),))
 
 

@@ -19,7 +19,9 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, pod_fix
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 from clusterproof.models.kubernetes.kubectl.api_objects.pod_specs import toleration
 from clusterproof.models.kubernetes.kubectl.api_objects.selectors import node_selector_term
+from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.setup.workloads import Workload, template_of
+from clusterproof.wording import series
 
 PLACES = (HOSTNAME, ZONE)
 """The labels that say where a node is. They cannot be given to other nodes."""
@@ -45,8 +47,9 @@ def allow_more_nodes(target: Target) -> Fix | None:
         patch["affinity"] = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}
     if not patch:
         return _label_more_nodes(workload)
-    condition = "the pods can do without what only those nodes have"
-    return pod_fix(workload, patch).saying("let them run elsewhere, too", condition)
+    rules = series("nodeAffinity" if field == "affinity" else field for field in patch)
+    what_to_do = f"Remove the names of nodes and zones from the {rules}, so that the pods can run on other nodes."
+    return pod_fix(workload, patch).saying(what_to_do, "the pods need nothing that only their current nodes have")
 
 
 def _label_more_nodes(workload: Workload) -> Fix | None:
@@ -57,7 +60,7 @@ def _label_more_nodes(workload: Workload) -> Fix | None:
     wanted = ",".join(f"{key}={value}" for key, value in spec.node_selector.items())
     shown = {"kind": "Node", "metadata": {"labels": dict(spec.node_selector)}}
     found = Fix(unwritable=pod_fix(workload, {"nodeSelector": None}).patches, shown=shown)
-    return found.saying(f"give more nodes the label {wanted}", "other nodes can run the pods")
+    return found.saying(f"Give more nodes the label {wanted}.", "those nodes have what the pods need")
 
 
 def _elsewhere(terms: Sequence[api.NodeSelectorTerm]) -> tuple[api.NodeSelectorTerm, ...] | None:
@@ -81,10 +84,12 @@ def leave_at_all(target: Target) -> Fix | None:
         return None
     if not _returns_to_lost_nodes(spec):
         return leave_early(target) if tolerates_lost_node(spec) else None
-    named = [toleration(each) for each in spec.tolerations if each.key and each.key != UNREACHABLE]
-    condition = "you can name the taints that the pods need"
-    found = pod_fix(target.workload, {"tolerations": named})
-    return found.saying("list only these under tolerations", condition)
+    named = [each for each in spec.tolerations if each.key and each.key != UNREACHABLE]
+    removed = series(yaml_line(toleration(each)) for each in spec.tolerations if each not in named)
+    return pod_fix(target.workload, {"tolerations": [*map(toleration, named)]}).saying(
+        f"Replace {removed} with the tolerations that the pods need.",
+        price="The pods can then no longer run on nodes with a taint that you have not listed.",
+    )
 
 
 def leave_early(target: Target) -> Fix | None:
@@ -97,13 +102,13 @@ def leave_early(target: Target) -> Fix | None:
     short = [{"key": key, **fields} for key in (UNREACHABLE, NOT_READY)]
     # A patch replaces the whole list, and of several tolerations for a taint the first counts.
     found = pod_fix(target.workload, {"tolerations": [*short, *map(toleration, spec.tolerations)]})
-    what_to_do, condition = f"evict its pods {SHORT_SECONDS} seconds after their node fails", ""
+    what_to_do, price = f"Add tolerations that evict the pods {SHORT_SECONDS} seconds after their node fails.", ""
     if spec.tolerations:
-        what_to_do += ", with these in front of the other tolerations"
-    place = "emptyDir" if written.has_empty_dir else "hostPath" if written.has_host_path else ""
+        what_to_do += " Put the new tolerations in front of the other tolerations."
+    place = "emptyDir volume" if written.has_empty_dir else "hostPath volume" if written.has_host_path else ""
     if place or (target.twice.answer is Twice.HAS_DATA and not written.claims):
-        condition = f"it may lose the data in its {place or 'pod'}, even when its node only reboots"
-    return attrs.evolve(found, shown={"tolerations": short}).saying(what_to_do, condition)
+        price = f"A pod may then lose the data in its {place or 'containers'}, even when its node only reboots."
+    return attrs.evolve(found, shown={"tolerations": short}).saying(what_to_do, price=price)
 
 
 def tolerates_lost_node(spec: api.PodSpec) -> bool:

@@ -28,14 +28,18 @@ def add_pause(workload: Workload, services: Iterable[api.Service], delay: int, v
     hook = {"sleep": {"seconds": seconds}} if has_sleep else {"exec": {"command": ["sleep", str(seconds)]}}
     hooks = [{"name": each.name, "lifecycle": {"preStop": hook}} for each in short if each not in commands]
     written: dict[str, object] = {"containers": hooks} if hooks else {}
-    words = [f"pause for {seconds}s before SIGTERM" + ("" if has_sleep else ", if the image has sleep")] * bool(hooks)
-    words += [f"let the preStop command of {each.name} sleep for {seconds}s" for each in commands]
+    sentences: list[str] = []
+    if hooks:
+        sentences.append(f"Use a preStop hook to pause for {seconds}s before SIGTERM.")
+    if hooks and not has_sleep:
+        sentences.append("The image must contain the sleep command.")
+    sentences += (f"Make the preStop command of {each.name} sleep for {seconds}s." for each in commands)
     grace = spec.termination_grace_period_seconds
     if grace < seconds + ENOUGH_FOR_SIGTERM:
         after_pause = max(grace - max((each.pre_stop_sleep_seconds or 0 for each in on_path), default=0), 0)
         written = {"terminationGracePeriodSeconds": max(seconds + after_pause, grace), **written}
-        words.append("lengthen the grace period")
-    found = pod_fix(workload, written).saying(", and ".join(words))
+        sentences.append("Raise terminationGracePeriodSeconds.")
+    found = pod_fix(workload, written).saying(" ".join(sentences))
     return found if written and not commands else attrs.evolve(found, patches=())
 
 

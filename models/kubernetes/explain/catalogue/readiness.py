@@ -31,14 +31,14 @@ def add_readiness_probe(target: Target) -> Fix | None:
     declared |= {number for each in as_written if (number := listening_port(each, ()))}
     commands = (f" {each.command_line}" for each in as_written if not _OTHER_HOST.search(each.command_line))
     declared |= {int(number) for each in commands for number in _OWN_PORT.findall(each)}
-    condition = next((f"it listens on port {port}" for port in ports.values() if port not in declared), "")
+    condition = next((f"the pods listen on port {port}" for port in ports.values() if port not in declared), "")
     for container in (each for each in as_written if each.name in ports):
         own = {each.container_port for each in container.ports if each.protocol == "TCP"}
         own |= {port for each, port in _reached(target) if each.name == container.name}
         if len(own) > 1 and not condition:  # perhaps only a leader opens this one, and the others would never be ready
-            condition = f"every pod listens on port {ports[container.name]}, one of its {len(own)} ports"
+            condition = f"every pod listens on port {ports[container.name]}, which is one of its {len(own)} ports"
     found = pod_fix(target.workload, {"containers": containers})
-    return found.saying("add a readiness probe on the application's port", condition)
+    return found.saying("Add a readiness probe on the application's port.", condition)
 
 
 def _reached(target: Target) -> Iterator[tuple[api.Container, int]]:
@@ -61,7 +61,7 @@ def ask_earlier(target: Target) -> Fix | None:
         for each in template_of(target.workload).spec.containers
         if (probe := each.readiness_probe) and probe.initial_delay_seconds + probe.period_seconds > 20
     ]
-    what_to_do = f"let the probe ask from the beginning, every {_SHORT_PERIOD} seconds"
+    what_to_do = f"Run the readiness probe every {_SHORT_PERIOD} seconds, without an initial delay."
     return pod_fix(target.workload, {"containers": late}).saying(what_to_do) if late else None
 
 
@@ -77,5 +77,6 @@ def add_readiness_gate(target: Target) -> Fix | None:
         return None
     metadata = {"name": target.workload.metadata.namespace, "labels": dict.fromkeys(target.gate_labels, "enabled")}
     return object_fix({"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}).saying(
-        f"label the Namespace with {min(target.gate_labels)}=enabled, so that pods wait for their health check"
+        f"Label the Namespace with {min(target.gate_labels)}=enabled, "
+        "so that a pod is ready only after it has passed the health check of the load balancer."
     )

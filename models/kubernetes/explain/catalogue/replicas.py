@@ -11,7 +11,7 @@ from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twic
 
 
 def more_pods(target: Target) -> Fix | None:
-    """Run enough pods, and raise full ResourceQuotas for them. Unless it is allowed, a second pod is a question."""
+    """Run enough pods, and raise full ResourceQuotas for them. Unless it is allowed, a second pod has a condition."""
     workload, twice = target.workload, target.twice
     if not isinstance(workload, api.Deployment | api.StatefulSet) or not 0 < workload.replicas < target.pods_needed:
         return None
@@ -20,10 +20,10 @@ def more_pods(target: Target) -> Fix | None:
     found, what_to_do = _scaled(target)
     if quotas := raised_quotas(target, added=target.pods_needed - workload.replicas):
         found = attrs.evolve(found, patches=(*found.patches, *quotas))
-        what_to_do += f", and raise ResourceQuota/{quotas[0]['metadata']['name']} for it"
-    condition = "two pods may run at once"
+        what_to_do += f" Raise ResourceQuota/{quotas[0]['metadata']['name']} to allow them."
+    condition = "two pods may run side by side"
     if isinstance(workload, api.StatefulSet) and workload.volume_claim_templates:
-        condition = "its pods copy their data to each other"
+        condition = "the pods copy their data to each other"
     condition = condition if workload.replicas == 1 and twice.answer is Twice.UNKNOWN else ""
     return found.saying(what_to_do, condition)
 
@@ -33,12 +33,12 @@ def _scaled(target: Target) -> tuple[Fix, str]:
     scaler, count = target.scaler, target.pods_needed
     pods = "two pods" if count == 2 else f"{count} pods"
     if scaler is None:
-        return spec_fix(target, {"replicas": count}), f"run {pods}"
+        return spec_fix(target, {"replicas": count}), f"Run {pods}."
     head = head_of(scaler.api_version, scaler.kind, scaler.name, target.workload.metadata.namespace)
     spec = {scaler.field: count} | (
         {} if scaler.may_grow and count <= max(scaler.max_replicas, 2) else {scaler.field.replace("min", "max"): count}
     )
-    return object_fix({**head, "spec": spec}), f"let the autoscaler keep {pods} at quiet times"
+    return object_fix({**head, "spec": spec}), f"Set {scaler.field} of the autoscaler so that it keeps at least {pods}."
 
 
 def more_instances(target: Target) -> Fix | None:
@@ -50,5 +50,8 @@ def more_instances(target: Target) -> Fix | None:
         return None
     head = head_of(maker.api_version, maker.kind, maker.metadata.name, maker.metadata.namespace)
     found = object_fix(field_patch(head, maker.replicas_field, maker.safe_replicas))
-    asked = (f"{each}, which selects all instances, may lead to a replica" for each in target.past_the_leader)
-    return found.saying("let the operator run a second instance", " and ".join(asked))
+    prices = (
+        f"{each} selects all instances, so its requests may then reach a replica." for each in target.past_the_leader
+    )
+    what_to_do = f"Let the operator run more instances: set {maker.replicas_field} to {maker.safe_replicas}."
+    return found.saying(what_to_do, price=" ".join(prices))

@@ -26,8 +26,8 @@ def raise_quota(target: Target) -> Fix | None:
     patches = raised_quotas(target) if target.refused_pods > 0 or replicas_of(target.workload) == 1 else []
     if not patches:
         return None
-    more = "the pods that it refuses, and one more" if target.refused_pods > 0 else "one more pod"
-    return object_fix(*patches).saying(f"raise the ResourceQuota for {more}")
+    more = "the pods that it refuses, and one more pod" if target.refused_pods > 0 else "one more pod"
+    return object_fix(*patches).saying(f"Raise the ResourceQuota to allow {more}.")
 
 
 def raised_quotas(target: Target, added: int = 0) -> list[Yaml]:
@@ -71,4 +71,4 @@ def request_memory(target: Target) -> Fix | None:
                 changed.setdefault(key, []).append({"name": each.name, "resources": resources})
     if not changed:
         return None
-    return pod_fix(target.workload, changed).saying("request what they use, and a fifth more")
+    return pod_fix(target.workload, changed).saying("Raise the memory requests to 20% more than the containers use.")

@@ -8,8 +8,10 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, head_of_workload, spec_fix
 from clusterproof.models.kubernetes.explain.catalogue.readiness import add_readiness_probe
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
+from clusterproof.models.kubernetes.setup.workloads import replicas_of
 
 _SIDE_BY_SIDE = "old and new pods may run side by side"
+_START_FIRST = "Start the new pod first: set maxSurge to 1 and maxUnavailable to 0."
 
 
 def start_first(target: Target) -> Fix | None:
@@ -22,7 +24,7 @@ def start_first(target: Target) -> Fix | None:
     is_alone = workload.replicas == 1 and workload.max_surge in (0, "0%") and twice.answer is Twice.UNKNOWN
     condition = _SIDE_BY_SIDE if is_alone or workload.strategy == "Recreate" else ""
     found = _rolling(target, surge=1, unavailable=0)
-    return found and found.saying("start the new pod first", condition)
+    return found and found.saying(_START_FIRST, condition)
 
 
 def start_first_on_each_node(target: Target) -> Fix | None:
@@ -31,7 +33,7 @@ def start_first_on_each_node(target: Target) -> Fix | None:
     if not isinstance(workload, api.DaemonSet) or workload.strategy != "RollingUpdate":
         return None
     found = _rolling(target, surge=1, unavailable=0)
-    return found and found.saying("start the new pod first", "two of its pods may run on one node")
+    return found and found.saying(_START_FIRST, f"two pods of {workload.metadata.name} may run on one node")
 
 
 def start_first_with_probe(target: Target) -> Fix | None:
@@ -40,29 +42,41 @@ def start_first_with_probe(target: Target) -> Fix | None:
     if probed is None or rolled is None:
         return None
     return spec_fix(target, {**rolled.shown["spec"], "template": {"spec": probed.shown}}).saying(
-        "start the new pod first, and wait until it listens", rolled.condition or probed.condition
+        f"{rolled.what_to_do} {probed.what_to_do}", rolled.condition or probed.condition
     )
 
 
 def stop_first(target: Target) -> Fix | None:
     """Stop the old pod before the new one starts. For a single pod this is the strategy Recreate."""
-    workload, what_to_do, condition = target.workload, "stop the old pod first", ""
+    workload, action, condition = target.workload, "Stop an old pod before a new pod starts", ""
     if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
-        found, what_to_do = _rolling(target, surge=0, unavailable=1), "replace the pod of one node at a time"
-        condition = _SIDE_BY_SIDE * (workload.max_unavailable not in (0, 1, "0%"))  # some must all change at once
+        action = "Replace the pod of one node at a time"
+        if workload.max_unavailable not in (0, 1, "0%"):  # some must all change at once
+            condition = _SIDE_BY_SIDE
     elif not isinstance(workload, api.Deployment):
         return None
     elif workload.replicas != 1:
-        found = _rolling(target, surge=0, unavailable=1)
         if workload.strategy == "Recreate":
-            what_to_do, condition = "replace one pod at a time", _SIDE_BY_SIDE
+            action, condition = "Replace one pod at a time", _SIDE_BY_SIDE
     elif workload.strategy == "Recreate" or target.shares_a_disk:
         return None  # another workload would keep the disk on its node, and the new pod might never start
     else:
-        found = spec_fix(target, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
-        found = attrs.evolve(found, costs_an_outage=True)
-        condition = "it may be down in each rollout, and after a broken one until you roll back"
-    return found and found.saying(what_to_do, condition)
+        return recreate(target)
+    found = _rolling(target, surge=0, unavailable=1)
+    return found and found.saying(f"{action}: set maxSurge to 0 and maxUnavailable to 1.", condition)
+
+
+def recreate(target: Target) -> Fix:
+    """Give a Deployment the strategy Recreate."""
+    found = spec_fix(target, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
+    pods = "pod" if replicas_of(target.workload) == 1 else "pods"
+    return with_outage(target, found, f"Stop the old {pods} first: {found.steps or 'use the strategy Recreate'}.")
+
+
+def with_outage(target: Target, fix: Fix, what_to_do: str) -> Fix:
+    """The words for a fix that makes each rollout stop all pods of the workload."""
+    price = f"{target.workload.metadata.name} will be down during each rollout, and will stay down if a rollout fails."
+    return attrs.evolve(fix, what_to_do=what_to_do, price=price, costs_an_outage=True)
 
 
 def _rolling(target: Target, *, surge: int, unavailable: int) -> Fix | None:
@@ -82,11 +96,13 @@ def keep_in_releases(target: Target) -> Fix | None:
         return None
     head, removed = head_of_workload(target.workload), {"annotations": {target.recreated_by: None}}
     found = Fix(patches=({**head, "metadata": head["metadata"] | removed},), shown={"metadata": removed})
+    name = target.workload.metadata.name
     if target.recreated_by.endswith("/hook"):
         return found.saying(
-            "remove the annotation that makes it a hook",
-            "it need not wait for other hooks, and the release can adopt the existing object",
+            f"Remove the annotation {target.recreated_by}.",
+            f"{name} need not wait for other hooks, and the release can adopt the existing object",
         )
     return found.saying(
-        "remove these two sync options", "its releases leave the selector and other immutable fields alone"
+        "Remove the sync options Force=true and Replace=true.",
+        f"no release changes the selector of {name} or another immutable field",
     )

@@ -21,7 +21,7 @@ EACH_RELEASE: Yaml = {"matchLabelKeys": ["pod-template-hash"]}
 """Makes a constraint count only pods of the same release. Otherwise the departing pods decide the places."""
 WITHOUT_TAINTED_NODES: Yaml = {"nodeTaintsPolicy": "Honor"}
 """Keeps a constraint from counting cordoned and lost nodes as empty places, for which pods would wait."""
-_VOLUMES_APART = "its volumes are spread over the zones, or yet to be made"
+_VOLUMES_APART = "the volumes of the pods are already spread over the zones, or do not exist yet"
 """A trial deploys everything anew. In a running cluster, the rollout of the fix would leave such a pod waiting."""
 _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 _DEFAULTS = {"nodeAffinityPolicy": "Honor", "nodeTaintsPolicy": "Ignore"}
@@ -43,14 +43,14 @@ def even_spread(key: str, selector: api.LabelSelector, kind: str) -> dict[str, A
 def over_workers(target: Target) -> Fix | None:
     """Spread the pods evenly over the workers."""
     found = _spread(target.workload, HOSTNAME)
-    return found and found.saying("spread the pods over the nodes")
+    return found and found.saying("Spread the pods over the nodes.")
 
 
 def over_zones(target: Target) -> Fix | None:
     """Spread the pods evenly over the zones."""
     found = _spread(target.workload, ZONE)
     has_disks = isinstance(target.workload, api.StatefulSet) and target.workload.volume_claim_templates
-    what_to_do = "spread the pods over the zones; they then run only on nodes that have the label of a zone"
+    what_to_do = "Spread the pods over the zones. The pods will then run only on nodes that have a zone label."
     return found and found.saying(what_to_do, _VOLUMES_APART if has_disks else "")
 
 
@@ -66,14 +66,16 @@ def each_release(target: Target) -> Fix | None:
     constraints = template_of(target.workload).spec.topology_spread_constraints
     lacking = (each for each in constraints if each.label_selector is not None and not each.match_label_keys)
     found = _with_fields(target.workload, lacking, EACH_RELEASE) if kind_of(target.workload) == "Deployment" else None
-    return found and found.saying("add matchLabelKeys, so that only pods of the same release count")
+    return found and found.saying("Add matchLabelKeys, so that the spread counts only pods of the same revision.")
 
 
 def leave_out_tainted(target: Target) -> Fix | None:
     """Stop counting nodes as empty places if a taint keeps the pods out, as on cordoned and lost nodes."""
     hard = hard_constraints(template_of(target.workload).spec)
     found = _with_fields(target.workload, (e for e in hard if e.node_taints_policy != "Honor"), WITHOUT_TAINTED_NODES)
-    return found and found.saying("add nodeTaintsPolicy: Honor, so that only nodes that accept the pods count")
+    return found and found.saying(
+        "Add nodeTaintsPolicy: Honor, so that the spread counts only nodes that accept the pods."
+    )
 
 
 def _with_fields(workload: Workload, constraints: Iterable[api.TopologySpreadConstraint], new: Yaml) -> Fix | None:
@@ -93,7 +95,7 @@ def share_workers(target: Target) -> Fix | None:
         return None
     even = even_spread(HOSTNAME, selector_of(workload), kind_of(workload))
     return pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: None}}, **even}).saying(
-        "replace the required podAntiAffinity by an even spread, or add nodes"
+        "Replace the required podAntiAffinity with a topology spread constraint, or add nodes."
     )
 
 
@@ -104,4 +106,4 @@ def keep_apart(target: Target) -> Fix | None:
         return None
     term = {"topologyKey": HOSTNAME, "labelSelector": label_selector(workload.selector)}
     found = pod_fix(workload, {"affinity": {"podAntiAffinity": {_REQUIRED: [term]}}})
-    return found.saying("keep the pods apart")
+    return found.saying("Keep the pods on different nodes with a required podAntiAffinity.")

@@ -29,7 +29,8 @@ def start_in_parallel(target: Target) -> Fix | None:
     ):
         return None
     return spec_fix(target, {"podManagementPolicy": "Parallel"}).saying(
-        "let the StatefulSet create all pods at once", "you can create the StatefulSet anew"
+        "Set podManagementPolicy to Parallel, so that all pods are created at once.",
+        "you can delete the StatefulSet and create it again",
     )
 
 
@@ -44,8 +45,8 @@ def pull_if_not_present(target: Target) -> Fix | None:
     if not written:
         return None
     return pod_fix(target.workload, written).saying(
-        "start from the image that the node has",
-        "every release gets a new tag, so that a node never has an outdated image",
+        "Set imagePullPolicy to IfNotPresent, so that a pod can start from the image on its node.",
+        "every release gets a new image tag, so that no node has an outdated image",
     )
 
 
@@ -61,7 +62,7 @@ def mount_sources(target: Target, sources: Sequence[VariableSource]) -> Fix:
         spec.setdefault("initContainers" if container in inits else "containers", []).append(mounting)
     objects = series(dict.fromkeys(f"{each.kind}/{each.name}" for each in sources))
     fix = attrs.evolve(pod_fix(target.workload, spec), shown={})
-    return fix.saying(f"also mount {objects} as a volume, or set immutable: true there")
+    return fix.saying(f"Mount {objects} as a volume too, or set immutable: true in {objects}.")
 
 
 def leave_out_own_namespace(target: Target) -> Fix | None:
@@ -74,8 +75,8 @@ def leave_out_own_namespace(target: Target) -> Fix | None:
     ]
     if not patches:
         return None
-    condition = "the other workloads of its namespace may do without the webhook" if target.shares_its_namespace else ""
-    return object_fix(*patches).saying("leave its own namespace out of the webhook", condition)
+    condition = "the other workloads in that namespace do not need the webhook" if target.shares_its_namespace else ""
+    return object_fix(*patches).saying("Exclude the webhook's own namespace in its namespaceSelector.", condition)
 
 
 def _narrowed(configuration: WebhookConfiguration, other: api.Requirement) -> list[dict[str, Any]]:

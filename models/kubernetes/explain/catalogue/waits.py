@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import (
     pod_fix,
     spec_fix,
 )
+from clusterproof.models.kubernetes.explain.catalogue.rollouts import recreate, with_outage
 from clusterproof.models.kubernetes.explain.catalogue.target import Target
 from clusterproof.models.kubernetes.manifests.patches import merged
 from clusterproof.models.kubernetes.setup.workloads import template_of
@@ -25,21 +26,24 @@ def release_lock_first(target: Target) -> Fix | None:
     workload = target.workload
     if isinstance(workload, api.StatefulSet) and workload.strategy == "RollingUpdate":
         fix = spec_fix(target, {"updateStrategy": {"type": "OnDelete", "rollingUpdate": None}})
-        return fix.saying("leave rollouts to yourself", "you delete its pods after each release, the standbys first")
+        what_to_do = f"Replace the pods by hand: {fix.steps or 'use the strategy OnDelete'}."
+        price = f"After each release, you must delete the pods of {workload.metadata.name}, the standby pods first."
+        return attrs.evolve(fix, what_to_do=what_to_do, price=price)
     if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
         fix = spec_fix(target, {"updateStrategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": "100%"}}})
-    elif isinstance(workload, api.Deployment) and workload.strategy != "Recreate":
-        fix = spec_fix(target, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
-    else:
-        return None
-    condition = "it may be down in each rollout, and after a broken one until you roll back"
-    return attrs.evolve(fix, costs_an_outage=True).saying("stop the old pods first", condition)
+        return with_outage(target, fix, "Stop the old pods first: set maxSurge to 0 and maxUnavailable to 100%.")
+    if isinstance(workload, api.Deployment) and workload.strategy != "Recreate":
+        return recreate(target)
+    return None
 
 
 def list_unready_pods(service: api.Service) -> Fix:
     """Let peers find each other before they are ready."""
     fix = object_fix({**head_of_service(service), "spec": {"publishNotReadyAddresses": True}})
-    return fix.saying("list unready pods, too", f"only its own pods use Service/{service.metadata.name}")
+    return fix.saying(
+        "Set publishNotReadyAddresses to true, so that the pods find each other before they are ready.",
+        f"Service/{service.metadata.name} has no clients other than its own pods",
+    )
 
 
 def do_without(target: Target, need: Need) -> Fix:
@@ -47,8 +51,8 @@ def do_without(target: Target, need: Need) -> Fix:
     workload = target.workload
     if need.effect == "init-waits":
         fix = pod_fix(workload, {"initContainers": [{"name": need.container, "$patch": "delete"}]})
-        condition = f"its init container {need.container} only waits, and the application retries {need.target}"
-        return attrs.evolve(fix, shown={}).saying("remove that init container", condition)
+        condition = f"that container does nothing but wait, and the application retries {need.target}"
+        return attrs.evolve(fix, shown={}).saying(f"Remove the init container {need.container}.", condition)
     path, annotations = "metadata.annotations", workload.metadata.annotations
     if not isinstance(workload, api.Pod) and ANNOTATION in template_of(workload).annotations:
         path, annotations = f"spec.template.{path}", template_of(workload).annotations
@@ -56,6 +60,7 @@ def do_without(target: Target, need: Need) -> Fix:
     declared = "\n".join([*annotations.get(ANNOTATION, "").splitlines(), line])
     fix = Fix(patches=(merged(head_of_workload(workload), field_patch({}, path, {ANNOTATION: declared})),), shown={})
     return fix.saying(
-        f'change it so, and then declare {ANNOTATION}: "{line}"',
-        f"it can be made to start and pass its probes without {need.target}",
+        f"Change the application so that it does not wait for {need.target}, "
+        f'and then declare that with the annotation {ANNOTATION}: "{line}".',
+        f"{workload.metadata.name} can be made to start and pass its probes without {need.target}",
     )

@@ -119,8 +119,7 @@ def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...], *
     if not stop_first.costs_an_outage:
         return workload.change(stopping), ADD_NODES
     if needs_nodes:  # one node spares all workloads of the pool their outages
-        words = advice(attrs.evolve(stop_first, condition="")).text
-        return *others, workload.change(setting(stopping.field, f"or, if {stop_first.condition}, {words}"))
+        return *others, workload.change(setting(stopping.field, f"or {stopping.text}"))
     best, *rest = sorted([*map(SuggestedChange.of, others), stopping], key=lambda each: not each.fixes)
     alternatives = (setting(each.field, f"or {each.text}", adds_nodes=each.adds_nodes) for each in rest)
     return (workload.change(best) if best is stopping else best), *map(workload.change, alternatives)

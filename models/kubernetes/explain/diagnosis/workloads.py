@@ -9,7 +9,7 @@ from typing import Any
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Deployment, LabelSelector, Source, StatefulSet
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, field_patch
+from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, Yaml, caution_for, field_patch
 from clusterproof.models.kubernetes.manifests.yaml_writing import yaml_line
 from clusterproof.models.kubernetes.setup.workloads import FIELDS, Workload
 from clusterproof.models.kubernetes.state import Cluster
@@ -46,7 +46,7 @@ class PodOwner:
 
 
 def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> SuggestedChange:
-    """The words and patches of fixes that are to be made together, after their questions; empty without a fix.
+    """The words and patches of fixes that are to be made together, and then their caution; empty without a fix.
 
     of: the object that the line is about; by default a workload. A patch for another object names that.
     """
@@ -60,12 +60,11 @@ def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> Sugges
         is_own = patch["kind"] in ([Ref.named(of).kind] if of else _WORKLOADS)
         other = "" if is_own else f"{patch['kind']}/{patch['metadata']['name']}, "
         shown = f" ({other}{yaml_line({path: value})[1:-1]})" if fix.shown and path else ""
-        parts.append(fix.what_to_do + shown)
+        parts.append(f"{fix.what_to_do.removesuffix('.')}{shown}.")
         fields += [path] if is_own else []
-    questions = " And ".join(dict.fromkeys(each.question for each in found if each.question))
-    condition = f"{questions} If so, " if questions else ""
-    text = condition + ", and ".join(parts)
-    summary = condition + ", and ".join(each.what_to_do for each in found)
+    caution = caution_for(found)
+    text = " ".join(filter(None, (*parts, caution)))
+    summary = " ".join(filter(None, (*(each.what_to_do for each in found), caution)))
     patches = tuple(found) if all(each.documents for each in found) else ()
     return SuggestedChange(text, next(iter(fields), ""), adds_nodes=adds_nodes, fixes=patches, summary=summary)
 
