@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from clusterproof.checker.pytest_plugin.folders import out_folder
-from clusterproof.checker.running.current_test import CurrentTest, running
+from clusterproof.checker.testing.current_test import CurrentTest, running
 
 if TYPE_CHECKING:
     from clusterproof.checker.logs.collecting import EventLog

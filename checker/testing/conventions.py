@@ -10,7 +10,7 @@ from hypothesis import currently_in_test_context, settings
 from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.explore.profiles import profile_named
-from clusterproof.checker.running.current_test import current_test
+from clusterproof.checker.testing.current_test import current_test
 
 _SEED_OF_EXAMPLES = secrets.randbelow(2**32)
 """Hypothesis runs a failing example again, and calls the test flaky if it then passes."""

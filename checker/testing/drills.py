@@ -30,8 +30,8 @@ from clusterproof.checker.reports.answers import Answer, all_findings
 from clusterproof.checker.reports.output import not_written
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import from_here
-from clusterproof.checker.running.building import InOneLine, request_from
 from clusterproof.checker.search.replay.replay import ReplayError
+from clusterproof.checker.testing.building import InOneLine, request_from
 from clusterproof.checker.testing.failures import WIDTH, PropertyFailed, SpecWarning, folder_of_test, row
 from clusterproof.checker.testing.option_names import PAGE, with_python_arguments
 from clusterproof.data_classes import frozen

@@ -12,8 +12,8 @@ from clusterproof.checker.check.complete import AUTO_ORDERS, check_system
 from clusterproof.checker.inputs.targets.argument_types import FilePath
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.running.building import source_of
-from clusterproof.checker.running.current_test import current_test
+from clusterproof.checker.testing.building import source_of
+from clusterproof.checker.testing.current_test import current_test
 from clusterproof.checker.testing.failures import PropertyFailed, folder_of_test, passed, row
 from clusterproof.system import Bounds, System
 
@@ -54,7 +54,7 @@ def check(
     _require_system(system)
     properties = _names(properties)
     if source := source_of(system):
-        from clusterproof.checker.running.in_tests import check_source  # Hypothesis is slow to load
+        from clusterproof.checker.testing.in_tests import check_source  # Hypothesis is slow to load
 
         result, subject = check_source(
             source, properties, bounds, orders, engine=engine, sliced=sliced, symmetry=symmetry, reductions=reductions
@@ -114,7 +114,8 @@ def explore(
         test = current_test().name or f"{caller.filename}::{caller.name}"
         database = DatabaseSection(database, f"{test!a}\0".encode())
     if source := source_of(system):
-        from clusterproof.checker.running import exploring, in_tests, one_search
+        from clusterproof.checker.running import exploring, one_search
+        from clusterproof.checker.testing import in_tests
 
         search = one_search.OneSearch(profile=profile, bounds=bounds or Bounds(), seed=seed, database=database)
         result, subject = in_tests.explore_source(source, properties, search)

@@ -11,7 +11,7 @@ import attrs
 from clusterproof.checker.inputs.targets.argument_types import Fault, FilePath, ManifestsArgument, UserAction
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import Budget
-from clusterproof.checker.running.building import build_system, request_from
+from clusterproof.checker.testing.building import build_system, request_from
 from clusterproof.claims import Property
 from clusterproof.components import Component
 from clusterproof.system import System

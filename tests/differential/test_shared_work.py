@@ -16,9 +16,9 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.building import source_of
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.engines import choice
+from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.api.traffic import Backend, Sender, Traffic
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.model import ClusterModel, KnownModels

@@ -24,7 +24,7 @@ from clusterproof.checker.inputs.targets.release import NEWEST_MODEL
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.building import source_of
+from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.testing import system_from

@@ -15,9 +15,9 @@ from clusterproof import Bounds
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.release import NEWEST_MODEL
 from clusterproof.checker.inputs.targets.subject import Preparation
-from clusterproof.checker.running.building import source_of
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
+from clusterproof.checker.testing.building import source_of
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.properties.control_plane_loss import SURVIVE

@@ -13,8 +13,8 @@ from hypothesis.database import InMemoryExampleDatabase
 from support.systems.small import all_is_done, nothing_is_lost, retry, shop
 
 from clusterproof import Bounds
-from clusterproof.checker.running.current_test import CurrentTest, current_test, running
 from clusterproof.checker.testing import searches
+from clusterproof.checker.testing.current_test import CurrentTest, current_test, running
 from clusterproof.testing import PropertyFailed, explore
 
 pytestmark = pytest.mark.slow

@@ -37,7 +37,7 @@ from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import guarantees, planning, variants
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.simplifications import Cover, Simplification
-from clusterproof.checker.running.building import source_of
+from clusterproof.checker.testing.building import source_of
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.testing import system_from
 

@@ -15,7 +15,7 @@ from support.systems.small import nothing_is_lost, shop
 from clusterproof import Bounds, Claims, always, claim, testing
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.request import ActionChoice
-from clusterproof.checker.running.building import request_from, source_of
+from clusterproof.checker.testing.building import request_from, source_of
 from clusterproof.models.kubernetes.components.user_commands import COMMANDS, PARAMETERS
 from clusterproof.testing import (
     PropertyFailed,

@@ -16,7 +16,6 @@ from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.recovery.plan import EventPlan
-from clusterproof.checker.running.building import source_of
 from clusterproof.checker.search.engines.termination.depth_first import DepthFirst
 from clusterproof.checker.search.engines.termination.engine import declarations
 from clusterproof.checker.search.engines.termination.random_runs import MissedStartError, RandomRuns
@@ -24,6 +23,7 @@ from clusterproof.checker.search.engines.termination.reduced_steps import Declin
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.stopping import Watchdog
+from clusterproof.checker.testing.building import source_of
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, Step
 from clusterproof.testing import system_from

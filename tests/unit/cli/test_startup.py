@@ -11,8 +11,8 @@ from support.kubernetes.check_files import DEPLOYMENT
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.errors import UsageError
-from clusterproof.checker.running.building import as_pinned
 from clusterproof.checker.testing import system_from
+from clusterproof.checker.testing.building import as_pinned
 
 PROBED = DEPLOYMENT.replace(
     "image: nginx", "image: nginx, readinessProbe: {tcpSocket: {port: 80}, initialDelaySeconds: 3}"

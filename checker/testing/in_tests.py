@@ -15,12 +15,12 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.running.building import Source
 from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.exploring import MIN_PREPARATION_SECONDS, explore_subject
 from clusterproof.checker.running.joined_searches import found_nothing
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.testing.building import Source
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed
 
