@@ -10,6 +10,7 @@ from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.answering.preparing import prepare_subject, reading_in_time
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.from_option import CLUSTER, refuse_beside_from, with_old_version
 from clusterproof.checker.drill.change.ledger import Footprint
@@ -20,7 +21,6 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.recovery.change import EarlierVersion
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.running.preparing import prepare_subject, reading_in_time
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path
 

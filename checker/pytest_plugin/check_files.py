@@ -10,6 +10,8 @@ from typing import Any
 import pytest
 from attrs import evolve
 
+from clusterproof.checker.answering.checking import check_subject
+from clusterproof.checker.answering.preparing import prepare_subject
 from clusterproof.checker.check.selection import instances_of, selected
 from clusterproof.checker.drill.names import drill_names
 from clusterproof.checker.inputs.repository.workspace import Settings
@@ -42,10 +44,8 @@ from clusterproof.checker.results.mistake import Consequence
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict, combined
-from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.search.processes.tasks import cores
 from clusterproof.checker.testing.failures import (
     WIDTH,

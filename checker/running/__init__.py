@@ -1,4 +1,5 @@
-"""Runs one request, for the command line and pytest: its groups, its parts, and replays.
+"""What runs any request: one search, its groups, the scheduler, the trials of fixes, and replays.
 
 A request may be divided to save time, but the joined result must claim no more than its parts have shown.
+The proof of recovery builds on this package, so nothing here imports `recovery/`.
 """

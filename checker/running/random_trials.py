@@ -19,7 +19,7 @@ from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_searches import joined_searches
 from clusterproof.checker.running.one_search import OneSearch
-from clusterproof.checker.running.preparing import preparation_for
+from clusterproof.checker.running.preparation import preparation_for
 from clusterproof.data_classes import define
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds

@@ -14,6 +14,7 @@ import attrs
 from attrs import Factory
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.answering.preparing import prepared
 from clusterproof.checker.inputs.targets.errors import Place, UsageError
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import RECOVERY, Request, with_paths
@@ -22,7 +23,7 @@ from clusterproof.checker.inputs.targets.startup import WHEN_READY
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
 from clusterproof.checker.reports.words import from_here
 from clusterproof.checker.running.errors import message_and_code
-from clusterproof.checker.running.preparing import preparation_for, prepared
+from clusterproof.checker.running.preparation import preparation_for
 from clusterproof.checker.running.unread_parts import refuse_other_parts
 from clusterproof.checker.search.symmetry.exchanged import MAX_STATES, with_every_place_of
 from clusterproof.components import Action, Budget

@@ -9,14 +9,14 @@ from typing import Any
 import attrs
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.answering.checking import check_subject
+from clusterproof.checker.answering.exploring import MIN_PREPARATION_SECONDS, explore_subject
 from clusterproof.checker.check.selection import selected
 from clusterproof.checker.inputs.targets.division import with_only_properties
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.running.checking import check_subject
-from clusterproof.checker.running.exploring import MIN_PREPARATION_SECONDS, explore_subject
 from clusterproof.checker.running.joined_searches import found_nothing
 from clusterproof.checker.running.one_check import OneCheck, play_first, with_time_left
 from clusterproof.checker.running.one_search import OneSearch

@@ -114,7 +114,8 @@ def explore(
         test = current_test().name or f"{caller.filename}::{caller.name}"
         database = DatabaseSection(database, f"{test!a}\0".encode())
     if source := source_of(system):
-        from clusterproof.checker.running import exploring, one_search
+        from clusterproof.checker.answering import exploring
+        from clusterproof.checker.running import one_search
         from clusterproof.checker.testing import in_tests
 
         search = one_search.OneSearch(profile=profile, bounds=bounds or Bounds(), seed=seed, database=database)

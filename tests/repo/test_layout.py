@@ -31,7 +31,9 @@ MAY_IMPORT_LAZILY = {
     "models/kubernetes/manifests/__init__.py": {"checker"},  # programs may give it a folder to search
     "checker/cli": {"models", "properties"},
     "checker/reports": {"models", "properties"},
+    "checker/answering": {"models"},
     "checker/running": {"models"},
+    "checker/testing/building.py": {"models"},
     "checker/inputs/targets": {"models", "properties"},  # finds built-in systems and properties by name
 }
 # These are loaded only for clusters, so they import the model at the top of a file.
@@ -98,8 +100,9 @@ LAYERS = {
         logs
         reports
         mistakes
-        drill running
-        overlaps
+        running
+        drill recovery
+        answering overlaps
         testing
         cli conformance state_machine
         pytest_plugin

@@ -12,6 +12,8 @@ import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, budget, service, workload
 
 from clusterproof import Bounds
+from clusterproof.checker.answering.exploring import explore_subject, has_gaps
+from clusterproof.checker.answering.preparing import prepare_for_walks
 from clusterproof.checker.inputs.targets.request import ActionChoice, FaultChoice, Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.findings import finding_sections, findings
@@ -21,9 +23,7 @@ from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.confirming import NOT_CONFIRMED, with_confirmation
-from clusterproof.checker.running.exploring import explore_subject, has_gaps
 from clusterproof.checker.running.one_search import OneSearch
-from clusterproof.checker.running.preparing import prepare_for_walks
 from clusterproof.checker.running.reexecution import execute_again
 
 pytestmark = pytest.mark.slow

@@ -16,6 +16,7 @@ import pytest
 from support.kubernetes.clusters import deployment, service
 
 from clusterproof.checker import work_clock
+from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.clusters import patching
 from clusterproof.checker.reports.expected import ExpectedFindings
@@ -80,7 +81,7 @@ def test_a_trial_after_a_search_that_ran_out_of_time(
     """A search may stop at its share of the time long before the check's bound, and then leaves time for a trial."""
     now, original = [0.0], fix_trials.with_trials
 
-    def after_a_late_search(trials: fix_trials.Trials, expected: ExpectedFindings) -> CheckResult:
+    def after_a_late_search(trials: check_trials.Trials, expected: ExpectedFindings) -> CheckResult:
         late = attrs.evolve(trials.first.explorations[0], cut=seconds_bound(seconds), first_look=False)
         trials.first = attrs.evolve(trials.first, explorations=(late,))
         now[0] += seconds

@@ -23,9 +23,10 @@ from support.kubernetes.builder import (
     workload,
 )
 
+from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
 from clusterproof.checker.reports import html_report
-from clusterproof.checker.running import confirming, fix_trials
+from clusterproof.checker.running import confirming
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.simulator import Simulator
 
@@ -160,13 +161,13 @@ def test_a_crowded_cluster_keeps_its_finding(check, press, monkeypatch):
 
 def test_half_a_trial_is_no_trial(check, press, monkeypatch):
     """The search that is missing could show that the fix does harm."""
-    check_subject = fix_trials.check_subject
+    check_subject = check_trials.check_subject
 
     def with_a_signal(*given):
         press("recovery.event_search.with_audit")
         return check_subject(*given)
 
-    monkeypatch.setattr(fix_trials, "check_subject", with_a_signal)
+    monkeypatch.setattr(check_trials, "check_subject", with_a_signal)
     found = check("--event upgrade --event worker-lost", *BLOCKED[1:])
 
     assert found["exit_code"] == 1

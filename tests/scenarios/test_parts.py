@@ -10,13 +10,13 @@ from typing import Any
 import pytest
 from support.kubernetes.group_manifests import AWAY_FROM, service, workload
 
+from clusterproof.checker.answering.preparing import prepare_subject
 from clusterproof.checker.cli import main
 from clusterproof.checker.inputs.targets.division import divided
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.inputs.targets.subject import Part
 from clusterproof.checker.reports.progress import ProgressLine
-from clusterproof.checker.running.preparing import prepare_subject
 
 QUIET = ("--fault=stop-control-plane=0", "--fault=crash-container=0", "--cores=1")
 GRAVEST_LAST = ("PROVED", "UNDETERMINED", "REFUTED")

@@ -213,6 +213,7 @@ def test_nothing_is_loaded_before_there_is_a_check_file(pytester: pytest.Pyteste
             slow = ("clusterproof.models", "clusterproof.checker.cli", "hypothesis.strategies", "yaml", "graphviz")
             assert "clusterproof.checker.pytest_plugin" in sys.modules
             assert [name for name in slow if name in sys.modules] == []
+            assert "clusterproof.checker.testing.failures" not in sys.modules
         """
     )
     run_apart(pytester, "-p", "no:hypothesispytest").assert_outcomes(passed=1)

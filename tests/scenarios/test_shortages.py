@@ -10,9 +10,9 @@ from support.kubernetes import dumps
 from support.kubernetes.builder import as_text, budget, node, requests, workload
 from support.kubernetes.full_nodes import asking, checked, nodes
 
+from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
 from clusterproof.checker.render.itf import read_trace
-from clusterproof.checker.running import fix_trials
 from clusterproof.testing import PropertyFailed, check, system_from
 
 pytestmark = pytest.mark.slow
@@ -57,7 +57,7 @@ def test_the_number_of_nodes_is_found() -> None:
 
 def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.MonkeyPatch) -> None:
     """If one node is too few and no check is left for two, these are advised as untried."""
-    monkeypatch.setattr(fix_trials.Trials, "_obstacle", lambda self: "no time" if self.results else "")
+    monkeypatch.setattr(check_trials.Trials, "_obstacle", lambda self: "no time" if self.results else "")
 
     _, screen, _ = checked([asking("web", replicas=3)], nodes(2, "a"), TRY)
 

@@ -22,9 +22,9 @@ from support.kubernetes.builder import (
     workload,
 )
 
+from clusterproof.checker.answering import check_trials
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import large_searches
-from clusterproof.checker.running import fix_trials
 from clusterproof.checker.running.simulation import Simulation
 from clusterproof.models.kubernetes.api.topology import NodeSpec, Topology
 from clusterproof.models.kubernetes.setup.initial.groups import independent_groups
@@ -188,7 +188,7 @@ def test_the_first_line_names_a_property_that_only_some_cells_prove(check):
 def test_a_fix_whose_cell_is_simulated_is_still_one(check, monkeypatch):
     """That another event fails says nothing against it, and no option is promised to search further."""
     monkeypatch.setattr(large_searches, "MAX_STATES", 20)
-    monkeypatch.setattr(fix_trials, "MIN_STATES", 40)
+    monkeypatch.setattr(check_trials, "MIN_STATES", 40)
 
     run = check("--event rollout --event worker-lost --workers 3", workload(replicas=3, pod=apart()))
 

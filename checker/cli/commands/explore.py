@@ -9,6 +9,9 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.answering.checking import with_events_played
+from clusterproof.checker.answering.exploring import explore_subject, has_gaps, prepare_scopes
+from clusterproof.checker.answering.preparing import expanded_in_time
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.explain_option import explain_codes
 from clusterproof.checker.cli.shared_options import cores_of
@@ -23,10 +26,7 @@ from clusterproof.checker.reports.expected import expected_findings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.results.verdict import FailOn
-from clusterproof.checker.running.checking import with_events_played
-from clusterproof.checker.running.exploring import explore_subject, has_gaps, prepare_scopes
 from clusterproof.checker.running.one_search import OneSearch
-from clusterproof.checker.running.preparing import expanded_in_time
 
 
 def run(options: argparse.Namespace) -> int:

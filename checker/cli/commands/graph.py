@@ -10,6 +10,8 @@ from pathlib import Path
 import attrs
 import graphviz  # type: ignore[import-untyped]
 
+from clusterproof.checker.answering.checking import check_subject
+from clusterproof.checker.answering.preparing import prepare_subject
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.inputs.targets.errors import UsageError, one_line
 from clusterproof.checker.inputs.targets.resolving import expanded, resolve
@@ -23,9 +25,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.unread import warn_of_unread
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.running.checking import check_subject
 from clusterproof.checker.running.one_check import OneCheck
-from clusterproof.checker.running.preparing import prepare_subject
 from clusterproof.checker.running.reexecution import Consent, execute_again
 from clusterproof.checker.search.replay.neighbourhood import state_graph
 from clusterproof.checker.search.replay.replay import MAX_RUNS, ReplayError

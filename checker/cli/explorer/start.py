@@ -8,6 +8,7 @@ from pathlib import Path
 
 import attrs
 
+from clusterproof.checker.answering.preparing import prepare_for_walks
 from clusterproof.checker.cli.arguments import request_of
 from clusterproof.checker.cli.clusters.instants import read_one_trace, trace_at
 from clusterproof.checker.cli.explorer.visits import Choices, Visits
@@ -20,7 +21,6 @@ from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.reports.unread import warn_of_unread
 from clusterproof.checker.reports.words import command_of, file_command
-from clusterproof.checker.running.preparing import prepare_for_walks
 from clusterproof.checker.running.reexecution import Consent, Reexecuted, execute_again
 from clusterproof.checker.search.replay.replay import ReplayError, clock_steps
 from clusterproof.checker.search.replay.whole_run import Run, run_of

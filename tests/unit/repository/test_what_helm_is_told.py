@@ -129,7 +129,7 @@ def test_only_an_upgrade_by_helm_raises_the_revision(change, deployer, restarts)
 )
 def test_a_bound_on_time_stops_a_renderer(run, words, bounds, monkeypatch):
     """A program that never ends gives exit code 3, and is gone afterwards."""
-    monkeypatch.setattr("clusterproof.checker.running.preparing.GRACE_SECONDS", 0.5)
+    monkeypatch.setattr("clusterproof.checker.answering.preparing.GRACE_SECONDS", 0.5)
     write({"clusterproof.yaml": f"sources: [{{command: 'echo $$ > pid; exec sleep 3600'}}]\n{bounds}"})
     code, text = run(*words, "--run-commands")
     assert (code, "the bound of 1 seconds ended" in text) == (3, True), text

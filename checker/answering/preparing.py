@@ -8,13 +8,14 @@ from functools import partial
 
 import attrs
 
+from clusterproof.checker.answering.choice import procedure_for
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.inputs.targets.resolving import is_cluster, resolve, with_check_files, with_rendered
+from clusterproof.checker.inputs.targets.resolving import is_cluster, with_check_files, with_rendered
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.interrupts import deferred_interrupts
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.running.errors import UnbuiltSystemError
 from clusterproof.checker.running.one_check import play_first, with_time_left
+from clusterproof.checker.running.preparation import preparation_for
 from clusterproof.deadlines import Overdue, deadline
 from clusterproof.system import Bounds
 
@@ -22,25 +23,9 @@ GRACE_SECONDS = 3.0
 """A cluster may be read for this long after the time is over, because only then can a report name its workloads."""
 
 
-def preparation_for(asked: Request, request: Request, bounds: Bounds, started: float) -> Preparation:
-    """The options with which the system of a request is built. asked: the request as it was typed."""
-    return Preparation(
-        bounds=bounds,
-        separate_groups=request.reductions and request.sliced is not False,
-        started=started,
-        enough_workers=not (asked.check_file or asked.target),  # check files say what they want
-    )
-
-
 def prepared(asked: Request, request: Request, preparation: Preparation) -> Subject:
     """The subject of a request. Ctrl-C and the bounds end the search for its initial states."""
-    if request.events:  # half a plan gives no report, so Ctrl-C is not deferred
-        from clusterproof.checker.recovery.mistakes import with_mistakes  # these load the model
-        from clusterproof.checker.recovery.planning import events_subject
-
-        return attrs.evolve(with_mistakes(events_subject(asked.target, request, preparation)), asked=asked)
-    with deferred_interrupts() as preparation.interrupted:
-        return attrs.evolve(resolve(request, preparation, title=asked.target), asked=asked)
+    return attrs.evolve(procedure_for(request).prepared(request, preparation, asked.target), asked=asked)
 
 
 def prepare_subject(

@@ -1,13 +1,14 @@
-"""Checks a subject, as a whole or by its groups."""
+"""Checks a subject exhaustively."""
 
 from __future__ import annotations
 
+from clusterproof.checker.answering.choice import procedure_for
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
-from clusterproof.checker.running.joined_properties import joined, with_whole_bound
+from clusterproof.checker.running.joined_properties import with_whole_bound
 from clusterproof.checker.running.one_check import OneCheck
 from clusterproof.checker.search.shared.machines import Machines
 
@@ -19,17 +20,8 @@ def check_subject(
     check = check or OneCheck()
     if subject.is_idle:
         result = CheckResult(engine=subject.request.engine, timing=subject.system.timing)
-    elif subject.request.events:
-        from clusterproof.checker.recovery.proving import check_events  # loads the model
-
-        result = check_events(subject, check, progress, machines)
-    elif subject.groups:
-        from clusterproof.checker.running.separate_groups import check_groups  # slow to import
-
-        result, subject = check_groups(subject, check, progress, machines)
     else:
-        on_refuted = progress.on_refuted or (progress.note_refuted if subject.system.stepwise else None)
-        result = joined(check.result(subject, progress.search, on_refuted))
+        result, subject = procedure_for(subject.request).checked(subject, check, progress, machines)
     return with_whole_bound(result, subject.max_seconds), subject
 
 

@@ -1,0 +1,106 @@
+"""Searches the subject of a request at random, within one time limit."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Any
+
+import attrs
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.answering.choice import procedure_for
+from clusterproof.checker.answering.preparing import prepare_for_walks, prepared
+from clusterproof.checker.explore import ScopeChoice
+from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.inputs.targets.ranges import differing
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import is_cluster, resolve
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.reports.expected import ExpectedFindings
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.stop_reason import (
+    StopReason,
+)
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.checker.running.confirming import NOT_CONFIRMED
+from clusterproof.checker.running.joined_properties import with_whole_bound
+from clusterproof.checker.running.joined_searches import found_nothing, is_late
+from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.checker.running.phases import Phases
+from clusterproof.checker.running.preparation import preparation_for
+from clusterproof.system import Bounds, System
+
+MIN_SHARE = 0.25
+"""The smallest share of the time for the search, however long it took to build the system."""
+
+MIN_PREPARATION_SECONDS = 10.0
+"""The search for initial states gets its share of at least this time, because no walk can begin without them."""
+
+SCOPE_BOUNDS = Bounds(states=3_000, seconds=20.0)
+"""The bounds of the search for the initial states of each further scope."""
+
+
+def prepare_scopes(
+    asked: Request, request: Request, progress: ProgressLine, seconds: float
+) -> tuple[Subject, list[ScopeChoice]]:
+    """The subject of a request. If its settings have ranges, that is the first scope, and all scopes follow."""
+    scopes = procedure_for(request).scopes(request)
+    seconds = max(seconds, MIN_PREPARATION_SECONDS)
+    if len(scopes) == 1:
+        return prepare_for_walks(asked, scopes[0], progress, seconds), []
+    settings = differing(scopes)
+    if is_cluster(request):  # all scopes get the workers that the largest one needs
+        preparation = preparation_for(asked, request, Bounds(states=0), progress.started)
+        scopes = _with_settings_of(prepared(asked, scopes[-1], preparation), scopes)
+    first = prepare_for_walks(asked, scopes[0], progress, seconds, by_groups=False)
+    makers: list[Callable[[], System[Any]]] = [partial(_system, each) for each in _with_settings_of(first, scopes)]
+    makers[0] = lambda: first.system
+    ranges = ", ".join(f"{key}={request.settings[key]}" for key in request.ranges)
+    row = ("scopes", f"{len(scopes)}, of which the first is shown above; Hypothesis draws from {ranges}")
+    choices = [ScopeChoice(make=make, settings=given) for make, given in zip(makers, settings, strict=True)]
+    return attrs.evolve(first, facts=(*first.facts, row)), choices
+
+
+def _with_settings_of(subject: Subject, scopes: Sequence[Request]) -> list[Request]:
+    """The scopes, with the settings that the preparation of a subject has added."""
+    return [attrs.evolve(each, settings={**subject.request.settings, **each.settings}) for each in scopes]
+
+
+def _system(scope: Request) -> System[Any]:
+    return resolve(scope, Preparation(bounds=SCOPE_BOUNDS)).system
+
+
+def has_gaps(result: CheckResult) -> bool:
+    """Whether a property is left open for another reason than that walks prove nothing, so that the search fails."""
+    if result.coverage is None or (is_late(result) and not result.traces):
+        return True
+    open_ones = (one for one in result.properties if one.verdict is Verdict.UNDETERMINED and not found_nothing(one))
+    return any(one.reason == NOT_CONFIRMED or isinstance(one.reason, StopReason) for one in open_ones)
+
+
+def explore_subject(
+    subject: Subject,
+    search: OneSearch,
+    progress: ProgressLine,
+    expected: ExpectedFindings | None = None,
+    scopes: Sequence[ScopeChoice] = (),
+    *,
+    tries_fixes: bool = True,
+) -> CheckResult:
+    """Search a subject, and return one verdict for each property and object.
+
+    progress: the time limit counts from its start.
+    expected: the findings whose fixes need no trial.
+    scopes: as `prepare_scopes` returns them.
+    """
+    if search.seed is None and profile_named(search.profile).seed is None:  # one seed repeats all phases
+        search = attrs.evolve(search, seed=secrets.randbelow(2**32))
+    search = attrs.evolve(search, progress=progress.walks)
+    now = work_clock.now()
+    seconds = max(progress.started + search.seconds - now, search.seconds * MIN_SHARE)
+    phases = Phases(subject, search, expected or ExpectedFindings(earlier={}), progress, now, seconds, tries_fixes)
+    result = procedure_for(subject.request).explored(phases, scopes)
+    return with_whole_bound(attrs.evolve(result, seconds=work_clock.now() - now), search.seconds)

@@ -1,0 +1,54 @@
+"""Answers a request about recovery from events."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from clusterproof.checker.answering.procedure import Procedure
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Part, Preparation, Subject
+from clusterproof.checker.recovery.mistakes import with_mistakes
+from clusterproof.checker.recovery.planning import events_subject
+from clusterproof.checker.recovery.selection import with_only_part
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.machines import Machines
+
+if TYPE_CHECKING:  # Hypothesis is slow to load
+    from clusterproof.checker.explore import ScopeChoice
+    from clusterproof.checker.running.phases import Phases
+
+
+class EventProcedure(Procedure):
+    """The procedure for `--event`."""
+
+    def prepared(self, request: Request, preparation: Preparation, title: str) -> Subject:
+        """Plan the searches, and find the mistakes. Half a plan gives no report, so Ctrl-C is not deferred."""
+        return with_mistakes(events_subject(title, request, preparation))
+
+    def with_only_part(self, subject: Subject, part: Part) -> Subject:
+        """Divide the searches by group and event."""
+        return with_only_part(subject, part)
+
+    def checked(
+        self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
+    ) -> tuple[CheckResult, Subject]:
+        """Simulate each event, and then search every order."""
+        from clusterproof.checker.recovery.proving import check_events  # a random search does not need the engines
+
+        return check_events(subject, check, progress, machines), subject
+
+    def scopes(self, request: Request) -> list[Request]:
+        """A plan has one scope."""
+        return [request]
+
+    def explored(self, phases: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
+        """Play each event alone, and then scenarios of several."""
+        from clusterproof.checker.recovery.drawing import ScenarioTrials, explore_events  # Hypothesis is slow to load
+
+        assert not scopes
+        end = phases.at(1)
+        result = explore_events(phases.subject, phases.search.until(end), phases.progress)
+        return phases.with_trials(result, end, ScenarioTrials)

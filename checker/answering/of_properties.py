@@ -1,0 +1,55 @@
+"""Answers a request about the properties of one system, as a whole or by its independent groups."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from clusterproof.checker.answering.procedure import Procedure
+from clusterproof.checker.inputs.targets.division import divided
+from clusterproof.checker.inputs.targets.ranges import scopes_of
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.resolving import resolve
+from clusterproof.checker.inputs.targets.subject import Part, Preparation, Subject
+from clusterproof.checker.interrupts import deferred_interrupts
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.running.joined_properties import joined
+from clusterproof.checker.running.one_check import OneCheck
+from clusterproof.checker.search.shared.machines import Machines
+
+if TYPE_CHECKING:  # Hypothesis is slow to load
+    from clusterproof.checker.explore import ScopeChoice
+    from clusterproof.checker.running.phases import Phases
+
+
+class PropertyProcedure(Procedure):
+    """The procedure for any specification, and for a cluster with the faults and actions that the user names."""
+
+    def prepared(self, request: Request, preparation: Preparation, title: str) -> Subject:
+        """Build the system. Ctrl-C ends the search for its initial states, and the subject records that."""
+        with deferred_interrupts() as preparation.interrupted:
+            return resolve(request, preparation, title=title)
+
+    def with_only_part(self, subject: Subject, part: Part) -> Subject:
+        """Divide the searches by group or by property."""
+        return divided(subject, part)
+
+    def checked(
+        self, subject: Subject, check: OneCheck, progress: ProgressLine, machines: Machines | None
+    ) -> tuple[CheckResult, Subject]:
+        """Search each group, or else the whole system."""
+        if subject.groups:
+            from clusterproof.checker.running.separate_groups import check_groups  # slow to import
+
+            return check_groups(subject, check, progress, machines)
+        on_refuted = progress.on_refuted or (progress.note_refuted if subject.system.stepwise else None)
+        return joined(check.result(subject, progress.search, on_refuted)), subject
+
+    def scopes(self, request: Request) -> list[Request]:
+        """A scope for each combination of the ranges in the settings."""
+        return scopes_of(request)
+
+    def explored(self, phases: Phases, scopes: Sequence[ScopeChoice]) -> CheckResult:
+        """Walk each group and then the whole cluster, or else only the whole system."""
+        return phases.by_groups() if phases.subject.groups else phases.undivided(scopes)

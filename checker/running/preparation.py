@@ -1,0 +1,17 @@
+"""The options with which the system of a request is built, the same for a check and for the trials of its fixes."""
+
+from __future__ import annotations
+
+from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.system import Bounds
+
+
+def preparation_for(asked: Request, request: Request, bounds: Bounds, started: float) -> Preparation:
+    """The options with which the system of a request is built. asked: the request as it was typed."""
+    return Preparation(
+        bounds=bounds,
+        separate_groups=request.reductions and request.sliced is not False,
+        started=started,
+        enough_workers=not (asked.check_file or asked.target),  # check files say what they want
+    )
