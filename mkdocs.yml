@@ -33,6 +33,6 @@ nav:
   - Drill: [drill.md, diagnostics.md, drill-rules.md, live.md, changes.md, drill-json.md]
   - Inputs: [repositories.md, inputs.md, operator-kinds.md, request-path.md, dependencies.md]
   - Specifications: [language.md, api.md, operators.md, custom-controllers.md, testing-code.md, validating-logs.md]
-  - Tools: [cli.md, pictures.md, kubectl.md, glossary.md]
+  - Tools: [cli.md, settings.md, pictures.md, kubectl.md, glossary.md]
   - What an answer rests on: [kubernetes-model.md, reductions.md, accuracy.md, benchmarks.md]
   - Development: [architecture.md, extending.md, adr/README.md]

@@ -211,7 +211,7 @@ def _add_views(commands: argparse._SubParsersAction[Parser]) -> None:
     add_consent_options(serve)
     footprint = commands.add_parser("footprint", help="show what each component reads and writes")
     _add_target(footprint)
-    commands.add_parser("list", help="list built-in systems, properties, faults and actions")
+    commands.add_parser("list", help="list built-in systems, properties, faults, actions and settings")
 
 
 def _add_trace_commands(commands: argparse._SubParsersAction[Parser]) -> None:
@@ -251,7 +251,8 @@ class _Version(argparse.Action):
 
 
 def _add_target(parser: argparse.ArgumentParser, seconds: int = 600) -> None:
-    parser.add_argument("target", metavar="TARGET", nargs="?", default="", help=f"{TARGET_HELP}; default: hello-server")
+    default = "default without -f: the nearest clusterproof.yaml, or else the example hello-server"
+    parser.add_argument("target", metavar="TARGET", nargs="?", default="", help=f"{TARGET_HELP}; {default}")
     _add_scope(parser, seconds)
 
 
@@ -261,7 +262,7 @@ def _add_scope(parser: argparse.ArgumentParser, seconds: int = 600) -> None:
     _add_python(scope)
     add_list(scope, "--fault", "NAME=N", "how often a fault may happen: a number, or unbounded")
     add_list(scope, "--property", "NAME", "check only this property; may be repeated")
-    add_list(scope, "--set", "KEY=VALUE", "set a parameter, such as deployment/web.replicas=4")
+    add_list(scope, "--set", "KEY=VALUE", "change a setting, such as deployment/web.replicas=4; see clusterproof list")
     scope.add_argument(
         "--timing",
         choices=("timed", "ticks", "untimed"),
@@ -303,6 +304,11 @@ def _add_python(parser: argparse._ActionsContainer) -> None:
     )
 
 
+def _alias(word: str, *, means: str) -> Callable[[str], str]:
+    """Accepts a released value that no longer has an effect of its own, but keeps it out of --help and completions."""
+    return lambda typed: means if typed == word else typed
+
+
 def _add_search_options(parser: argparse.ArgumentParser) -> None:
     how = parser.add_argument_group("how to search")
     how.add_argument(
@@ -319,15 +325,17 @@ def _add_search_options(parser: argparse.ArgumentParser) -> None:
     how.add_argument("--symmetry", choices=("on", "off"), help="merge states that differ only in interchangeable names")
     how.add_argument(
         "--orders",
-        choices=("auto", "all", "merged"),
+        type=_alias("merged", means="auto"),
+        choices=("auto", "all"),
         default="auto",
-        help="all: take simultaneous steps in every order, even where it makes no difference; merged means auto",
+        help="all: take simultaneous steps in every order, even where it makes no difference; default: auto",
     )
     how.add_argument(
         "--fingerprint-bits",
-        choices=("64", "96", "128"),
+        type=_alias("128", means="96"),
+        choices=("64", "96"),
         default="64",
-        help="fingerprint size in bits; 96 makes a missed state practically impossible, and 128 means the same",
+        help="fingerprint size in bits; 96 makes a missed state practically impossible; default: 64",
     )
     add_cores_option(how)
     how.add_argument(

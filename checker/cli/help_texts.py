@@ -18,8 +18,8 @@ clusterproof COMMAND --help shows the options of a command, and clusterproof --v
 
 EXIT_CODES = """\
 exit codes:
-  0  everything that was checked is PROVED
-  1  something is REFUTED
+  0  everything that was checked is PROVED, accepted, or allowed to pass by your check file
+  1  something is REFUTED, or the manifests have a MISTAKE
   2  wrong arguments or specification, or nothing was checked
   3  something is UNDETERMINED, or --strict found warnings
   4  an internal error, or your own code raised an exception or is impure
@@ -27,7 +27,8 @@ exit codes:
 
 CHECK = f"""\
 examples:
-  clusterproof check --event all                   the built-in example, hello-server
+  clusterproof check hello-server --event all      the built-in example
+  clusterproof check                               what the nearest clusterproof.yaml asks for
   clusterproof check -f k8s/ --event all           do your manifests recover from each event?
   clusterproof check -f k8s/                       do they stay up when a container crashes?
   clusterproof check -f k8s/ --fault crash-node=1  one worker may fail, too
@@ -51,7 +52,7 @@ traces_service_graph_request_total as text or as the answer of a Prometheus quer
 
 EXPLORE = """\
 examples:
-  clusterproof explore                             the built-in example, for 45 s
+  clusterproof explore hello-server                the built-in example, for 45 s
   clusterproof explore -f k8s/ --event all         does everything recover from up to four events?
   clusterproof explore -f k8s/ --overlaps          which Services go down when two events overlap?
   clusterproof explore -f k8s/ --set workers=1..3  your own manifests, on one to three workers
@@ -67,7 +68,7 @@ profiles:
 
 exit codes:
   0  no counterexample was found
-  1  something is REFUTED, or --overlaps has a finding
+  1  something is REFUTED, the manifests have a MISTAKE, or --overlaps has a finding
   2  wrong arguments or specification
   3  no counterexample, with --fail-on undetermined; --strict found warnings; or --overlaps
      has not tried every pair
@@ -85,7 +86,7 @@ The page is served on this machine only. Ctrl-C ends it.
 
 KUBECTL = """\
 examples:
-  clusterproof kubectl get pods -o wide            the built-in example, deployed
+  clusterproof kubectl hello-server get pods       the built-in example, deployed
   clusterproof kubectl k8s/ get all -A             your own manifests, deployed
   clusterproof kubectl trace.json get nodes        after the last step of a trace
   clusterproof kubectl trace.json@3 get pod web-a -o yaml

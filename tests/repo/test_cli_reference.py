@@ -5,6 +5,8 @@ from __future__ import annotations
 import argparse
 import re
 
+import pytest
+
 from clusterproof.checker.cli.arguments import COMMANDS, command_parser
 
 HEAD = """\
@@ -75,3 +77,13 @@ def test_the_reference_has_every_option(checkout, request) -> None:
     if request.config.getoption("--rewrite-snapshots"):
         path.write_text(text)
     assert path.read_text() == text
+
+
+@pytest.mark.parametrize(("option", "word", "means"), [("orders", "merged", "auto"), ("fingerprint_bits", "128", "96")])
+def test_values_without_an_effect_are_accepted_but_hidden(option: str, word: str, means: str) -> None:
+    """A released value that only repeats another one still works, and --help does not offer it."""
+    parser = command_parser()
+    [commands] = parser._subparsers._group_actions
+
+    assert getattr(parser.parse_args(["check", f"--{option.replace('_', '-')}", word]), option) == means
+    assert word not in commands.choices["check"].format_help()

@@ -1,10 +1,11 @@
-"""`clusterproof list`: built-in systems, properties, faults and actions."""
+"""`clusterproof list`: built-in systems, properties, faults, actions and settings."""
 
 from __future__ import annotations
 
 import argparse
 import sys
 
+from clusterproof.checker.inputs.clusters.settings import SETTINGS, Setting
 from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.models.kubernetes.check_scope import DEFAULT_FAULTS, FAULTS, HEALS
@@ -13,6 +14,9 @@ from clusterproof.properties.catalogue import CATALOGUE, OPT_IN
 
 MAX_NAME_WIDTH = 30
 """Up to this width, a description stands beside its name, else below it."""
+IN_CHECK_FILES = """\
+In a check file, write settings under scope. Its other keys, such as large_searches, are not settings;
+clusterproof schema describes them."""
 
 
 def run(_options: argparse.Namespace) -> int:
@@ -23,6 +27,7 @@ def run(_options: argparse.Namespace) -> int:
         ("Properties of clusters: --property NAME", _properties()),
         ("Faults of clusters: --fault NAME=N, which happen up to N times", _faults()),
         ("What the user of the cluster may do; write it in a check file, as actions: [{drain: NODE}]", _commands()),
+        *((f"{topic}: --set KEY=VALUE", [*map(_setting, settings)]) for topic, settings in SETTINGS.items()),
     )
     lines: list[str] = []
     for heading, rows in sections:
@@ -34,7 +39,7 @@ def run(_options: argparse.Namespace) -> int:
             else:
                 lines += [f"  {name}", *terminal.row("", doc, 6)]
         lines.append("")
-    print("\n".join(lines[:-1]))
+    print("\n".join([*lines, IN_CHECK_FILES]))
     return 0
 
 
@@ -60,3 +65,8 @@ def _faults() -> list[tuple[str, str]]:
 
 def _commands() -> list[tuple[str, str]]:
     return [(command.name, f"{command.example} {command.does}") for command in USER_COMMANDS]
+
+
+def _setting(setting: Setting) -> tuple[str, str]:
+    text = f"{setting.meaning} (takes {setting.values}; default: {setting.default})"
+    return setting.name, text.replace("`", "")

@@ -4,23 +4,15 @@ from __future__ import annotations
 
 import attrs
 
-from clusterproof.checker.inputs.clusters import node_pools
 from clusterproof.checker.inputs.clusters.inputs import Inputs, modelled
-from clusterproof.checker.inputs.clusters.parameters import SIZES
-from clusterproof.checker.inputs.clusters.traffic import DELAYS, TIMES, traffic_of
+from clusterproof.checker.inputs.clusters.settings import BY_KEY, SCHEDULERS, STARTS
+from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.clusters.user_actions import IMMORTAL_NAMESPACES, user_actions
+from clusterproof.checker.inputs.targets.check_file_keys import KEYS
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
-from clusterproof.checker.inputs.targets.release import MODEL, Release
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import (
-    AUTOSCALED,
-    DUMPED_NODES,
-    OWN_NODES,
-    PLACEMENT,
     RECOVERY,
-    ROOM,
-    SPARE_WORKERS,
-    STORAGE_CLASSES,
-    UNREACHABLE_QUOTAS,
     UPGRADES,
     Request,
     is_number,
@@ -40,35 +32,6 @@ from clusterproof.wording import dashed
 
 DRAIN_FLAGS = ("ignore_daemonsets", "delete_emptydir_data", "force")
 """The flags of `kubectl drain`. Each is on unless its setting is false."""
-SETTINGS = (
-    "timing",
-    "start",
-    "kubernetes_version",
-    "control_plane",
-    "workers",
-    "zones",
-    *SIZES,
-    *DRAIN_FLAGS,
-    "scheduler",
-    "startup",
-    DELAYS,
-    *TIMES,
-    "dependencies",
-    RECOVERY,
-    MODEL,
-    UPGRADES,
-    STORAGE_CLASSES,
-    AUTOSCALED,
-    SPARE_WORKERS,
-    OWN_NODES,
-    UNREACHABLE_QUOTAS,
-    DUMPED_NODES,
-    ROOM,
-    PLACEMENT,
-    *node_pools.SETTINGS,
-)
-SCHEDULERS = ("any-feasible-node", "highest-score")
-STARTS = ("deployed", "apply", "sampled")
 
 POD_REPLACING_ACTIONS = ("apply", "delete", "drain", "rollout", "rollout_undo")
 """Actions of the user after which new pods replace others."""
@@ -79,8 +42,12 @@ POD_REPLACING_FAULTS_OF_0_4 = ("crash-node", "reboot-node")
 def refuse_unknown_settings(request: Request) -> None:
     """Raise UsageError for an unknown setting. Keys with a slash are parameters of objects, and are checked later."""
     for key in request.settings:
-        if key not in SETTINGS and "/" not in key:
-            raise unknown("setting", key, SETTINGS, request.place("scope", key))
+        if key in BY_KEY or "/" in key:
+            continue
+        place = request.place("scope", key)
+        if key in KEYS:
+            raise UsageError.at(place, f"there is no setting {key!r}; write this key at the top level of a check file")
+        raise unknown("setting", key, BY_KEY, place, listed_by="clusterproof list")
 
 
 def cluster_scope(request: Request, inputs: Inputs) -> Scope:

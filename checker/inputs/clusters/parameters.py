@@ -29,17 +29,17 @@ MAX_WORKERS = 5000
 MAX_REPLICAS = 1000
 _KINDS = {kind.lower(): name for name, kind in (FIELDS | {"pod_disruption_budgets": "PodDisruptionBudget"}).items()}
 """The fields of Manifests, by the kinds that have parameters."""
-_FIELDS = {
-    "deployment": ("replicas", "maxSurge", "maxUnavailable", "minReadySeconds"),
-    "replicaset": ("replicas", "minReadySeconds"),
-    "statefulset": ("replicas", "partition", "maxUnavailable", "minReadySeconds"),
-    "daemonset": ("maxSurge", "maxUnavailable", "minReadySeconds"),
-    "poddisruptionbudget": ("minAvailable", "maxUnavailable"),
-    "pod": (),
-}
-"""The model has the same names in snake case."""
 _OF_PODS = ("startup", "memory")
 """The parameters of every kind with pods: the seconds until a container listens, and the memory that a pod uses."""
+PARAMETERS = {
+    "deployment": ("replicas", "maxSurge", "maxUnavailable", "minReadySeconds", *_OF_PODS),
+    "replicaset": ("replicas", "minReadySeconds", *_OF_PODS),
+    "statefulset": ("replicas", "partition", "maxUnavailable", "minReadySeconds", *_OF_PODS),
+    "daemonset": ("maxSurge", "maxUnavailable", "minReadySeconds", *_OF_PODS),
+    "poddisruptionbudget": ("minAvailable", "maxUnavailable"),
+    "pod": _OF_PODS,
+}
+"""What can be set for each kind. The model has the fields of manifests in snake case."""
 
 _PERCENT = re.compile(r"[0-9]{1,3}%", re.ASCII)
 
@@ -74,11 +74,10 @@ def _parts(key: str) -> tuple[str, str, str]:
 def _with_parameter(applied: list[Manifests], request: Request, key: str, text: str) -> list[Manifests]:
     place = request.place_of_setting(key)
     kind, name, field = _parts(key)
-    if kind not in _FIELDS:
-        raise unknown("kind with parameters", key.partition("/")[0], _FIELDS, place)
-    fields = (*_FIELDS[kind], *(_OF_PODS if kind != "poddisruptionbudget" else ()))
-    if field not in fields:
-        raise unknown(f"parameter of a {kind}", field, fields, place)
+    if kind not in PARAMETERS:
+        raise unknown("kind with parameters", key.partition("/")[0], PARAMETERS, place)
+    if field not in PARAMETERS[kind]:
+        raise unknown(f"parameter of a {kind}", field, PARAMETERS[kind], place)
     names = dict.fromkeys(_qualified(each) for manifests in applied for each in getattr(manifests, _KINDS[kind]))
     name = name_among(kind, name, names, place)
 

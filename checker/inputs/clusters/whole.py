@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
     fixed_size,
     with_replicas,
 )
-from clusterproof.checker.inputs.clusters.cluster_scope import SCHEDULERS, cluster_scope
+from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
 from clusterproof.checker.inputs.clusters.dumped_pods import (
     DumpedPods,
     as_dumped,
@@ -38,6 +38,7 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
 from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
+from clusterproof.checker.inputs.clusters.settings import SCHEDULERS
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called

@@ -149,9 +149,9 @@ def _faults() -> Schema:
 
 
 def _scope() -> Schema:
-    from clusterproof.checker.inputs.clusters.cluster_scope import SETTINGS
+    from clusterproof.checker.inputs.clusters.settings import BY_KEY
 
-    known = dict.fromkeys(SETTINGS, SCALAR)
+    known = {key: {"description": setting.meaning, **SCALAR} for key, setting in BY_KEY.items()}
     return {"type": ["object", "null"], "properties": known, "additionalProperties": SCALAR}
 
 
@@ -198,7 +198,7 @@ KEYS: Mapping[str, Key] = {
     "faults": Key("how often each fault may happen", _faults),
     "properties": Key("the properties to check; default: all that ordinary clusters keep", _names_or_text(_properties)),
     "bounds": Key("when to stop", lambda: _mapping(BOUNDS)),
-    "scope": Key("parameters, as for --set", _scope),
+    "scope": Key("settings, as for --set; clusterproof list shows them", _scope),
     "reductions": Key("off: search every state, order and placement", _switch),
     "undetermined": Key("allow: exit code 0 if a property is UNDETERMINED", lambda: {"enum": [*UNDETERMINED, None]}),
     "large_searches": Key(

@@ -51,8 +51,10 @@ class UsageError(Exception):
         return error
 
 
-def unknown(kind: str, word: str, known: Iterable[str], place: str = "") -> UsageError:
+def unknown(kind: str, word: str, known: Iterable[str], place: str = "", *, listed_by: str = "") -> UsageError:
     """The error for an unknown name, with the most similar known one.
+
+    listed_by: the command that shows all names, for a list that is too long for one line.
 
     >>> print(unknown("fault", "crash-nod", ["crash-node", "reboot-node"]))
     there is no fault 'crash-nod'; did you mean crash-node?
@@ -62,7 +64,8 @@ def unknown(kind: str, word: str, known: Iterable[str], place: str = "") -> Usag
     names = list(dict.fromkeys(known))
     near = difflib.get_close_matches(dashed(word), names, 1, 0.6) if len(word) <= MAX_WORD_LENGTH else []
     few = f"there are: {', '.join(names) or 'none'}"
-    many = f"there are {len(names)}, such as {', '.join(names[: MAX_NAMES // 3])}"
+    some = f"there are {len(names)}, such as {', '.join(names[: MAX_NAMES // 3])}"
+    many = f"{listed_by} shows them all" if listed_by else some
     hint = f"did you mean {near[0]}?" if near else few if len(names) <= MAX_NAMES else many
     return UsageError.at(place, f"there is no {kind} {word!r}; {hint}")
 
