@@ -60,7 +60,7 @@ class Trials:
         if result and cells and trial.effect is Effect.PROVED:
             return attrs.evolve(trial, reason=_reservations(self.first, result))
         if result and trial.effect is Effect.UNDECIDED and self._own_bound() and StoppedBy.STATES in _stops(result):
-            return attrs.evolve(trial, reason=f"{trial.reason}; --try-fixes on searches further")
+            return attrs.evolve(trial, reason=f"{trial.reason.removesuffix('.')}. Use --try-fixes on to search further")
         return trial
 
     def _checked(self, cells: frozenset[CellKey], changes: Sequence[SuggestedChange]) -> CheckResult:
@@ -87,11 +87,11 @@ class Trials:
         if self.is_interrupted or StoppedBy.USER in stops:
             return "the check was interrupted"
         if self.subject.elsewhere:
-            return "this is only a part of the check"
+            return "this run is only a part of the check"
         if StoppedBy.MEMORY in stops or (StoppedBy.SECONDS in stops and not self._has_much_time()):
             return "the check has no time or memory left"
         if self.is_short and len(self.results) >= MAX_CHECKS:
-            return "the fixes for other findings came first; --try-fixes on tries all"
+            return "the fixes for other findings came first. Use --try-fixes on to try all fixes"
         return ""
 
     def _has_much_time(self) -> bool:
@@ -145,7 +145,7 @@ def _reservations(first: CheckResult, result: CheckResult) -> str:
     events = [*dict.fromkeys(each.event for each in result.cells)]
     is_partial = any(each.event not in events for each in first.cells)
     limits = [str(each) for each in result.shown_caveats if each.kind is LimitKind.ONE_PLACEMENT]
-    return "; ".join([*([f"only {series(events)} was checked again"] if is_partial else []), *limits[:1]])
+    return " ".join([*([f"The trial covered only {series(events)}."] if is_partial else []), *limits[:1]])
 
 
 def _stops(result: CheckResult) -> set[StoppedBy | None]:

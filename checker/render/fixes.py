@@ -10,6 +10,7 @@ from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import listed, series
 
 FIX, TRIED, UNTRIED, NO_FIX = "fix", "tried", "untried", "no fix"
+NONE_WORKS = "No fix that works was found. The following was tried without success."
 MAX_NAMES = 3
 
 
@@ -23,35 +24,53 @@ def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
         name = traces[0].property_name
         tried = (each for each in traces if each.why and each.why.trial == trial and each.property_name == name)
         rows = [
-            (NO_FIX if trial.has_failed else FIX, trial.changes),
+            (NO_FIX, [NONE_WORKS, *trial.changes]) if trial.has_failed else (FIX, trial.changes),
             (TRIED, [trial_text(trial, name, [about for each in tried for about in each.shown_objects if about])]),
             (UNTRIED, [*dict.fromkeys((*trial.untried, *rest))]),
         ]
     return [(heading, lines) for heading, lines in rows if lines]
 
 
+def fix_text(traces: Sequence[Trace]) -> str:
+    """The fixes and their trial as one paragraph, without their places."""
+    sentences: list[str] = []
+    for heading, lines in fix_rows(traces):
+        if heading == UNTRIED:
+            sentences.append("The following advice was not tried.")
+        changes = map(SuggestedChange.of, lines)
+        sentences += (f"{each.object_name}: {each.text}" if each.object_name else each for each in changes)
+    return " ".join(sentences)
+
+
 def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
-    """What a trial has shown about a property of some objects, in one line. It may still fail for others."""
+    """What a trial has shown about a property of some objects. It may still fail for others."""
+    count = sum(len(SuggestedChange.of(each).fixes) or 1 for each in trial.changes)
+    change = "this change" if count == 1 else "these changes"
     whose = f" for {listed(dict.fromkeys(objects), MAX_NAMES)}" if objects else ""
     if trial.events:
-        whose += f" in {series(trial.events)}"
-    adds_nodes = any(fix.nodes for each in trial.changes for fix in SuggestedChange.of(each).fixes)
-    these = f"with the changed {'cluster' if adds_nodes else 'manifests'}"
-    names = listed(trial.properties, MAX_NAMES)
-    reason = f": {trial.reason}" if trial.reason else ""
-    broken = "something else" if property_name in trial.properties else names
-    undecided = f"whether it breaks {broken} is not decided" if names else ""
-    others = "; ".join(filter(None, (trial.reason, undecided)))
-    but = f", but {trial.reason}" if trial.reason else ""
+        whose += f" after {series(trial.events)}"
+    refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""
+    reason = f": {trial.reason.removesuffix('.')}." if trial.reason else "."
     text = {
-        Effect.PROVED: f"{these}, {property_name} is PROVED{whose}; {others or 'no checked property breaks'}",
-        Effect.NOT_FOUND: f"{these}, random runs of the same events find no counterexample{whose}{but}",
-        Effect.REFUTED: f"{these}, {names} is still REFUTED{reason}",
-        Effect.HARM: f"{these}, {names} would be REFUTED, which does harm{reason}",
-        Effect.UNDECIDED: f"{these}, {property_name} is not decided{reason}",
-        Effect.NOT_TRIED: f"no: {trial.reason}",
-    }[trial.effect]
-    return f"{text}. It is still REFUTED in {_cells_text(trial, objects)}" if trial.still_refuted else text
+        Effect.PROVED: f"With {change}, {property_name} is PROVED{whose}{_reservations(trial, property_name)}",
+        Effect.NOT_FOUND: f"With {change}, random runs of the same events found no failure{whose}. {trial.reason}",
+        Effect.REFUTED: f"With {change}, {refuted} still REFUTED{reason}",
+        Effect.HARM: f"Do not make {change}, because {refuted} then REFUTED{reason}",
+        Effect.UNDECIDED: f"With {change}, {property_name} is not decided{reason}",
+        Effect.NOT_TRIED: f"{change.capitalize()} could not be tried{reason}",
+    }[trial.effect].rstrip()
+    if trial.still_refuted:
+        text += f" However, {property_name} is still REFUTED after {_cells_text(trial, objects)}."
+    return text
+
+
+def _reservations(trial: Trial, property_name: str) -> str:
+    """The end of the sentence on a proof, and the sentences on what the proof leaves open."""
+    sentences = [f"{trial.reason.removesuffix('.')}."] if trial.reason else []
+    if trial.properties:
+        others = "anything else" if property_name in trial.properties else listed(trial.properties, MAX_NAMES)
+        sentences.append(f"The trial could not decide whether the fix breaks {others}.")
+    return f". {' '.join(sentences)}" if sentences else ", and no other checked property starts to fail."
 
 
 def _cells_text(trial: Trial, objects: Sequence[str]) -> str:

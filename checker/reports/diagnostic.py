@@ -10,6 +10,7 @@ from textwrap import wrap
 from attrs import field
 
 from clusterproof.checker.render.escape import markdown, printable
+from clusterproof.checker.render.fixes import FIX
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.diff import Diff
 from clusterproof.data_classes import frozen
@@ -203,7 +204,7 @@ def _rows(diagnostic: Diagnostic, terminal: Terminal, limit: int | None) -> Iter
             lines += (terminal.paint(line, "+") for line in wrapped(fixed, room, limit))
         yield from row(each.event, lines)
     for label, text in diagnostic.details:
-        yield from row(label, wrapped(text, room, limit))
+        yield from row(label, wrapped(text, room, None if label == FIX else limit))  # a fix ends with its caution
 
 
 def _names_within(names: tuple[str, ...], letters: int) -> str:

@@ -163,8 +163,8 @@ _CODES = (
         summary="A quorum cannot form with OrderedReady",
         title="{name} starts its pods with OrderedReady, but needs a quorum",
         explanation="The first pod is not ready without a quorum, so the StatefulSet never creates the second.",
-        remedy="Delete the StatefulSet with kubectl delete --cascade=orphan, which keeps its pods, and then apply it "
-        "with podManagementPolicy: Parallel.",
+        remedy="Set podManagementPolicy to Parallel. To do so, delete the StatefulSet with kubectl delete "
+        "--cascade=orphan, which keeps its pods, and then apply the change.",
         fixes=("parallel-start",),
     ),
     Code(

@@ -25,6 +25,7 @@ from clusterproof.checker.results.trial import Effect, RefutedCell, Trial
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.trial_cells import in_own_cells, in_passed_cells
 from clusterproof.suggested_changes import SuggestedChange
+from clusterproof.wording import series
 
 MAX_CHECKS = 4
 """The number of checks that all short trials together may run. No trial of one finding runs more."""
@@ -107,7 +108,7 @@ def _with_accepted_outage(trial: Trial, first: CheckResult, result: CheckResult,
     again, _ = _judged(first, attrs.evolve(result, properties=others), wanted, trial.changes)
     if again.effect not in (Effect.PROVED, Effect.NOT_FOUND):
         return trial
-    return attrs.evolve(again, reason=f"the outage that you accept refutes {' and '.join(trial.properties)}")
+    return attrs.evolve(again, reason=f"The downtime that the fix causes refutes {series(trial.properties)}.")
 
 
 def _judged(

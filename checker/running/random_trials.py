@@ -55,7 +55,7 @@ class RandomTrials:
         try:
             return trial_after(self.first, search(()))  # the first search may have missed it
         except NotTried:
-            reason = f"{trial.properties[0]} is REFUTED then, perhaps also without the change"
+            reason = f"{trial.properties[0]} is REFUTED, but may also be REFUTED without the change"
             return attrs.evolve(trial, effect=Effect.UNDECIDED, reason=reason)
 
     def _searched(self, traces: Sequence[Trace], changes: Sequence[SuggestedChange]) -> CheckResult:

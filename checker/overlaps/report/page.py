@@ -64,7 +64,7 @@ def _facts(rows: Iterable[words.Row]) -> Facts:
 def _card(finding: Finding, application: ApplicationResult, plan: OverlapPlan) -> Card:
     title = words.finding_text(finding, finding.subjects[0])
     rows = [("window", words.window_lines(finding.windows)), *words.cause_rows(finding, plan)]
-    facts = _facts([*rows, ("with it", [*words.trial_lines(finding, plan)])])
+    facts = _facts([*rows, ("tried", [*words.trial_lines(finding, plan)])])
     card = Card(title=title, facts=facts, code=tuple(map(snippet_of, words.fix_diffs(finding, plan))))
     if finding.trace is None or application.cluster is None:
         return card

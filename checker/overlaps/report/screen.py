@@ -44,6 +44,6 @@ def finding_lines(finding: Finding, plan: OverlapPlan, terminal: Terminal, *, ve
         yield from outage_lines(finding.trace.outage, terminal.width)
     yield from terminal.rows(words.cause_rows(finding, plan), COLUMN)
     yield from (" " * COLUMN + printable(line) for line in diff_lines(words.fix_diffs(finding, plan)))
-    yield from terminal.rows([("with it", words.trial_lines(finding, plan))], COLUMN)
+    yield from terminal.rows([("tried", words.trial_lines(finding, plan))], COLUMN)
     if finding.trace and verbose:
         yield from execution_lines(finding.trace, terminal.width, {})

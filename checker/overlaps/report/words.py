@@ -23,12 +23,12 @@ Row = tuple[str, list[str]]
 
 KEEP_APART = "keep rollouts and drains apart"
 OBSTACLES: Mapping[Obstacle, str] = {
-    Obstacle.TIME: "the time was up; raise --bound seconds=N",
+    Obstacle.TIME: "the time ran out, so raise --bound seconds=N",
     Obstacle.INTERRUPTED: "the search was interrupted",
-    Obstacle.SIZE: "too many pods",
+    Obstacle.SIZE: "there are too many pods",
     Obstacle.LIMIT: "the simulation reached a limit of steps or pods",
-    Obstacle.UNHEALTHY: "not healthy even without an event; clusterproof drill says why",
-    Obstacle.NO_WORKER: "its pods run on control-plane nodes, and only workers are drained or fail",
+    Obstacle.UNHEALTHY: "it is not healthy even without an event, and clusterproof drill shows why",
+    Obstacle.NO_WORKER: "its pods run on control-plane nodes, and only worker nodes are drained or fail",
     Obstacle.FACT: "something that you have declared is not simulated",
 }
 _ORDINALS = {2: "second", 3: "third", 4: "fourth", 5: "fifth"}
@@ -109,7 +109,10 @@ def cause_rows(finding: Finding, plan: OverlapPlan) -> Iterator[Row]:
     if finding.fix:
         yield "cause", [f"{finding.fix.cause} in {finding.fix.workload}"]
     if subject.needed > 1:
-        yield "assumed", [f"it needs a quorum of {subject.needed} pods; the annotation clusterproof/quorum sets this"]
+        yield (
+            "assumed",
+            [f"The pods need a quorum of {subject.needed}. The annotation clusterproof/quorum sets the number."],
+        )
     yield "fix", [fix_text(finding.fix)]
 
 
@@ -118,17 +121,17 @@ def trial_lines(finding: Finding, plan: OverlapPlan) -> Iterator[str]:
     if finding.fix is None:
         return
     worse = "only the loss of a zone" if finding.fix.may_share_zone else "no single event"
-    yield f"the simulation no longer has this outage, and {worse} does more harm"
+    yield f"With this change, the simulation no longer has the outage, and {worse} does more harm than before."
     pods = counted(plan.subjects[finding.subjects[0]].needed, "running pod")
     nodes = counted(workers_of_proof(finding.fix), "node")
     for verdict, pairs in grouped((verdict, pair) for pair, verdict in finding.proofs.items()).items():
         when = f"when {pairs_text(pairs)}"
         if verdict is Verdict.PROVED:
-            yield f"PROVED on {nodes}: every order of steps leaves {pods} {when}"
+            yield f"PROVED on {nodes}: every order of steps leaves {pods} {when}."
         elif verdict is Verdict.REFUTED:
-            yield f"REFUTED on {nodes}: a race or a rarer placement can still leave too few pods {when}"
+            yield f"REFUTED on {nodes}: a race or a less likely choice of nodes can still leave too few pods {when}."
         else:
-            yield f"{verdict.value}: the bounded check has not covered every order of steps {when}"
+            yield f"{verdict.value}: the check has not covered every order of steps {when}."
 
 
 def headline(result: OverlapResult) -> str:
@@ -138,8 +141,14 @@ def headline(result: OverlapResult) -> str:
     if any(each.untried for each in result.applications):
         return "The search for overlaps is incomplete."
     if not any(each.harmless or each.needing_pods for each in result.applications):
-        return "No overlap to try: nothing here survives two of the events one at a time."
-    return "No overlap was found that a change without more pods would prevent. This is no proof."
+        return "There is no overlap to try, because no workload survives two of the events even one at a time."
+    exceptions = []
+    if any(each.needing_pods for each in result.applications):
+        exceptions.append("that only more replicas prevent")
+    if any(each.races for each in result.applications):
+        exceptions.append("that occur only in some orders of steps")
+    apart = f", apart from outages {series(exceptions, 'or')}" if exceptions else ""
+    return f"No pair of otherwise harmless events caused an outage{apart}. This is not a proof."
 
 
 def named_rows(result: OverlapResult, limit: int) -> Iterator[Row]:
@@ -156,11 +165,17 @@ def named_rows(result: OverlapResult, limit: int) -> Iterator[Row]:
     yield "race", lines(races, "down only in some orders of steps when ", " (-v)")
     yield "few pods", lines((harm for each in found for harm in each.needing_pods), "down when ", "")
     stopped = grouped((any_of(events), name) for each in found for name, events in each.stopped_by.items() if events)
-    yield "one event", [f"{listed(names, limit)}: down by {by} alone (see drill)" for by, names in stopped.items()]
+    yield (
+        "one event",
+        [f"{listed(names, limit)}: down after {by} alone (see clusterproof drill)" for by, names in stopped.items()],
+    )
     subjects = result.plan.subjects.values()
     yield "one pod", [listed((each.name for each in subjects if not is_replicated(each)), limit)]
     own = listed((each.name for each in subjects if is_replicated(each) and each.has_own_releases), limit)
-    yield "skipped", [own and f"the rollouts of {own}: an operator or a person replaces the pods"]
+    yield (
+        "skipped",
+        [own and f"The rollouts of {own} were not tried, because an operator or a person replaces the pods."],
+    )
     yield "survived", [listed(_survivors(result), limit)]
     limits = dict.fromkeys(str(each) for own in result.plan.limits.values() for each in own)
     yield "but", [*limited([*limits], len(limits) if limit >= len(subjects) else limit, "more, with -v")]
@@ -188,4 +203,7 @@ def scope_rows(result: OverlapResult) -> Iterator[Row]:
     random_runs = counted(sum(each.random_runs for each in result.applications), "random run")
     yield "searched", [f"{runs}, and {random_runs} for races (--seed {result.effort.seed})"]
     if not request.properties and (request.actions or any(each.budget for each in request.faults.values())):
-        yield "warning", ["your faults and actions were not used: overlaps have their own; add --property for them"]
+        yield (
+            "warning",
+            ["Your faults and actions were not used. They apply only if you add --property."],
+        )

@@ -46,25 +46,20 @@ class PodOwner:
 
 
 def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> SuggestedChange:
-    """The words and patches of fixes that are to be made together, and then their caution; empty without a fix.
+    """The actions of fixes that are to be made together, their caution, and their patches; empty without a fix.
 
     of: the object that the line is about; by default a workload. A patch for another object names that.
     """
-    found, parts, fields = [each for each in fixes if each is not None], list[str](), list[str]()
-    for fix in found:
-        if not fix.documents:
-            parts.append(fix.what_to_do)
-            continue
+    found, shown, fields = [each for each in fixes if each is not None], list[str](), list[str]()
+    for fix in (each for each in found if each.documents):
         patch = fix.documents[0]
         path, value = _only_field(patch)
         is_own = patch["kind"] in ([Ref.named(of).kind] if of else _WORKLOADS)
-        other = "" if is_own else f"{patch['kind']}/{patch['metadata']['name']}, "
-        shown = f" ({other}{yaml_line({path: value})[1:-1]})" if fix.shown and path else ""
-        parts.append(f"{fix.what_to_do.removesuffix('.')}{shown}.")
+        other = "" if is_own else f" for {patch['kind']}/{patch['metadata']['name']}"
+        shown += [f"{yaml_line({path: value})[1:-1]}{other}"] if fix.shown and path else []
         fields += [path] if is_own else []
-    caution = caution_for(found)
-    text = " ".join(filter(None, (*parts, caution)))
-    summary = " ".join(filter(None, (*(each.what_to_do for each in found), caution)))
+    summary = " ".join(filter(None, (*(each.what_to_do for each in found), caution_for(found))))
+    text = f"{summary} The patch is {', and '.join(shown)}." if shown else summary
     patches = tuple(found) if all(each.documents for each in found) else ()
     return SuggestedChange(text, next(iter(fields), ""), adds_nodes=adds_nodes, fixes=patches, summary=summary)
 
