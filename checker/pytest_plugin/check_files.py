@@ -27,13 +27,13 @@ from clusterproof.checker.render.escape import file_stem, printable
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.phrases import title
 from clusterproof.checker.render.shortages.text import shortage_lines
-from clusterproof.checker.render.text import trace_text
+from clusterproof.checker.render.text import repetition_text, trace_text
 from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.cell_answers import Answered
-from clusterproof.checker.reports.evidence_files import Evidence, write_evidence
+from clusterproof.checker.reports.evidence_files import Evidence, write_flaws
 from clusterproof.checker.reports.expected import ExpectedFindings, accepted_of
-from clusterproof.checker.reports.findings import COLUMN, Finding, findings
+from clusterproof.checker.reports.findings import COLUMN, Finding, findings, repeated_traces
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
 from clusterproof.checker.reports.progress import ProgressLine
@@ -177,7 +177,7 @@ class CheckFile(pytest.File):
     @cached_property
     def evidence(self) -> Evidence:
         """The traces and pictures of the result, saved."""
-        return write_evidence(self.result.traces, self._directory() or folder_of_test())
+        return write_flaws(self.result, self._directory() or folder_of_test())
 
     def _directory(self) -> Path | None:
         out = out_folder(self.config)
@@ -242,7 +242,8 @@ class PropertyItem(FileItem):
     def _story(self, trace: Trace) -> str:
         saved = saved_text(trace, self.parent.evidence, has_commands=True)
         if trace.shortage is None:
-            return trace_text(trace, "", WIDTH) + saved
+            shown = repeated_traces(self.parent.result.properties).get(id(trace))
+            return (f"{repetition_text(trace, shown)}\n" if shown else trace_text(trace, "", WIDTH)) + saved
         # Each cell is a test, but only one of those that a shortage strikes tells its steps.
         finding = next(each for each in self.parent.findings if any(own is trace for own in each.traces))
         if finding.traces[0] is trace:

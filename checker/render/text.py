@@ -23,6 +23,7 @@ from clusterproof.checker.render.phrases import (
     starved_text,
     step_text,
     time_text,
+    title,
 )
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
@@ -78,6 +79,12 @@ def trace_text(trace: Trace, replay_command: str, width: int = 120, printed: Pri
     if replay_command:
         lines.append(f"  {'replay':<{HEADING_WIDTH}}{printable(replay_command)}")
     return "\n".join(line.rstrip() for line in lines) + "\n"
+
+
+def repetition_text(trace: Trace, first: Trace) -> str:
+    """The lines for a trace whose flaw another one shows."""
+    same = printable(with_object(first.property_name, first.object_name))
+    return f"{title(trace)}\n  {'steps':<{HEADING_WIDTH}}This is the same flaw as for {same}."
 
 
 def execution_lines(trace: Trace, width: int, printed: Printed) -> list[str]:

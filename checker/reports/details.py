@@ -6,11 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.phrases import claim_of
-from clusterproof.checker.render.text import trace_text
+from clusterproof.checker.render.text import repetition_text, trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import coverage_rows
 from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
+from clusterproof.checker.reports.findings import repeated_traces
 from clusterproof.checker.reports.first_screen import extent
 from clusterproof.checker.reports.mistakes import mistake_sections
 from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, rests_on, with_caveats
@@ -75,10 +76,14 @@ def _summary(result: CheckResult) -> str:
 def _stories(outcome: ReportData) -> Iterator[str]:
     """The counterexamples, and then the runs that broke nothing, if they were requested."""
     result, width = outcome.result, outcome.terminal.width
+    repeated = repeated_traces(result.properties)
     for one in result.properties:
         if one.verdict is Verdict.REFUTED:
             for trace in one.traces:
-                yield trace_text(trace, outcome.replay_command(trace), width).rstrip("\n")
+                if first := repeated.get(id(trace)):
+                    yield repetition_text(trace, first)
+                else:
+                    yield trace_text(trace, outcome.replay_command(trace), width).rstrip("\n")
             if not one.traces:
                 yield printable(f"REFUTED {with_object(*one.key)}: {one.reason}")
     for trace in result.error_traces:

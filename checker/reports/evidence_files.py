@@ -6,12 +6,14 @@ import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.checker.atomic_files import write_atomically
 from clusterproof.checker.render.escape import file_stem, numbered
+from clusterproof.checker.reports.findings import repeated_traces
 from clusterproof.checker.reports.output import not_written
 from clusterproof.checker.reports.shared_traces import as_file, embedding_warning
+from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
 
@@ -21,7 +23,7 @@ class Evidence:
     """The files that were written for the traces of a result."""
 
     traces: Mapping[int, Path] = Factory(dict)
-    """The JSON file of each trace, by the `id` of the trace."""
+    """The JSON file of each trace, by the `id` of the trace. The traces of one flaw share a file."""
     files: tuple[Path, ...] = ()
     message: str = ""
     """Why some files are missing; empty if none is."""
@@ -29,6 +31,20 @@ class Evidence:
     """What to know before sharing them; empty for nothing."""
     has_failed: bool = False
     """Whether a file could not be written."""
+
+
+def distinct_traces(result: CheckResult) -> list[Trace]:
+    """The traces of a result, with only one for each flaw."""
+    repeated = repeated_traces(result.properties)
+    return [each for each in result.traces if id(each) not in repeated]
+
+
+def write_flaws(result: CheckResult, directory: Path, others: Iterable[Path] = ()) -> Evidence:
+    """Write one trace for each flaw of a result. others: see `write_evidence`."""
+    evidence = write_evidence(distinct_traces(result), directory, others)
+    files, repeated = evidence.traces, repeated_traces(result.properties)
+    shared = {key: files[id(first)] for key, first in repeated.items() if id(first) in files}
+    return evolve(evidence, traces={**files, **shared})
 
 
 def write_evidence(found: Sequence[Trace], directory: Path, others: Iterable[Path] = ()) -> Evidence:

@@ -188,6 +188,24 @@ def _cause(trace: Trace) -> object:
     return None
 
 
+def repeated_traces(properties: Iterable[PropertyResult]) -> dict[int, Trace]:
+    """By the `id` of each trace that only repeats a flaw, as on an equal worker, the trace that shows this flaw."""
+    flaws = (own for each in findings(properties) for own in grouped((_flaw(e), e) for e in each.traces).values())
+    return {id(trace): first for first, *others in flaws for trace in others if trace is not first}
+
+
+def _flaw(trace: Trace) -> object:
+    """What tells the flaws of one finding apart: their events, their workloads, and the changes that they need."""
+    if trace.shortage:
+        return None  # each shortage is a finding of its own
+    kind, _, name = trace.object_name.partition("/")
+    changes = frozenset(trace.why.change if trace.why else ())
+    if kind == "Node" and not trace.is_whole:
+        return _events(trace), frozenset(trace.cells), frozenset(each.replace(name, "") for each in changes)
+    is_replica = kind == "Pod" and bool(trace.cells or changes)  # either of these names the pod's workload
+    return _events(trace), frozenset(trace.cells), changes, kind if is_replica else trace.object_name
+
+
 def _order(finding: Finding) -> tuple[bool, int, bool, int, bool]:
     """First comes the shortage with which the report begins, and then what else never recovers in a cluster.
 

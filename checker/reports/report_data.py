@@ -12,7 +12,7 @@ from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer, is_expected
-from clusterproof.checker.reports.evidence_files import Evidence, trace_names
+from clusterproof.checker.reports.evidence_files import Evidence, distinct_traces, trace_names
 from clusterproof.checker.reports.expected import JudgedResult
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
@@ -157,7 +157,7 @@ class ReportData:
         path, target = self.evidence.traces.get(id(trace)), self.subject.request.target
         if path is not None:
             return file_command("replay", path, target)
-        name = next(name for each, name in trace_names(self.result.traces) if each is trace)
+        name = next(name for each, name in trace_names(distinct_traces(self.result)) if each is trace)
         return f"{self.command_line('--out', 'traces')}; {file_command('replay', Path('traces', name), target)}"
 
     def exit_line(self) -> str:
