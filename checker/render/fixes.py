@@ -10,7 +10,7 @@ from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import listed, series
 
 FIX, TRIED, UNTRIED, NO_FIX = "fix", "tried", "untried", "no fix"
-NONE_WORKS = "No fix that works was found. The following was tried without success."
+NONE_WORKS = "No working fix was found. This is what was tried:"
 MAX_NAMES = 3
 
 

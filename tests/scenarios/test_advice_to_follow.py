@@ -67,7 +67,7 @@ def test_recreate_comes_with_its_first_step(check: Check) -> None:
     """All files have the step, and each of the two steps ends the hang."""
     code, said = check("--event=rollout --json=a.json --html=a.html --comment=a.md", *with_disk())
 
-    assert (code, f"stop the old pod first: {STEPS}" in said) == (1, True)
+    assert (code, f"Stop the old pod first: {STEPS}" in said) == (1, True)
     assert all(STEPS in Path(name).read_text() for name in ("a.json", "a.html", "a.md"))
     assert [check("--event=rollout", *with_disk(strategy=each))[0] for each in (NO_SURGE, RECREATE)] == [0, 0]
 
@@ -108,7 +108,8 @@ def test_a_fix_is_judged_by_its_cells(check: Check) -> None:
     _, said = check(f"{TWO_EVENTS} --workers=2 --out=traces", workload(replicas=2, pod=apart()))
 
     assert "no fix" not in said
-    assert "PROVED for Deployment/web in rollout; no checked property breaks. It is still REFUTED in worker-lo" in said
+    assert "PROVED for Deployment/web after rollout, and no other checked property starts to fail. However," in said
+    assert "However, replicas-converge is still REFUTED after worker-lost." in said
     trace = min(Path("traces").glob("replicas-converge*.json"), key=lambda each: len(each.name))
     trial = json.loads(trace.read_text())["#meta"]["why"]["trial"]
     assert trial["still_refuted"] == [{"workload": "Deployment/web", "event": "worker-lost"}]
@@ -119,14 +120,14 @@ def test_a_fix_is_judged_by_its_cells(check: Check) -> None:
 def test_a_fix_that_breaks_a_passed_cell_is_none(check: Check, monkeypatch: pytest.MonkeyPatch) -> None:
     """That holds even if the broken property is the one that the fix mends in its own cell."""
     harmful = Fix(patches=(workload(replicas=3, strategy=NO_SURGE), quota({"pods": 3})), shown={})
-    monkeypatch.setattr(admission, "edit", lambda *_: SuggestedChange("run three pods", fixes=(harmful,)))
+    monkeypatch.setattr(admission, "edit", lambda *_: SuggestedChange("Run three pods.", fixes=(harmful,)))
     monkeypatch.setattr(fix_trials, "MAX_CHECKS", 1)  # a further fix would mend that cell
 
     _, said = check(f"{TWO_EVENTS} --workers=3", workload(replicas=2, pod=apart()), quota({"pods": 2}))
 
     assert "Deployment/web REFUTED PROVED" in said
     assert "no fix" in said
-    assert "replicas-converge would be REFUTED, which does harm" in said
+    assert "Do not make this change, because replicas-converge is then REFUTED" in said
 
 
 AGENT = workload("agent", kind="DaemonSet", labels={"app": "web"}, selector={"agent": "yes"})
@@ -135,7 +136,7 @@ AGENT = workload("agent", kind="DaemonSet", labels={"app": "web"}, selector={"ag
 @pytest.mark.parametrize(
     ("pods", "flawed", "mended", "reason", "advice"),
     [
-        ([workload(replicas=2)], BLANK, {"maxUnavailable": 1}, NO_NUMBER, "at a time, with maxUnavailable -->"),
+        ([workload(replicas=2)], BLANK, {"maxUnavailable": 1}, NO_NUMBER, "a maxUnavailable of 1. -->"),
         ([workload(replicas=2)], {"minAvailable": 2}, {"maxUnavailable": 1}, "pods: 2, needed: 2", "instead of min"),
         ([workload(replicas=2), AGENT], {"maxUnavailable": 1}, {"minAvailable": 1}, "cannot count", "only minAvail"),
         ([bare_pod()], {"maxUnavailable": 1}, {"minAvailable": 0}, "controllers, and finds none", "only minAvail"),
@@ -176,6 +177,6 @@ def test_the_budget_of_an_operator_is_not_patched(check: Check) -> None:
     code, screen = check("--event=upgrade", postgres(1))
 
     assert code == 1
-    assert "fix Cluster/db: let the operator run a second instance" in screen
+    assert "fix Cluster/db: Let the operator run more instances: set spec.instances to 2." in screen
     assert "drain-is-not-blocked is PROVED" in screen
     assert check("--event=upgrade", postgres(2))[0] == 0

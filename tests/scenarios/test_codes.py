@@ -10,7 +10,8 @@ from support.kubernetes.builder import apart, app, as_text, budget, claim, mount
 from support.kubernetes.drills import drill_cells
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.results.codes import ACCEPTABLE, UNKNOWN_CAUSE
+from clusterproof.checker.results.codes import ACCEPTABLE, CODES, UNKNOWN_CAUSE
+from clusterproof.models.kubernetes.explain.catalogue.refusals import TO_RECREATE, anew
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.testing import drill
 

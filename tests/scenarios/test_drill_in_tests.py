@@ -37,7 +37,7 @@ def test_findings_are_returned_if_they_do_not_fail():
 
     assert (accepted.event, accepted.object_name, accepted.code) == ("rollout", "Service/web", "stops-first")
     assert (accepted.is_accepted, accepted.fix, allowed.is_accepted) == (True, "", False)
-    assert "start the new pod first" in allowed.fix
+    assert "Start the new pod first" in allowed.fix
 
 
 def test_a_misspelt_acceptance_warns():

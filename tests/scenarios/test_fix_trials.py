@@ -98,5 +98,5 @@ def test_files_have_the_trial() -> None:
     """JUnit and stored traces say what the screen says."""
     main(["check", *COMMON, "--junit=out.xml", "--out=traces"])
 
-    assert "Tried: with the changed manifests, service-available is PROVED" in Path("out.xml").read_text()
+    assert "With this change, service-available is PROVED" in Path("out.xml").read_text()
     assert any('"proved"' in each.read_text() for each in Path("traces").glob("*.json"))

@@ -59,7 +59,7 @@ FLAWS = {
     "toleration": ([workload(pod={"tolerations": [{"operator": "Exists"}]})], LOSS, CONVERGE, "tolerations"),
     "anti-affinity": ([app(pod=apart())], ROLLOUT | {"scope": {"workers": 1}}, CONVERGE, "podAntiAffinity"),
     "spread": ([workload(replicas=3, pod=spread())], DRAIN, CONVERGE, "nodeTaintsPolicy"),
-    "full quota": ([app(), quota({"pods": 1})], CRASH, AVAILABLE, "raise ResourceQuota/team"),
+    "full quota": ([app(), quota({"pods": 1})], CRASH, AVAILABLE, "Raise ResourceQuota/team"),
     "scaler": ([app(), scaled_object(minReplicaCount=1)], CRASH, AVAILABLE, "minReplicaCount: 2"),
 }
 

@@ -53,7 +53,7 @@ def test_a_single_pod_is_only_named(capsys: pytest.CaptureFixture[str]) -> None:
     """What one event stops is no finding, and the report does not call it safe."""
     assert explored(app(replicas=1))[0] == 0
     text = capsys.readouterr().out
-    assert "No overlap to try" in text
+    assert "There is no overlap to try" in text
     assert "one pod   Service/web" in text
 
 
@@ -175,7 +175,7 @@ def test_the_check_proves_the_fix_and_refutes_its_absence() -> None:
 def test_a_test_fails_for_pairs_that_were_not_tried() -> None:
     """`explore_overlaps` passes only with an answer for every pair."""
     Path("app.yaml").write_text(SOUND, encoding="utf-8")
-    with pytest.raises(PropertyFailed, match="the time was up"):
+    with pytest.raises(PropertyFailed, match="the time ran out"):
         explore_overlaps(system_from(manifests=["app.yaml"]), seconds=1e-6)
 
 

@@ -34,7 +34,7 @@ def test_one_finding_with_a_fix_that_works() -> None:
     code, screen, data = checked(PAIR, nodes(2, "main"), TRY, "--html=out.html")
 
     assert (code, screen.count("REFUTED replicas-converge")) == (1, 1)
-    assert "fix add 1 node like main-1 to the pool main tried with the changed cluster" in screen
+    assert "fix Add 1 node like main-1 to the pool main. tried With this change" in screen
     assert "is PROVED for Deployment/" in screen
     assert "lower" not in screen
     assert Path("out.html").read_text().count('"title":"replicas-converge · ') == 1
@@ -62,7 +62,7 @@ def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.Monke
     _, screen, _ = checked([asking("web", replicas=3)], nodes(2, "a"), TRY)
 
     assert "the pool a needs at least 2 more like a-1" in screen
-    assert "fix add 2 nodes like a-1 to the pool a tried no: no time" in screen
+    assert "fix Add 2 nodes like a-1 to the pool a. tried This change could not be tried: no time" in screen
 
 
 def test_each_event_gets_its_own_trial() -> None:
@@ -72,7 +72,7 @@ def test_each_event_gets_its_own_trial() -> None:
     _, screen, data = checked(pods, nodes(2), "--event=worker-lost", "--event=upgrade", TRY)
 
     assert [each["enough"] for each in data["shortages"]] == [[{"like": "node-1", "number": 1}]]
-    assert "is PROVED for Deployment/web; only worker-lost was checked again" in screen
+    assert "is PROVED for Deployment/web. The trial covered only worker-lost." in screen
 
 
 def test_pools_stay_apart() -> None:
@@ -151,7 +151,9 @@ def test_devices_and_places_run_out() -> None:
     assert (places["resources"], places["waiting"][0]["requests"]) == (["pods"], {"pods": 1})
 
 
-@pytest.mark.parametrize(("replicas", "fix"), [(2, "stop the old pod first"), (1, "add 1 node like node-1")])
+@pytest.mark.parametrize(
+    ("replicas", "fix"), [(2, "Stop an old pod before a new pod starts"), (1, "Add 1 node like node-1")]
+)
 def test_a_surge_pod_gets_the_cheaper_fix(replicas: int, fix: str) -> None:
     """A rollout stops an old pod first, unless that costs an outage."""
     _, screen, _ = checked([asking("web", replicas=replicas)], nodes(replicas), "--event=rollout", TRY)
@@ -213,4 +215,4 @@ def test_pytest_tells_the_steps_once(pytester: pytest.Pytester) -> None:
 
     assert str(failure.value).count("FAULT crash-node") == 1
     assert sorted(("FAULT" in each, "the same shortage" in each) for each in texts) == [(False, True), (True, False)]
-    assert all("add nodes like node-1" in each for each in (*texts, str(failure.value)))
+    assert all("Add nodes like node-1" in each for each in (*texts, str(failure.value)))

@@ -192,8 +192,9 @@ def test_a_fix_whose_cell_is_simulated_is_still_one(check, monkeypatch):
 
     run = check("--event rollout --event worker-lost --workers 3", workload(replicas=3, pod=apart()))
 
-    assert "fix Deployment/web: stop the old pod first -->" in run.screen
-    assert "not decided: only simulated, because the search is large. It is still REFUTED in worker-lost" in run.screen
+    assert "fix Deployment/web: Stop an old pod before a new pod starts:" in run.screen
+    assert "not decided: only simulated, because the search is large. However," in run.screen
+    assert "However, replicas-converge is still REFUTED after worker-lost." in run.screen
 
 
 @pytest.mark.slow
@@ -203,7 +204,7 @@ def test_a_trial_rules_out_no_harm_that_it_has_only_simulated(check, monkeypatch
 
     run = check("--event rollout --event upgrade", LARGE, budget(minAvailable=6))
 
-    assert "is PROVED for Deployment/web; whether it breaks replicas-converge is not decided" in run.screen
+    assert "is PROVED for Deployment/web. The trial could not decide whether the fix breaks replicas-c" in run.screen
 
 
 @pytest.mark.slow

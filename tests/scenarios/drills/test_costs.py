@@ -86,7 +86,7 @@ def test_only_the_screen_of_a_large_cluster_leaves_fixes_unconfirmed(
 
     said = " ".join(capsys.readouterr().out.split())
     assert "with fix" in said
-    assert (bool(drills), "not tried whether the fix harms" not in said) == (is_confirmed, is_confirmed)
+    assert (bool(drills), "not tried The fix may harm" not in said) == (is_confirmed, is_confirmed)
 
 
 @pytest.mark.parametrize(("cpu", "fits"), [("500m", False), ("64", True)])
@@ -105,4 +105,4 @@ def test_an_unconfirmed_spread_has_a_condition_if_capacity_is_short(cpu, fits, t
         return " ".join(capsys.readouterr().out.split())
 
     assert ("DoNotSchedule" in screen(100)) == fits
-    assert ("fix only if -v confirms it" not in screen(0)) == fits
+    assert ("caution Capacity is short" not in screen(0)) == fits

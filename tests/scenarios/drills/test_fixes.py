@@ -118,10 +118,13 @@ def test_a_daemon_set_that_stops_everywhere() -> None:
 
     [(kind, fix)] = fixes_for("bad-release rollout", 3, (agent,)).items()
 
-    assert (kind, fix["what_to_do"]) == ("no-surge", "replace the pod of one node at a time")
+    assert (kind, fix["what_to_do"]) == (
+        "no-surge",
+        "Replace the pod of one node at a time: set maxSurge to 0 and maxUnavailable to 1.",
+    )
     assert ({*events_of(fix)}, fix["question"]) == (
         {"bad-release", "rollout"},
-        "can you confirm that old and new pods may run side by side?",
+        "Make this change only if old and new pods may run side by side.",
     )
 
 
@@ -170,8 +173,8 @@ def test_what_never_ends_is_fixed_first() -> None:
 @pytest.mark.parametrize(
     ("limit", "what_to_do"),
     [
-        ({"minAvailable": 2}, "let one pod go at a time, with maxUnavailable instead of minAvailable"),
-        ({"maxUnavailable": 0}, "let one pod go at a time"),
+        ({"minAvailable": 2}, "Allow one eviction at a time: use a maxUnavailable of 1 instead of minAvailable."),
+        ({"maxUnavailable": 0}, "Allow one eviction at a time: use a maxUnavailable of 1."),
     ],
 )
 def test_a_budget_that_lets_no_pod_go_is_no_quorum(limit: Any, what_to_do: str) -> None:
@@ -262,7 +265,7 @@ def test_pods_that_ask_for_a_rare_label() -> None:
     """Pods that only one worker accepts, because of its label, run on others that get the label."""
     fix = on_labelled_workers({"nodeSelector": {"gpu": "yes"}}, {"gpu": "yes"}, {}, {}).fixes["more-nodes"]
 
-    assert (fix["what_to_do"], fix.get("patches", [])) == ("give more nodes the label gpu=yes", [])
+    assert (fix["what_to_do"], fix.get("patches", [])) == ("Give more nodes the label gpu=yes.", [])
 
 
 @pytest.mark.slow
@@ -310,9 +313,9 @@ def test_pods_that_tolerate_everything() -> None:
 @pytest.mark.parametrize(
     ("container", "pod", "key", "words"),
     [
-        ({}, {"volumes": [{"name": "data", "emptyDir": {}}]}, "question", "lose the data in its emptyDir,"),
-        ({}, HOST_PATH, "question", "lose the data in its hostPath,"),
-        (REDIS, {}, "question", "lose the data in its pod,"),
+        ({}, {"volumes": [{"name": "data", "emptyDir": {}}]}, "question", "lose the data in its emptyDir volume,"),
+        ({}, HOST_PATH, "question", "lose the data in its hostPath volume,"),
+        (REDIS, {}, "question", "lose the data in its containers,"),
         (
             REDIS,
             {"tolerations": [{"key": "a", "operator": "Exists"}]},
@@ -322,7 +325,7 @@ def test_pods_that_tolerate_everything() -> None:
     ],
 )
 def test_what_leaving_a_lost_worker_early_may_cost(container: Any, pod: Any, key: str, words: str) -> None:
-    """The fix asks about data on the worker, and says to keep the other tolerations only if there are some."""
+    """The fix warns about data on the worker, and says to keep the other tolerations only if there are some."""
     kind = "leave-lost-nodes-early"
 
     assert words in drill("worker-lost", web(1, container, pod=pod), options=workers(2)).fixes[kind][key]
@@ -345,7 +348,7 @@ def test_a_second_instance_behind_the_user_s_service(labels: Any, port: str, mar
     found = drill("worker-reboot", postgres(1), own, options=workers(2))
 
     assert found.kinds("questions" if asks else "changes") == ["more-instances"]
-    assert ("only if Service/sql, which selects all instances, may lead to a replica" in found.said) == asks
+    assert ("caution Service/sql selects all instances, so its requests may then reach a" in found.said) == asks
 
 
 # ---------------------------------------------------------------- quotas
@@ -371,7 +374,7 @@ def test_a_second_pod_in_a_full_quota() -> None:
     fix = fixes_for(*HELPED["quota"])["second-pod"]
 
     assert [patch["spec"] for patch in fix["patches"]] == [{"replicas": 2}, {"hard": {"pods": 3}}]
-    assert fix["what_to_do"].endswith("and raise ResourceQuota/team for it")
+    assert fix["what_to_do"].endswith("Raise ResourceQuota/team to allow them.")
 
 
 QUOTAS = {

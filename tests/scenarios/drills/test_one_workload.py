@@ -74,7 +74,7 @@ def test_volume_of_one_node() -> None:
 
     [question] = found.data["questions"]
     assert found.cell("web", "rollout")["outcome"] == "unfinished"
-    assert (question["what_to_do"], found.data["changes"]) == (f"stop the old pod first: {question['steps']}", [])
+    assert (question["what_to_do"], found.data["changes"]) == (f"Stop the old pod first: {question['steps']}.", [])
 
 
 PINNED = app("web", pod={"nodeSelector": {HOSTNAME: "worker-1"}})
@@ -228,7 +228,7 @@ def test_no_component_without_fixes() -> None:
     found = drill("worker-lost", web, options="--cluster kind.yaml --write-fixes fixes", files=files)
 
     assert not any(name.startswith("fixes") for name in found.files)
-    assert ("so nothing is written" in found.err, "1 question is open" in found.err) == (True, True)
+    assert ("so nothing is written" in found.err, "Skipped 1 change that may" in found.err) == (True, True)
 
 
 def test_fixes_in_use_are_kept() -> None:

@@ -212,8 +212,8 @@ def test_a_time_that_needs_several_fixes_says_so() -> None:
     slow = {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 60}}
     said = drill("container-crash worker-lost", app("web", slow), options="-v").said
 
-    assert "tried after the safe fixes before it web: evict its pods" in said
-    assert "tried alone web: evict its pods" in drill("worker-lost", app("web"), options="-v").said
+    assert "tried after the safe fixes before it web: Add tolerations that evict" in said
+    assert "tried alone web: Add tolerations that evict" in drill("worker-lost", app("web"), options="-v").said
 
 
 @pytest.mark.parametrize(

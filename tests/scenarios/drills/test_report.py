@@ -228,4 +228,4 @@ def test_a_probe_of_one_port_among_several_is_a_question(numbers: tuple[int, ...
     text = drill("bad-release", app("web", {**ports(*numbers), "readinessProbe": None}, replicas=2)).said
 
     assert "tcpSocket" in text
-    assert ("only if every pod listens on port 80, one of its 2 ports" in text) == (len(numbers) > 1)
+    assert ("only if every pod listens on port 80, which is one of its 2 ports" in text) == (len(numbers) > 1)

@@ -194,7 +194,7 @@ def test_the_port_of_another_host_answers_no_question() -> None:
     """The container only waits for it."""
     web = app("web", NO_PROBE | {"args": ["wait-for-it", "-h", "auth", "-p", "80"]})
 
-    assert "only if it listens on port 80" in drill("rollout", web, options="-v").said
+    assert "only if the pods listen on port 80" in drill("rollout", web, options="-v").said
 
 
 def test_the_full_report_has_every_unknown_kind() -> None:

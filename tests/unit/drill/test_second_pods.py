@@ -138,7 +138,7 @@ def test_a_port_that_is_not_declared_is_a_question() -> None:
 
     assert note.startswith("Question: ")
     assert "correct the targetPort" in note
-    assert fix("readiness-probe", application("own:1", ports(8080))).condition == "it listens on port 80"
+    assert fix("readiness-probe", application("own:1", ports(8080))).condition == "the pods listen on port 80"
 
 
 @pytest.mark.parametrize(

@@ -51,14 +51,15 @@ ROLLOUT = {"rollouts": 1, "actions": {"rollout": 1}, "workers": 1}
 DRAIN = {"drains": [WORKER], "actions": {"drain": 1}}
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}}"
-ADD_PROBE = f"{PROBE}}}])"
-TWICE, TWO_PODS = "can you confirm that two pods may run at once? If so", "run two pods (spec.replicas: 2)"
-ROLLING = "(spec.strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: %d, maxUnavailable: %d}})"
+ADD_PROBE = f"{PROBE}}}]."
+TWICE, TWO_PODS = "only if two pods may run side by side.", ("Run two pods.", "The patch is spec.replicas: 2")
+ROLLING = "The patch is spec.strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: %d, maxUnavailable: %d}}."
 START_FIRST = (
-    "can you confirm that old and new pods may run side by side? If so, start the new pod first " + ROLLING % (1, 0)
+    "Start the new pod first: set maxSurge to 1 and maxUnavailable to 0. "
+    "Make this change only if old and new pods may run side by side. " + ROLLING % (1, 0)
 )
-STOP_FIRST = "stop the old pod first " + ROLLING % (0, 1)
-NAME_TAINTS = "you can name the taints that the pods need?", "(spec.template.spec.tolerations: [])"
+STOP_FIRST = "Stop an old pod before a new pod starts: set maxSurge to 0 and maxUnavailable to 1. " + ROLLING % (0, 1)
+NAME_TAINTS = "with the tolerations that the pods need. The pods can then no", "spec.template.spec.tolerations: []."
 
 SPREAD = (
     "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, "
@@ -80,13 +81,13 @@ PROXY = "containers: [{name: main, image: m}, {name: proxy, image: p, ports: [{c
 ADVICE = {
     "one pod that crashes": Advice(
         (deployment(1), service()),
-        (TWICE, TWO_PODS),
+        (TWICE, *TWO_PODS),
         (deployment(2), service()),
         CRASH,
     ),
     "two pods that crash": Advice(
         (deployment(2), service()),
-        "run 3 pods (spec.replicas: 3)",
+        "Run 3 pods. The patch is spec.replicas: 3.",
         (deployment(3), service()),
         {"faults": {"crash-container": 2}, "workers": 1},
     ),
@@ -98,7 +99,7 @@ ADVICE = {
     ),
     "a rollout without a probe": Advice(
         (deployment(1, strategy="{}"), service()),
-        ("can you confirm that it listens on port 80?", ADD_PROBE),
+        ("only if the pods listen on port 80.", ADD_PROBE),
         (deployment(1, strategy="{}", container=PROBE), service()),
         ROLLOUT,
     ),
@@ -116,19 +117,20 @@ ADVICE = {
     ),
     "a volume that the new pod cannot have": Advice(
         (claim(), deployment(strategy="{}", spec=USED, container=PROBE)),
-        "then use the strategy Recreate without rollingUpdate (spec.strategy: {type: Recreate, rollingUpdate: null})",
+        "then use the strategy Recreate without rollingUpdate. web will be down during each rollout, and will stay "
+        "down if a rollout fails. The patch is spec.strategy: {type: Recreate, rollingUpdate: null}.",
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE)),
         {**ROLLOUT, "workers": 2},
     ),
     "a drain that takes the only pod": Advice(
         (deployment(1, container=PROBE), service()),
-        (TWO_PODS, "(PodDisruptionBudget/web, spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}})"),
+        (*TWO_PODS, "spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}} for PodDisruptionBudget/web"),
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
     ),
     "a budget that keeps all pods": Advice(
         (deployment(2, container=PROBE), service(), disruption_budget("minAvailable: 2")),
-        "(spec: {minAvailable: null, maxUnavailable: 1})",
+        "The patch is spec: {minAvailable: null, maxUnavailable: 1}.",
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
     ),
@@ -150,7 +152,7 @@ ADVICE = {
     ),
     "a webhook that refuses its own pods": Advice(
         (webhook(), deployment(), service()),
-        ("leave its own namespace out of the webhook", NOT_HERE),
+        ("Exclude the webhook's own namespace", NOT_HERE),
         (webhook(f"namespaceSelector: {{matchExpressions: [{NOT_HERE}]}}"), deployment(), service()),
         {**LOST, "properties": ["replicas-converge"]},
     ),
@@ -255,13 +257,13 @@ ADVICE = {
     ),
     "all pods on a lost worker": Advice(
         (deployment(2), service()),
-        f"spread the pods over the nodes (spec.template.spec.{SPREAD})",
+        f"Spread the pods over the nodes. The patch is spec.template.spec.{SPREAD}.",
         (deployment(2, spec=SPREAD), service()),
         LOST,
     ),
     "a spread that counts the control plane": Advice(
         (deployment(3, spec=COUNTS_ALL_NODES),),
-        "add nodeTaintsPolicy: Honor",
+        "Add nodeTaintsPolicy: Honor",
         (deployment(3, spec=SPREAD),),
     ),
     "a spread over more workers than there are": Advice(
@@ -271,7 +273,7 @@ ADVICE = {
     ),
     "more pods that keep apart than workers": Advice(
         (deployment(3, spec=APART),),
-        ("replace the required podAntiAffinity by an even spread", SPREAD),
+        ("Replace the required podAntiAffinity with a topology spread constraint", SPREAD),
         (deployment(3, spec=SPREAD),),
     ),
 }

@@ -61,7 +61,8 @@ def test_a_blocked_drain_names_its_budget() -> None:
     assert happened.endswith("the eviction of web-a (healthy pods: 1, needed: 1)")
     [change] = found.change
     assert (
-        "PodDisruptionBudget/web: can you confirm that its only pod may stop during a drain? If so, let one" in change
+        "PodDisruptionBudget/web: Allow one eviction at a time: use a maxUnavailable of 1 instead of minAvailable. "
+        "web has only one pod, so it will be down when its node is drained." in change
     )
 
 
@@ -100,7 +101,8 @@ def test_a_lost_worker_says_where_the_pods_ran() -> None:
     pinned = deployment(2, spec=f"nodeSelector: {{kubernetes.io/hostname: {WORKER}}}")
 
     assert single.happened == ("no pod of Service/web answers (on kind-worker2, which is down: web-a)",)
-    assert "run two pods (spec.replicas: 2)" in single.change[0]
+    assert "Run two pods." in single.change[0]
+    assert "The patch is spec.replicas: 2." in single.change[0]
     assert together.happened == (
         "no pod of Service/web answers (on kind-worker2, which is down: web-a and web-b)",
         "the scheduler prefers different workers for them, but nothing in the manifests requires it",

@@ -37,5 +37,5 @@ def test_the_needs_of_later_counterexamples_add_up() -> None:
     first = combined([], [add_nodes(MoreNodes(like="a", number=number)) for number in (1, 2)])
     second = combined(first, [add_nodes(MoreNodes(like=name)) for name in ("a", "b")])
 
-    assert first == ["add 2 nodes like a"]
-    assert second == ["add 3 nodes like a", "add 1 node like b"]
+    assert first == ["Add 2 nodes like a."]
+    assert second == ["Add 3 nodes like a.", "Add 1 node like b."]

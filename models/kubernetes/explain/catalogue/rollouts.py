@@ -33,7 +33,7 @@ def start_first_on_each_node(target: Target) -> Fix | None:
     if not isinstance(workload, api.DaemonSet) or workload.strategy != "RollingUpdate":
         return None
     found = _rolling(target, surge=1, unavailable=0)
-    return found and found.saying(_START_FIRST, f"two pods of {workload.metadata.name} may run on one node")
+    return found and found.saying(_START_FIRST, "an old and a new pod may run on the same node")
 
 
 def start_first_with_probe(target: Target) -> Fix | None:
