@@ -177,3 +177,9 @@ def test_an_outage_has_the_code_of_its_cause(run, manifests, words, expected):
     run(manifests, "--property=service-available", *words)
 
     assert [*found_codes().values()] == [[expected]]
+
+
+def test_remedies_have_the_steps_of_the_fixes() -> None:
+    """The codes may not import the model, so they repeat the steps of the catalogue word for word."""
+    assert TO_RECREATE in CODES["multi-attach"].remedy
+    assert anew("StatefulSet") in CODES["ordered-start"].remedy

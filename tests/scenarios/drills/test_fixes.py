@@ -124,7 +124,7 @@ def test_a_daemon_set_that_stops_everywhere() -> None:
     )
     assert ({*events_of(fix)}, fix["question"]) == (
         {"bad-release", "rollout"},
-        "Make this change only if old and new pods may run side by side.",
+        "Make this change only if old and new pods can safely run side by side.",
     )
 
 

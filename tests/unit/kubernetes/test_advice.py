@@ -52,11 +52,11 @@ DRAIN = {"drains": [WORKER], "actions": {"drain": 1}}
 
 PROBE = "readinessProbe: {tcpSocket: {port: 80}}"
 ADD_PROBE = f"{PROBE}}}]."
-TWICE, TWO_PODS = "only if two pods may run side by side.", ("Run two pods.", "The patch is spec.replicas: 2")
+TWICE, TWO_PODS = "only if two pods can safely run side by side.", ("Run two pods.", "The patch is spec.replicas: 2")
 ROLLING = "The patch is spec.strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: %d, maxUnavailable: %d}}."
 START_FIRST = (
     "Start the new pod first: set maxSurge to 1 and maxUnavailable to 0. "
-    "Make this change only if old and new pods may run side by side. " + ROLLING % (1, 0)
+    "Make this change only if old and new pods can safely run side by side. " + ROLLING % (1, 0)
 )
 STOP_FIRST = "Stop an old pod before a new pod starts: set maxSurge to 0 and maxUnavailable to 1. " + ROLLING % (0, 1)
 NAME_TAINTS = "with the tolerations that the pods need. The pods can then no", "spec.template.spec.tolerations: []."
@@ -124,7 +124,7 @@ ADVICE = {
     ),
     "a drain that takes the only pod": Advice(
         (deployment(1, container=PROBE), service()),
-        (*TWO_PODS, "spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}} for PodDisruptionBudget/web"),
+        (*TWO_PODS, "for PodDisruptionBudget/web is spec: {maxUnavailable: 1, selector: {matchLabels: {app: web}}}."),
         (deployment(2, container=PROBE), service(), disruption_budget("maxUnavailable: 1")),
         DRAIN,
     ),

@@ -62,7 +62,7 @@ def test_a_blocked_drain_names_its_budget() -> None:
     [change] = found.change
     assert (
         "PodDisruptionBudget/web: Allow one eviction at a time: use a maxUnavailable of 1 instead of minAvailable. "
-        "web has only one pod, so it will be down when its node is drained." in change
+        "While web has only one pod, a drain of its node will take it down." in change
     )
 
 

@@ -71,7 +71,7 @@ def _changed_budget(target: Target, old: api.PodDisruptionBudget) -> Fix | None:
     spec = spec if old.min_available is None else {"minAvailable": None, **spec}
     price = ""
     if replicas_of(target.workload) == 1 and not may_grow:
-        price = f"{target.workload.metadata.name} has only one pod, so it will be down when its node is drained."
+        price = f"While {target.workload.metadata.name} has only one pod, a drain of its node will take it down."
     found = attrs.evolve(object_fix({**head_of_budget(old), "spec": spec}), costs_an_outage=bool(price))
     return found.saying(f"{what_to_do}.", price=price)
 

@@ -21,7 +21,7 @@ def more_pods(target: Target) -> Fix | None:
     if quotas := raised_quotas(target, added=target.pods_needed - workload.replicas):
         found = attrs.evolve(found, patches=(*found.patches, *quotas))
         what_to_do += f" Raise ResourceQuota/{quotas[0]['metadata']['name']} to allow them."
-    condition = "two pods may run side by side"
+    condition = "two pods can safely run side by side"
     if isinstance(workload, api.StatefulSet) and workload.volume_claim_templates:
         condition = "the pods copy their data to each other"
     condition = condition if workload.replicas == 1 and twice.answer is Twice.UNKNOWN else ""

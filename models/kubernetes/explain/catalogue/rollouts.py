@@ -10,7 +10,7 @@ from clusterproof.models.kubernetes.explain.catalogue.readiness import add_readi
 from clusterproof.models.kubernetes.explain.catalogue.target import Target, Twice
 from clusterproof.models.kubernetes.setup.workloads import replicas_of
 
-_SIDE_BY_SIDE = "old and new pods may run side by side"
+_SIDE_BY_SIDE = "old and new pods can safely run side by side"
 _START_FIRST = "Start the new pod first: set maxSurge to 1 and maxUnavailable to 0."
 
 
@@ -33,7 +33,7 @@ def start_first_on_each_node(target: Target) -> Fix | None:
     if not isinstance(workload, api.DaemonSet) or workload.strategy != "RollingUpdate":
         return None
     found = _rolling(target, surge=1, unavailable=0)
-    return found and found.saying(_START_FIRST, "an old and a new pod may run on the same node")
+    return found and found.saying(_START_FIRST, "an old and a new pod can safely run on the same node")
 
 
 def start_first_with_probe(target: Target) -> Fix | None:

@@ -76,7 +76,7 @@ def leave_out_own_namespace(target: Target) -> Fix | None:
     if not patches:
         return None
     condition = "the other workloads in that namespace do not need the webhook" if target.shares_its_namespace else ""
-    return object_fix(*patches).saying("Exclude the webhook's own namespace in its namespaceSelector.", condition)
+    return object_fix(*patches).saying("Exclude the webhook's own namespace with a namespaceSelector.", condition)
 
 
 def _narrowed(configuration: WebhookConfiguration, other: api.Requirement) -> list[dict[str, Any]]:

@@ -50,16 +50,17 @@ def advice(*fixes: Fix | None, of: str = "", adds_nodes: bool = False) -> Sugges
 
     of: the object that the line is about; by default a workload. A patch for another object names that.
     """
-    found, shown, fields = [each for each in fixes if each is not None], list[str](), list[str]()
+    found, shown, fields = [each for each in fixes if each is not None], dict[str, list[str]](), list[str]()
     for fix in (each for each in found if each.documents):
         patch = fix.documents[0]
         path, value = _only_field(patch)
         is_own = patch["kind"] in ([Ref.named(of).kind] if of else _WORKLOADS)
         other = "" if is_own else f" for {patch['kind']}/{patch['metadata']['name']}"
-        shown += [f"{yaml_line({path: value})[1:-1]}{other}"] if fix.shown and path else []
+        if fix.shown and path:
+            shown.setdefault(other, []).append(yaml_line({path: value})[1:-1])
         fields += [path] if is_own else []
     summary = " ".join(filter(None, (*(each.what_to_do for each in found), caution_for(found))))
-    text = f"{summary} The patch is {', and '.join(shown)}." if shown else summary
+    text = " ".join((summary, *(f"The patch{other} is {', and '.join(parts)}." for other, parts in shown.items())))
     patches = tuple(found) if all(each.documents for each in found) else ()
     return SuggestedChange(text, next(iter(fields), ""), adds_nodes=adds_nodes, fixes=patches, summary=summary)
 
