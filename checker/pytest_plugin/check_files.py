@@ -37,6 +37,7 @@ from clusterproof.checker.reports.findings import COLUMN, Finding, findings, rep
 from clusterproof.checker.reports.gaps import Gap, omission_gaps
 from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.reports.subject_names import short_names_of
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import command_of, from_here
 from clusterproof.checker.results.cell import CellKey
@@ -187,6 +188,8 @@ class CheckFile(pytest.File):
 class MistakeItem(FileItem):
     """A mistake in the manifests that fails a check. It needs no search."""
 
+    parent: CheckFile
+
     def __init__(self, *, judged: JudgedMistake, **options: Any) -> None:
         super().__init__(**options)
         self.judged = judged
@@ -195,7 +198,7 @@ class MistakeItem(FileItem):
         """Fail, unless the user accepts it."""
         if not self.judged.fails:
             pytest.xfail(self.judged.answer.note)
-        pytest.fail(mistake_text(self.judged), pytrace=False)
+        pytest.fail(mistake_text(self.judged, short_names_of(self.parent.subject, ())), pytrace=False)
 
 
 class PropertyItem(FileItem):
@@ -241,16 +244,17 @@ class PropertyItem(FileItem):
 
     def _story(self, trace: Trace) -> str:
         saved = saved_text(trace, self.parent.evidence, has_commands=True)
+        names = short_names_of(self.parent.subject, [trace])
         if trace.shortage is None:
             shown = repeated_traces(self.parent.result.properties).get(id(trace))
-            return (f"{repetition_text(trace, shown)}\n" if shown else trace_text(trace, "", WIDTH)) + saved
+            return (f"{repetition_text(trace, shown)}\n" if shown else trace_text(trace, "", WIDTH, names=names)) + saved
         # Each cell is a test, but only one of those that a shortage strikes tells its steps.
         finding = next(each for each in self.parent.findings if any(own is trace for own in each.traces))
         if finding.traces[0] is trace:
-            return trace_text(trace, "", WIDTH) + saved
+            return trace_text(trace, "", WIDTH, names=names) + saved
         first = with_object(finding.traces[0].property_name, finding.traces[0].object_name)
         rows = [("room", [f"the same shortage as for {first}", *shortage_lines(trace.shortage)]), *fix_rows([trace])]
-        return "\n".join([title(trace), *Terminal(WIDTH).rows(rows, COLUMN), saved])
+        return "\n".join([title(trace), *Terminal(WIDTH, names=names).rows(rows, COLUMN), saved])
 
     def _command(self) -> str:
         """The command that checks this property again."""

@@ -25,6 +25,7 @@ from clusterproof.checker.render.phrases import (
     time_text,
     title,
 )
+from clusterproof.checker.render.short_names import FULL_NAMES, ShortNames
 from clusterproof.checker.results.trace import Trace
 from clusterproof.data_classes import frozen
 from clusterproof.wording import with_object
@@ -62,7 +63,9 @@ Printed = dict[tuple[str, ...], str]
 """The steps that a report has printed so far, each with the name of its property."""
 
 
-def trace_text(trace: Trace, replay_command: str, width: int = 120, printed: Printed | None = None) -> str:
+def trace_text(
+    trace: Trace, replay_command: str, width: int = 120, printed: Printed | None = None, names: ShortNames = FULL_NAMES
+) -> str:
     """Write a trace as text with lines up to `width`, except for the command that replays it.
 
     replay_command: the command that runs the trace again. It stays on one line so that it can be copied. Empty if there
@@ -72,8 +75,8 @@ def trace_text(trace: Trace, replay_command: str, width: int = 120, printed: Pri
     lines = [*_wrapped("   ".join(headline_parts(trace)), width, "", " " * 8)]
     lines += execution_lines(trace, width, {} if printed is None else printed)
     if trace.outage:
-        lines += outage_lines(trace.outage, width, "in short")
-    lines += _reason_lines(trace, width)
+        lines += outage_lines(trace.outage, width, "in short", names)
+    lines += _reason_lines(trace, width, names)
     if scope_text(trace):
         lines += _wrapped(scope_text(trace), width, f"  {'scope':<{HEADING_WIDTH}}", " " * (HEADING_WIDTH + 2))
     if replay_command:
@@ -190,11 +193,11 @@ def _ending_lines(trace: Trace, columns: Columns) -> Iterator[str]:
         yield from _wrapped(starved_text(starved), columns.width, indent, indent + "    ")
 
 
-def _reason_lines(trace: Trace, width: int) -> Iterator[str]:
+def _reason_lines(trace: Trace, width: int, names: ShortNames) -> Iterator[str]:
     later = " " * (HEADING_WIDTH + 2)
     for heading, lines in (*reasons(trace), *code_rows(trace)):
         first = f"  {heading:<{HEADING_WIDTH}}"
-        for line in lines:
+        for line in map(names.sentence, lines):
             yield from _wrapped(line, width, first, later + ("  " if line.startswith(" ") else ""))
             first = later
 

@@ -84,7 +84,7 @@ class Summary:
                 line
                 for each in _first_items(self.items, count)
                 for label, text in ((each.label, each.text), ("", each.advice))
-                for line in (terminal.row(label, printable(text), COLUMN, indent=2) if text else ())
+                for line in (terminal.rows([(label, [text])], COLUMN))
             )
             top = [*wrapped(self.headline), *wrapped(self.unchecked), *wrapped(self.context)]
             found = self._diagnostic_lines(terminal, blocks, count, None if is_whole else MAX_TEXT_LINES)

@@ -52,7 +52,7 @@ def details(outcome: ReportData) -> str:
         *mistake_sections(outcome.judgement.mistakes, terminal, failing=False, is_whole=True),
         _verdicts(result, terminal),
         event_table(outcome),
-        terminal.rows(_each_alone(outcome.subject.facts), FACTS_COLUMN),
+        terminal.with_full_names.rows(_each_alone(outcome.subject.facts), FACTS_COLUMN),
         terminal.rows([*counts, *written], FACTS_COLUMN),
         terminal.rows(statistics if outcome.statistics else (), FACTS_COLUMN),
         _assumptions_and_notes(outcome),
@@ -75,7 +75,7 @@ def _summary(result: CheckResult) -> str:
 
 def _stories(outcome: ReportData) -> Iterator[str]:
     """The counterexamples, and then the runs that broke nothing, if they were requested."""
-    result, width = outcome.result, outcome.terminal.width
+    result, width, names = outcome.result, outcome.terminal.width, outcome.terminal.names
     repeated = repeated_traces(result.properties)
     for one in result.properties:
         if one.verdict is Verdict.REFUTED:
@@ -83,11 +83,11 @@ def _stories(outcome: ReportData) -> Iterator[str]:
                 if first := repeated.get(id(trace)):
                     yield repetition_text(trace, first)
                 else:
-                    yield trace_text(trace, outcome.replay_command(trace), width).rstrip("\n")
+                    yield trace_text(trace, outcome.replay_command(trace), width, names=names).rstrip("\n")
             if not one.traces:
                 yield printable(f"REFUTED {with_object(*one.key)}: {one.reason}")
     for trace in result.error_traces:
-        yield trace_text(trace, outcome.replay_command(trace), width).rstrip("\n")
+        yield trace_text(trace, outcome.replay_command(trace), width, names=names).rstrip("\n")
     for trace in result.coverage.runs if result.coverage is not None else ():
         yield trace_text(trace, "", width).rstrip("\n")
 
@@ -117,7 +117,7 @@ def _verdict(group: Sequence[PropertyResult], column: int, terminal: Terminal) -
     lines = terminal.row(f"{word:<{VERDICT_COLUMN}}{printable(one.name)}", objects, column)
     yield terminal.paint(word, word) + lines[0][len(word) :]
     yield from lines[1:]
-    for line in terminal.row("", printable(_explanation(one)), VERDICT_COLUMN + 2):
+    for line in terminal.row("", printable(terminal.names.sentence(_explanation(one))), VERDICT_COLUMN + 2):
         yield terminal.paint(line, "dim" if one.verdict is Verdict.PROVED else "")
 
 
@@ -166,7 +166,9 @@ def _assumptions_and_notes(outcome: ReportData) -> Iterator[str]:
     for heading, lines in sections:
         for number, line in enumerate(lines):
             head = f"{'' if number else heading:<{FACTS_COLUMN - 2}}- "
-            yield from outcome.terminal.row(head, printable(line), FACTS_COLUMN + 2, indent=2)
+            yield from outcome.terminal.row(
+                head, printable(outcome.terminal.names.sentence(line)), FACTS_COLUMN + 2, indent=2
+            )
 
 
 def _next(outcome: ReportData) -> Iterator[str]:

@@ -62,10 +62,12 @@ class Finding:
         yield from self.cause_lines(terminal)
         outage = self.traces[0].outage
         if with_steps and outage:
-            yield from outage_lines(outage, terminal.width)
+            yield from outage_lines(outage, terminal.width, names=terminal.names)
         yield from self.fix_lines(terminal, applied)
         if with_steps and not outage:
-            yield from terminal.rows([("steps", _steps(self.traces[0], terminal.width - COLUMN))], COLUMN)
+            yield from terminal.with_full_names.rows(
+                [("steps", _steps(self.traces[0], terminal.width - COLUMN))], COLUMN
+            )
 
     @property
     def outnumbered_pods(self) -> int:

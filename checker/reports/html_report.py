@@ -17,6 +17,7 @@ from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Snippet, Story, Table
 from clusterproof.checker.render.html.page import page
 from clusterproof.checker.render.phrases import code_rows, reasons
+from clusterproof.checker.render.short_names import ShortNames
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.change_diffs import snippet_of, with_diffs
@@ -99,6 +100,12 @@ def check_document(outcome: ReportData) -> Document:
     headline, subtitle = _headline_of_cells(outcome) if by_answers else _headline(outcome), ""
     if (answer := room_answer(outcome)) and answer.can_lose is not CanLose.NOT_ASKED:
         headline, subtitle = answer.sentence, answer.counted
+    names = outcome.terminal.names
+    cards = (
+        *_mistake_cards(outcome, failing=True),
+        *(_card(finding, stories, outcome.subject) for finding in found),
+        *_mistake_cards(outcome, failing=False),
+    )
     return Document(
         title=f"clusterproof {outcome.command}: {outcome.subject.title}",
         command=outcome.command_line(),
@@ -107,13 +114,13 @@ def check_document(outcome: ReportData) -> Document:
         grade="waiting" if worst is None else _GRADES[worst],
         table=_event_table(outcome, of_cells, stories) if has_table else _table(outcome.result, stories),
         heading="What can go wrong",
-        cards=(
-            *_mistake_cards(outcome, failing=True),
-            *(_card(finding, stories, outcome.subject) for finding in found),
-            *_mistake_cards(outcome, failing=False),
-        ),
-        facts=tuple((heading, lines) for heading, lines in (*_facts(outcome), ("Not shown", untold)) if lines),
+        cards=tuple(attrs.evolve(each, facts=_with_short_names(each.facts, names)) for each in cards),
+        facts=_with_short_names((*_facts(outcome), ("Not shown", untold)), names),
     )
+
+
+def _with_short_names(facts: Facts, names: ShortNames) -> Facts:
+    return tuple((heading, tuple(map(names.sentence, lines))) for heading, lines in facts if lines)
 
 
 def _stories(traces: Sequence[Trace], story_of: Callable[[Trace], Story]) -> tuple[dict[int, Story], tuple[str, ...]]:
@@ -170,7 +177,7 @@ def _event_table(outcome: ReportData, traces: Mapping[CellKey, Trace], stories: 
             (Cell(text=name), *(cell_of((name, event), word) for event, word in zip(events, words, strict=True)))
             for _, name, words in rows
         ),
-        legend=(meaning(outcome), *legend),
+        legend=(meaning(outcome), *map(outcome.terminal.names.sentence, legend)),
     )
 
 

@@ -52,7 +52,11 @@ class RoomAnswer:
 
     def lines(self, terminal: Terminal) -> list[str]:
         """Both sentences, for a terminal."""
-        return [line for each in (self.sentence, self.counted) for line in terminal.row("", printable(each), 0)]
+        return [
+            line
+            for each in (self.sentence, self.counted)
+            for line in terminal.row("", printable(terminal.names.sentence(each)), 0)
+        ]
 
 
 def room_answer(outcome: ReportData) -> RoomAnswer | None:

@@ -8,7 +8,10 @@ from collections.abc import Iterable, Iterator
 from textwrap import wrap
 from typing import TextIO
 
+from attrs import evolve
+
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.short_names import FULL_NAMES, ShortNames
 from clusterproof.data_classes import frozen
 
 PLAIN_WIDTH = 100
@@ -33,10 +36,11 @@ _COLOURS = {
 
 @frozen
 class Terminal:
-    """A width, and whether to colour."""
+    """A width, whether to colour, and what sentences call the objects of a cluster."""
 
     width: int = PLAIN_WIDTH
     coloured: bool = False
+    names: ShortNames = FULL_NAMES
 
     @classmethod
     def of(cls, stream: TextIO) -> Terminal:
@@ -45,6 +49,11 @@ class Terminal:
             return cls()
         coloured = "NO_COLOR" not in os.environ and os.environ.get("TERM") != "dumb"
         return cls(min(shutil.get_terminal_size().columns, MAX_WIDTH), coloured)
+
+    @property
+    def with_full_names(self) -> Terminal:
+        """The same terminal for rows that are no sentences, such as the steps of a trace."""
+        return evolve(self, names=FULL_NAMES)
 
     def paint(self, text: str, style: str) -> str:
         """The text in the colour of a verdict, if there are colours."""
@@ -58,8 +67,9 @@ class Terminal:
         return [(first + lines[0]).rstrip(), *(" " * column + line for line in lines[1:])]
 
     def rows(self, parts: Iterable[tuple[str, Iterable[str]]], column: int) -> Iterator[str]:
-        """Indented headings, each with its lines beside it. Empty lines are left out, and the others made printable."""
+        """Indented headings, each with its sentences beside it. They get short names, and empty ones are left out."""
         for heading, lines in parts:
             for number, line in enumerate(filter(None, lines)):
                 inner = len(line) - len(line.lstrip(" "))  # an indented line keeps its indentation when it is wrapped
-                yield from self.row("" if number else heading, printable(line[inner:]), column + inner, indent=2)
+                text = printable(self.names.sentence(line[inner:]))
+                yield from self.row("" if number else heading, text, column + inner, indent=2)

@@ -55,7 +55,7 @@ def test_a_budget_blocks_the_drain(capsys: pytest.CaptureFixture[str]) -> None:
     code, cells = checked([rollout(replicas=2), budget(minAvailable=2)], "--event=upgrade", "--out=traces")
 
     assert (code, cells["Rollout/web", "upgrade"]["shown"]) == (1, "REFUTED")
-    assert "is PROVED for Rollout/web" in " ".join(capsys.readouterr().out.split())
+    assert "is PROVED for web" in " ".join(capsys.readouterr().out.split())
     assert main(["replay", str(min(Path("traces").glob("*.json")))]) == 0
 
 

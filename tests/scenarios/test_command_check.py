@@ -134,7 +134,7 @@ def test_what_is_not_modelled_is_a_warning(tmp_path: Path, capsys: pytest.Captur
     strict = main([*words, "--strict"])
 
     assert (plain, strict) == (0, 3)
-    assert "ServiceAccount/key is not modelled" in printed(capsys)
+    assert "ServiceAccount key is not modelled" in printed(capsys)
 
 
 def test_manifests_with_nothing_to_check_are_refused(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -185,7 +185,7 @@ def test_the_screen_repeats_nothing_and_drops_nothing(run):
     leaders = [workload(name, {"args": ["--leader-elect"]}) for name in "ab"]
     screen = run("check --event control-plane-away", *leaders, job("once"))["screen"]
 
-    assert "Deployment/a (like Deployment/b) is assumed" in screen
+    assert "a (like b) is assumed" in screen
     assert screen.count("although a leader exits") == 1
     assert "Job/once: a Job need not run again" in screen
     assert "Job/once -" not in screen

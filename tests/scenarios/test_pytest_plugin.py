@@ -84,7 +84,7 @@ def test_a_broken_manifest_turns_the_right_item_red(pytester: pytest.Pytester) -
         [
             "REFUTED replicas-converge [[]Deployment/web]*",
             "*expected  exactly the wanted pods run and are ready*",
-            "*Pod/web-c fits no node:*",
+            "*  web-c fits no node:*",
             "*kind-worker: node(s) didn't match pod anti-affinity rules*",
             "*kind-worker2: node(s) didn't match pod anti-affinity rules*",
             "*spec.template.spec.affinity.podAntiAffinity*",
@@ -192,7 +192,7 @@ def test_junit(pytester: pytest.Pytester) -> None:
     case = cases["replicas-converge[Deployment/web]"]
     values = {each.attrib["name"]: each.attrib["value"] for each in case.iter("property")}
 
-    assert "Pod/web-c fits no node" in (case.find("failure").text or "")
+    assert "  web-c fits no node" in (case.find("failure").text or "")
     assert (values["verdict"], int(values["states"]) > 100) == ("REFUTED", True)
     assert cases["node-capacity[Node/kind-worker]"].find("failure") is None
 

@@ -125,7 +125,7 @@ def test_no_node_helps_a_pod_that_is_too_large() -> None:
     """More nodes of the same size are no advice for a pod that is larger than each."""
     _, screen, data = checked([asking("web", 3)], nodes(2))
 
-    assert "no node that Deployment/web may use has enough CPU left" in screen
+    assert "no node that web may use has enough CPU left" in screen
     assert "lower spec.template.spec.containers[].resources.requests.cpu" in screen
     assert data["shortages"][0]["like"] == ""
 
@@ -159,7 +159,7 @@ def test_a_surge_pod_gets_the_cheaper_fix(replicas: int, fix: str) -> None:
     _, screen, _ = checked([asking("web", replicas=replicas)], nodes(replicas), "--event=rollout", TRY)
 
     assert fix in screen.partition(" fix ")[2].partition(" tried ")[0]
-    assert "replicas-converge is PROVED for Deployment/web" in screen
+    assert "replicas-converge is PROVED for web" in screen
     assert "lower" not in screen
 
 
@@ -177,7 +177,7 @@ def test_another_flaw_is_no_harm_of_the_new_node() -> None:
 
     _, screen, _ = checked([asking("web", replicas=2), stuck], nodes(2), TRY, "--workload=web")
 
-    assert "replicas-converge is PROVED for Deployment/web" in screen
+    assert "replicas-converge is PROVED for web" in screen
 
 
 def test_each_workload_is_accepted_by_itself() -> None:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from textwrap import wrap
 
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.short_names import FULL_NAMES, ShortNames
 from clusterproof.checker.results.outage import Moment, Outage
 from clusterproof.wording import duration
 
@@ -30,7 +31,7 @@ def time_of(moment: Moment) -> str:
     return "" if moment.seconds is None else duration(moment.seconds)
 
 
-def outage_lines(outage: Outage, width: int, heading: str = "steps") -> Iterator[str]:
+def outage_lines(outage: Outage, width: int, heading: str = "steps", names: ShortNames = FULL_NAMES) -> Iterator[str]:
     """Each step with its time, the number of ready pods, and whether requests fail."""
     time_width = max(len(time_of(each)) for each in outage.moments)
     count_width = max(len(str(each.ready)) for each in outage.moments)
@@ -38,6 +39,6 @@ def outage_lines(outage: Outage, width: int, heading: str = "steps") -> Iterator
         start = "" if number else heading
         time = f"{time_of(moment):>{time_width}}  " if time_width else ""
         head = f"  {start:10}{time}{moment.ready:>{count_width}} ready  {'DOWN' if moment.is_down else '':4}  "
-        text = printable(f"{moment.text} ({moment.why})" if moment.why else moment.text)
+        text = printable(names.sentence(f"{moment.text} ({moment.why})" if moment.why else moment.text))
         room = max(width, 2 * len(head))
         yield from wrap(text, room, initial_indent=head, subsequent_indent=" " * len(head), break_on_hyphens=False)
