@@ -247,7 +247,9 @@ class PropertyItem(FileItem):
         names = short_names_of(self.parent.subject, [trace])
         if trace.shortage is None:
             shown = repeated_traces(self.parent.result.properties).get(id(trace))
-            return (f"{repetition_text(trace, shown)}\n" if shown else trace_text(trace, "", WIDTH, names=names)) + saved
+            return (
+                f"{repetition_text(trace, shown)}\n" if shown else trace_text(trace, "", WIDTH, names=names)
+            ) + saved
         # Each cell is a test, but only one of those that a shortage strikes tells its steps.
         finding = next(each for each in self.parent.findings if any(own is trace for own in each.traces))
         if finding.traces[0] is trace:

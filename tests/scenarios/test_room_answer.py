@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -27,9 +28,9 @@ CASES = {
     "shortage": (PAIR, [], "no", f"{SHORT}.", ""),
     "accepted": (PAIR, ["--accept=unschedulable"], "no", SHORT, "(accepted or known)."),
     "another cause": ([workload(replicas=2, pod=apart())], [], "no", NO, "Deployment/web"),
-    "one may wait": ([WEB, DB], [], "yes, but", YES, "but db may wait until it returns."),
-    "all may wait": ([DB], [], "no", "After the loss of a worker, db may wait until it returns.", ""),
-    "a bare pod": ([WEB, bare_pod("tool")], [], "yes, but", YES, "but nothing replaces tool."),
+    "one may wait": ([WEB, DB], [], "yes, but", YES, "but StatefulSet/db may wait until it returns."),
+    "all may wait": ([DB], [], "no", "After the loss of a worker, StatefulSet/db may wait until it returns.", ""),
+    "a bare pod": ([WEB, bare_pod("tool")], [], "yes, but", YES, "but nothing replaces Pod/tool."),
     "a limit": (
         [asking("web", 1, kind="Rollout") | {"apiVersion": "argoproj.io/v1alpha1"}],
         [],
@@ -47,7 +48,7 @@ CASES = {
     ),
     "some rows": ([WEB, asking("mail", 0)], ["--workload=web"], "yes, but", "For the ", "any one of 2 workers."),
     "a part": ([WEB], ["--part=1/2"], "yes, but", "For the 1 workload of this run, you can lose", ""),
-    "undetermined": ([WEB], ["--bound=states=2"], "unknown", UNKNOWN, "no answer for web."),
+    "undetermined": ([WEB], ["--bound=states=2"], "unknown", UNKNOWN, "no answer for Deployment/web."),
     "not read": ([WEB, workload("mail", replicas="x")], [], "unknown", UNKNOWN, "NOT READ."),
     "another property": ([WEB, service()], ["--property=endpoints-eventually-right"], "unknown", UNKNOWN, "come back."),
     "a refuted property": ([WEB, service()], ["--property=service-available"], "no", NO, "service-available"),
@@ -72,7 +73,7 @@ def test_sentence(name: str) -> None:
     assert text.startswith(start)
     assert further in text
     assert data["room"]["can_lose_a_worker"] == answer
-    assert screen.startswith(text)
+    assert screen.startswith(re.sub(r"\b[A-Z]\w+/", "", text))  # with short names
 
 
 def test_it_comes_first_everywhere() -> None:
