@@ -108,7 +108,7 @@ def test_a_fix_is_judged_by_its_cells(check: Check) -> None:
     _, said = check(f"{TWO_EVENTS} --workers=2 --out=traces", workload(replicas=2, pod=apart()))
 
     assert "no fix" not in said
-    assert "PROVED for Deployment/web after rollout, and no other checked property starts to fail. However," in said
+    assert "PROVED for web after rollout, and no other checked property starts to fail. However," in said
     assert "However, replicas-converge is still REFUTED after worker-lost." in said
     trace = min(Path("traces").glob("replicas-converge*.json"), key=lambda each: len(each.name))
     trial = json.loads(trace.read_text())["#meta"]["why"]["trial"]

@@ -72,7 +72,7 @@ def test_each_event_gets_its_own_trial() -> None:
     _, screen, data = checked(pods, nodes(2), "--event=worker-lost", "--event=upgrade", TRY)
 
     assert [each["enough"] for each in data["shortages"]] == [[{"like": "node-1", "number": 1}]]
-    assert "is PROVED for Deployment/web. The trial covered only worker-lost." in screen
+    assert "is PROVED for web. The trial covered only worker-lost." in screen
 
 
 def test_pools_stay_apart() -> None:

@@ -204,7 +204,7 @@ def test_a_trial_rules_out_no_harm_that_it_has_only_simulated(check, monkeypatch
 
     run = check("--event rollout --event upgrade", LARGE, budget(minAvailable=6))
 
-    assert "is PROVED for Deployment/web. The trial could not decide whether the fix breaks replicas-c" in run.screen
+    assert "is PROVED for web. The trial could not decide whether the fix breaks replicas-c" in run.screen
 
 
 @pytest.mark.slow
