@@ -29,10 +29,10 @@ nav:
       - examples/maintenance/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
-  - Check and explore: [events.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, check-files.md, ci.md, large-checks.md]
-  - Drill: [drill.md, diagnostics.md, drill-rules.md, live.md, changes.md, drill-json.md]
+  - Check and explore: [events.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, check-files.md, changes.md, ci.md, large-checks.md]
+  - Drill: [drill.md, diagnostics.md, drill-assumptions.md, drill-rules.md, live.md, drill-json.md]
   - Inputs: [repositories.md, inputs.md, operator-kinds.md, request-path.md, dependencies.md]
   - Specifications: [language.md, api.md, operators.md, custom-controllers.md, testing-code.md, validating-logs.md]
   - Tools: [cli.md, settings.md, pictures.md, kubectl.md, glossary.md]
-  - What an answer rests on: [kubernetes-model.md, reductions.md, accuracy.md, benchmarks.md]
+  - How far to trust an answer: [kubernetes-model.md, reductions.md, accuracy.md, benchmarks.md]
   - Development: [architecture.md, extending.md, adr/README.md]

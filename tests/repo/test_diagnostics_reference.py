@@ -1,6 +1,6 @@
-"""Drills the example of each diagnostic, and makes docs/diagnostics.md.
+"""Drills the example of each diagnostic, and makes docs/diagnostics.md and docs/drill-assumptions.md.
 
-Run this file with `-m '' --rewrite-snapshots` to write the messages and the page again.
+Run this file with `-m '' --rewrite-snapshots` to write the messages and the pages again.
 """
 
 import json
@@ -39,18 +39,37 @@ and these commands take `--explain`, too.
 Each example changes {BASE}. A dump has its Pods on the Nodes n1 and n2, and an empty n3.
 
 `--accept "web: tiny-limit"` or `--accept tiny-limit` silences a rule, which is any code from [Errors](#errors) on.
-The code of an outage [accepts](ci.md#accepted-findings) the findings with that cause.
-A rule that rests on an assumption becomes a question.
+The code of an outage [accepts](verdicts.md#accepted-findings) the findings with that cause.
+A rule that depends on an assumption becomes a question.
+The codes of [what a drill assumes and does not check](drill-assumptions.md) have a page of their own.
 """
+HEAD_OF_ASSUMPTIONS = f"""\
+# What a drill assumes and does not check
+
+Like other [diagnostics](diagnostics.md), each of these notes of a [drill](drill.md) has a code for `--explain`.
+`tests/repo/test_diagnostics_reference.py` makes this page from the code, and drills every example.
+
+Each example changes {BASE}. A dump has its Pods on the Nodes n1 and n2, and an empty n3.
+"""
+MISTAKES = """\
+No author means these. In a drill, a mistake by itself fails the run only if it is new since `--from` or a baseline.
+An outage that it causes fails like any other: `blocked-address` and `blocked-dependency` cause `never-answers`.
+With events, `check` and `explore` [fail on some of them](events.md#mistakes) without a baseline, too."""
 SECTIONS = {
-    None: ("Outages and missing answers", "An outage fails the run, unless you [accept](ci.md#accepted-findings) it."),
+    None: (
+        "Outages and missing answers",
+        "An outage fails the run, unless you [accept](verdicts.md#accepted-findings) it.",
+    ),
     Severity.ERROR: ("Errors", "These do certain harm, and fail the run."),
-    Severity.MISTAKE: ("Mistakes", "No author means these. They fail only if they are new since a baseline."),
+    Severity.MISTAKE: ("Mistakes", MISTAKES),
     Severity.WARNING: ("Risks", "These are warnings."),
     Severity.QUESTION: ("Questions", "These depend on a fact that only you know, and fail nothing."),
+}
+SECTIONS_OF_ASSUMPTIONS = {
     Severity.ASSUMPTION: ("Assumptions", "The answers rely on these. `-v` shows them."),
     Severity.UNCHECKED: ("Not checked", "The drill says nothing about these."),
 }
+PAGES = {"diagnostics.md": (HEAD, SECTIONS), "drill-assumptions.md": (HEAD_OF_ASSUMPTIONS, SECTIONS_OF_ASSUMPTIONS)}
 
 
 def objects_of(example):
@@ -123,16 +142,18 @@ def test_example(code, tmp_path, capsys, request):
         assert message == ENTRIES[code].message
 
 
-def test_page(checkout, request):
-    """docs/diagnostics.md has the entry of each code."""
-    parts = [HEAD]
+@pytest.mark.parametrize("name", PAGES)
+def test_page(name, checkout, request):
+    """Each page has the entry of each code of its severities."""
+    head, sections = PAGES[name]
+    parts = [head]
     current = sorted(entries().values(), key=lambda each: each.code)
-    for severity, (heading, introduction) in SECTIONS.items():
+    for severity, (heading, introduction) in sections.items():
         parts.append(f"## {heading}\n\n{introduction}\n")
         for entry in (each for each in current if each.severity is severity):
             example = "\n".join(entry.example_lines())
             parts.append(f"### {entry.code}\n\n**{entry.summary}.** {entry.explanation}\n\n```text\n{example}\n```\n")
-    page = checkout.root / "docs/diagnostics.md"
+    page = checkout.root / "docs" / name
     if request.config.getoption("--rewrite-snapshots"):
         page.write_text("\n".join(parts), encoding="utf-8")
 
