@@ -1,4 +1,4 @@
-"""Plays the events for a command that names nothing to try, so that no plain yes stands beside a rollout that hangs."""
+"""Simulates the events, so that a check without `--event` still warns about a rollout that hangs."""
 
 from __future__ import annotations
 

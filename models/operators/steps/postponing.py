@@ -50,7 +50,10 @@ class Postponing:
     _silent: dict[Stored, bool] = field(factory=dict)
 
     def is_needless_timer(self, w: World, move: Move) -> bool:
-        """Whether a move fires a timer that does nothing. Only a world at rest needs to have seen that."""
+        """Whether a move fires a timer that does nothing, while the operator is busy.
+
+        Such a timer has to be searched only when the operator is idle.
+        """
         if not (move.task and move.task.reason == "timer" and move.ended) or environment.is_idle(self.model, w):
             return False
         was = next(each for each in w.delayed if each.task == move.task)
@@ -78,6 +81,19 @@ class Postponing:
         )
 
     def _is_noticed(self, w: World, effect: _Effect) -> bool:
+        """Whether the order of an effect and of what the operator or the user does next may matter.
+
+        Postponing is sound only if the effect commutes with each of those next steps. It can reach them in five ways,
+        which are the conditions below, in this order:
+
+        1. It calls the operator's code, or changes a global object on which any request may depend.
+        2. A task or kopf's state belongs to one of its objects, and so reads that object without a request.
+        3. The next request of a running task reads or writes one of its objects.
+        4. The user's next step changes one of its objects or a global one, or advances the clock.
+        5. That step and the effect both concern Services, which share the pool of addresses and ports.
+
+        Later requests and steps need no condition, because the search asks again in each world before them.
+        """
         m, keys, step = self.model, {each.key for each in effect.versions}, self.model.script[w.done :][:1]
         tasks = [*w.queue, *(each.task for each in w.delayed), *(each.start.task for each in w.runs)]
         requests = (next_call(m, run).request for run in w.runs)
