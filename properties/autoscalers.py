@@ -33,7 +33,7 @@ def size_comes_within_limits(c: Cluster, a: AutoscalerId) -> Claims:
     if target is not None and c.autoscalers[a].exists and not scope.ambiguous:
         size, manifest = target.replicas, scope.manifest
         within = size == 0 or manifest.min_replicas <= size <= manifest.max_replicas
-        yield claim(within, "spec.replicas of what is scaled is within minReplicas..maxReplicas", a)
+        yield claim(within, "the number of replicas is between minReplicas and maxReplicas", a)
 
 
 @step(needs=("apply",))
@@ -57,4 +57,4 @@ def autoscaler_settles(c: Cluster, a: AutoscalerId) -> Claims:
     """While the demand does not change, the autoscaler stops changing the number of pods."""
     target, wanted = autoscaler_controller.scaled(c, a), autoscaler_controller.wanted_size(c, a)
     if target is not None and wanted is not None:
-        yield claim(target.replicas == wanted, "spec.replicas is what the autoscaler asks for", a)
+        yield claim(target.replicas == wanted, "the number of replicas is what the autoscaler asks for", a)

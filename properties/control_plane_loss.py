@@ -61,7 +61,7 @@ def containers_keep_running(before: Cluster, after: Cluster, by: StepInfo, p: Po
         return
     if p in after.scope.ending_pods and (k := after.containers.get(p)) and k.state is ContainerState.COMPLETED:
         return
-    says = "without a control plane a running container stops only by a fault or when its kubelet knows it is to go"
+    says = "without the control plane, only a fault, a failed probe or an earlier deletion stops a container"
     yield claim(by.fault or runs(after, p) or (by.component == "kubelet" and _is_to_stop(before, p)), says, p)
 
 

@@ -50,7 +50,7 @@ def jobs_converge(c: Cluster, j: JobId) -> Claims:
     if lost_workers(c):
         return
     active = [p for p, pod in job_controller.pods_of(c, j) if is_active(pod)]
-    yield claim(job.active == len(active), "status.active counts the pods that are active", j, *active)
+    yield claim(job.active == len(active), "the status of the Job counts its active pods", j, *active)
     if job.finished or job_controller.manifest_of(c, j).suspend:
         running = [p for p in c.scope.jobs[j].pods if runs(c, p)]
         yield claim(not active and not running, "a Job that is finished or suspended runs no pod", j, *active, *running)
@@ -134,7 +134,7 @@ def no_more_succeed_than_are_wanted(c: Cluster, j: JobId) -> Claims:
         yield claim(within, "no more pods count as succeeded than spec.completions", j, *uncounted)
     if manifest.indexed:
         done = total(parse_indexes_from_string(job.completed_indexes, manifest.completions or 0))
-        yield claim(job.succeeded == done, "status.succeeded is the number of completed indexes", j)
+        yield claim(job.succeeded == done, "the value of status.succeeded is the number of completed indexes", j)
 
 
 @step(name="job-pods-count-once")
@@ -151,9 +151,9 @@ def every_end_counts_once(before: Cluster, after: Cluster, j: JobId) -> Claims:
     counts = {kind: sum(before.job_pods[p].count is kind for p in left) for kind in PodCount}
     if not job_controller.manifest_of(before, j).indexed:
         risen = new.succeeded - old.succeeded == counts[PodCount.SUCCEEDED]
-        yield claim(risen, "status.succeeded rises by the pods that were noted as succeeded", j, *left)
+        yield claim(risen, "each pod that has succeeded adds one to status.succeeded", j, *left)
     risen = new.failed - old.failed == counts[PodCount.FAILED]
-    yield claim(risen, "status.failed rises by the pods that were noted as failed", j, *left)
+    yield claim(risen, "each pod that has failed adds one to status.failed", j, *left)
 
 
 # ---------------------------------------------------------------- the store

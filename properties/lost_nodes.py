@@ -38,7 +38,7 @@ def stateful_sets_outlive_lost_nodes(c: Cluster, s: StatefulSetId) -> Claims:
     ready = {ordinal for ordinal, p, pod in held if really_ready(c, p, pod)}
     wanted = range(start, start + stateful_set.replicas)
     blame = [p for ordinal, p, _ in held if ordinal not in ready]
-    yield claim(ready.issuperset(wanted), "every wanted ordinal runs and is ready", s, *blame)
+    yield claim(ready.issuperset(wanted), "every desired pod of the StatefulSet is running and ready", s, *blame)
 
 
 def _waits_for_the_user(c: Cluster, n: NodeId) -> bool:

@@ -24,7 +24,7 @@ def no_double_binding(before: Cluster, after: Cluster, p: PodId) -> Claims:
     """A pod never moves: spec.nodeName does not change once it is set."""
     old, new = before.pods.get(p), after.pods.get(p)
     if old is not None and new is not None and old.node is not None:
-        yield claim(new.node == old.node, "spec.nodeName never changes once it is set", p)
+        yield claim(new.node == old.node, "the nodeName of a pod never changes once it is set", p)
 
 
 @always
@@ -78,7 +78,7 @@ def drain_terminates(c: Cluster, n: NodeId) -> Whenever:
 
 @leads_to(needs=("drain",))
 def drain_is_not_blocked(c: Cluster, n: NodeId) -> Whenever:
-    """No PodDisruptionBudget, stuck pod or missing flag keeps a drain from ending.
+    """Every drain finishes, and is not blocked by a PodDisruptionBudget, a stuck pod or a missing flag.
 
     A drain that gave up because the connection was refused may be repeated. `drain-terminates` covers whether a drain
     survives that.

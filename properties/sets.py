@@ -48,7 +48,7 @@ def stateful_sets_converge(c: Cluster, s: StatefulSetId) -> Claims:
     ]
     blame = [p for ordinal, p, _ in held if (ordinal, p) not in ready or ordinal not in wanted]
     exact = [ordinal for ordinal, _ in ready] == list(wanted) and len(held) == len(wanted)
-    yield claim(exact, "exactly the wanted pods run and are ready", s, *blame)
+    yield claim(exact, "exactly the desired pods are running and ready", s, *blame)
     counts = (stateful_set.status_replicas, stateful_set.ready_replicas, stateful_set.available_replicas)
     updated = sum(pod.owner == stateful_set.template for _, _, pod in held)
     expected = expected_ready(c, (p for _, p, _ in held), len(wanted))
@@ -57,7 +57,7 @@ def stateful_sets_converge(c: Cluster, s: StatefulSetId) -> Claims:
         and counts == (len(wanted), expected, expected)
         and stateful_set.updated_replicas == updated
     )
-    yield claim(says, "the status says so: observedGeneration is current, and all counts are spec.replicas", s)
+    yield claim(says, "the status is up to date, and all its counts equal spec.replicas", s)
 
 
 @eventually_always(name=CONVERGE)
@@ -85,13 +85,13 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
         if not (len(staying) == len(ready) == len(current) == 1):
             without.append(n)
             blame += [p for p, _ in staying]
-    yield claim(not without, "every node that should run it runs one ready pod", d, *without, *blame)
+    yield claim(not without, "every eligible node runs one ready pod of the DaemonSet", d, *without, *blame)
     scheduled = (daemon_set.desired_number_scheduled, daemon_set.current_number_scheduled)
     serving = (daemon_set.number_ready, daemon_set.number_available)
     updated = may_be_old or daemon_set.updated_number_scheduled in range(len(running), len(desired) + 1)
     expected = expected_ready(c, c.scope.pods_of_workload(WorkloadId(f"DaemonSet/{d}")), len(running))
     right = scheduled == (len(desired),) * 2 and serving == (expected,) * 2 and updated
-    says = "the status says so: observedGeneration is current, and all counts are the nodes that should run it"
+    says = "the status is up to date, and all its counts equal the number of eligible nodes"
     yield claim(daemon_set.observed and right, says, d)
 
 

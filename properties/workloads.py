@@ -34,7 +34,7 @@ def was_refused(c: Cluster, workload: str) -> bool:
 def was_created(c: Cluster, workload: str, identity: str) -> Claims:
     """Yield a false claim if admission has refused a missing workload, which would otherwise count as converged."""
     if was_refused(c, workload):
-        yield claim(False, "kubectl apply creates it: no quota or webhook refuses it", identity)
+        yield claim(False, "no quota or webhook keeps kubectl apply from creating the workload", identity)
 
 
 @eventually_always(name=CONVERGE)
@@ -43,7 +43,7 @@ def bare_pods_are_created(c: Cluster, p: RefusablePodId) -> Claims:
 
     Source: https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/
     """
-    yield claim(not was_refused(c, f"Pod/{p}"), "kubectl apply creates it: admission does not refuse it", p)
+    yield claim(not was_refused(c, f"Pod/{p}"), "the API server admits the pod", p)
 
 
 def _is_not_deleting(p: PodId, c: Cluster) -> bool:
@@ -75,11 +75,11 @@ def deployments_converge(c: Cluster, d: DeploymentId) -> Claims:
     right = right and not c.pods.count(_is_no_ready_pod_of, c, up_to_date, among=pods)
     yield claim(
         right,
-        "exactly the wanted pods run and are ready",
+        "exactly the desired pods are running and ready",
         d,
         lambda: c.pods.matching(_is_no_ready_pod_of, c, up_to_date, among=pods),
     )
-    says = "the status says so: observedGeneration is current, and all counts are spec.replicas"
+    says = "the status is up to date, and all its counts equal spec.replicas"
     yield claim(c.deployments.count(_status_matches, c, wanted, among=(d,)) > 0, says, d)
 
 
@@ -109,10 +109,14 @@ def bare_replica_sets_converge(c: Cluster, r: BareReplicaSetId) -> Claims:
     staying = c.pods.count(_is_not_deleting, c, among=pods)
     ready = c.pods.count(_is_ready_or_standby, c, among=pods)
     wanted = rs.replicas
-    yield claim(ready == staying == wanted, "exactly the wanted pods run and are ready", r)
+    yield claim(ready == staying == wanted, "exactly the desired pods are running and ready", r)
     status = (rs.status_replicas, rs.ready_replicas, rs.available_replicas)
     expected = expected_ready(c, pods, wanted)
-    yield claim(rs.observed and status == (wanted, expected, expected), "the status says so", r)
+    yield claim(
+        rs.observed and status == (wanted, expected, expected),
+        "the status is up to date, and all its counts equal spec.replicas",
+        r,
+    )
 
 
 # ---------------------------------------------------------------- rolling update

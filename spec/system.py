@@ -97,6 +97,8 @@ class Diagnosis:
     """The ids of the objects that are held up, if it is about single ones. A picture writes it in their lanes."""
     codes: tuple[str, ...] = field(default=(), eq=False)
     """The names of the causes, such as multi-attach."""
+    failure: str = field(default="", eq=False)
+    """A sentence that says what goes wrong, whatever the cause is. Reports use it if `happened` is empty."""
 
 
 def _no_diagnosis(*_: object) -> Diagnosis:

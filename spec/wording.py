@@ -44,6 +44,20 @@ def with_object(name: str, object_name: str) -> str:
     return f"{name} [{object_name}]" if object_name else name
 
 
+def with_full_stop(text: str) -> str:
+    """A sentence that ends with a quote, which may have its own full stop."""
+    return f"{text.removesuffix('.')}."
+
+
+def paragraph(sentences: Iterable[str]) -> str:
+    """Several sentences on one line.
+
+    >>> paragraph(["The pod waits.", "No node is free"])
+    'The pod waits. No node is free.'
+    """
+    return " ".join(map(with_full_stop, sentences))
+
+
 def series(names: Iterable[str], conjunction: str = "and") -> str:
     """All names, as part of a sentence.
 

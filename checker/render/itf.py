@@ -269,7 +269,7 @@ def _why_from_json(why: Reader) -> Why:
     """An explanation. Those of earlier releases lack `happened`, `change` and `codes`."""
     witnesses = tuple(item.record(Witness) for item in why.inners("witnesses"))
     trial = _trial_from_json(why.inner("trial")) if "trial" in why else None
-    return why.record(Why, ("happened", "change", "codes"), witnesses=witnesses, trial=trial)
+    return why.record(Why, ("happened", "change", "codes", "failure"), witnesses=witnesses, trial=trial)
 
 
 def _trial_from_json(trial: Reader) -> Trial | None:

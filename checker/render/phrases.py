@@ -11,12 +11,12 @@ from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Change, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.data_classes import frozen
-from clusterproof.wording import counted, with_object
+from clusterproof.wording import counted, with_full_stop, with_object
 
 SAFETY_KINDS = frozenset({"always", "step"})
 RUN_KIND = "run"
 WITNESS_KINDS = frozenset({"reachable", "cover"})
-NOTHING_MORE = "after this, nothing more happens"
+NOTHING_MORE = "From here on, nothing more happens."
 UNSET = "-"
 _API_OBJECT = re.compile(r"[A-Z][A-Za-z0-9]*/\S")
 
@@ -120,9 +120,9 @@ def ending(trace: Trace) -> str:
     """How an infinite trace continues after its last step; empty for a finite one."""
     repeated = loop_steps(trace)
     if len(repeated) == 1:
-        return f"loops back: step {repeated[0]} repeats forever"
+        return f"Step {repeated[0]} repeats forever."
     if repeated:
-        return f"loops back to step {repeated[0]}: steps {repeated[0]} to {repeated[-1]} repeat forever"
+        return f"Steps {repeated[0]} to {repeated[-1]} repeat forever."
     stuck = trace.loop_from is not None or trace.stutters
     return NOTHING_MORE if stuck and trace.kind not in {*SAFETY_KINDS, *WITNESS_KINDS, RUN_KIND} else ""
 
@@ -144,7 +144,7 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     brief: leave out the violating objects if the system explains in words what happened.
     """
     why = trace.why or Why(says=trace.says)
-    says = [printable(why.says)] if why.says else []
+    says = [printable(_expectation(why))] if why.says else []
     details = [f"  {witness_text(witness)}" for witness in why.witnesses]
     details += [f"  {printable(note)}" for note in why.notes]
     if brief and why.happened:
@@ -152,11 +152,21 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     if trace.kind in WITNESS_KINDS:
         parts = [("shows", [*says, *details])]
     else:
-        happened = [*map(printable, why.happened)] or (_false_since(trace) if says else [])
+        happened = [*map(printable, what_happened(why))] or (_false_since(trace) if says else [])
         parts = [("expected", says), ("happened", [*happened, *details])]
         parts += [("room", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []
         parts += ((heading, [*map(printable, lines)]) for heading, lines in fix_rows([trace] if with_fixes else []))
     return [(heading, lines) for heading, lines in parts if lines]
+
+
+def _expectation(why: Why) -> str:
+    """A built-in claim as a sentence. Its own text is a key in stored files. A user's claim stays as it was written."""
+    return with_full_stop(why.says[0].upper() + why.says[1:]) if why.failure else why.says
+
+
+def what_happened(why: Why) -> tuple[str, ...]:
+    """The causes if the system knows some, or else what goes wrong; empty if it knows neither."""
+    return why.happened or tuple(filter(None, [why.failure]))
 
 
 def code_rows(*traces: Trace) -> list[tuple[str, list[str]]]:

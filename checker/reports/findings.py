@@ -257,7 +257,7 @@ def headline(terminal: Terminal, verdict: Verdict, name: str, objects: Iterable[
 def _steps(trace: Trace, space: int) -> list[str]:
     """The steps of a trace, one on each line: faults, actions of users, and the last steps."""
     kept, timed = _shown_steps(trace), any(step.at_seconds is not None for step in trace.steps)
-    starts = (f"start: {printable(line)}" for line in initial_in_focus(trace)[:MAX_INITIAL])
+    starts = (f"At the start: {printable(line)}" for line in initial_in_focus(trace)[:MAX_INITIAL])
     lines = [shorten(each, MAX_START_LETTERS, placeholder=" ...") for each in starts]
     for number, step in enumerate(trace.steps, start=1):
         if number in kept:

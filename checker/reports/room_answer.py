@@ -69,7 +69,11 @@ def room_answer(outcome: ReportData) -> RoomAnswer | None:
     if not subject.request.events or (not searched and _is_partial(outcome)):
         return None
     can_lose, words = _answer(outcome, searched)
-    return RoomAnswer(can_lose, f"{words[0].upper()}{words[1:]}.", _counted(outcome))
+    return RoomAnswer(can_lose, f"{_capitalized(words)}.", _counted(outcome))
+
+
+def _capitalized(words: str) -> str:
+    return words[0].upper() + words[1:]
 
 
 def _is_partial(outcome: ReportData) -> bool:
@@ -83,12 +87,12 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
     if any(each.verdict is Verdict.REFUTED for each in cells) or _failures(outcome):
         return CanLose.NO, _refusal(outcome, cells)
     if doubt := _doubt(outcome, cells):
-        return CanLose.UNKNOWN, f"it is not known whether you can lose {_any_worker(outcome)}: {doubt}"
+        return CanLose.UNKNOWN, f"it is not known whether you can lose {_any_worker(outcome)}, because {doubt}"
     waiting = [each.workload for each in cells if each.word == MAY_WAIT]
     if _workers(outcome) == 1:
-        return CanLose.NO, "you cannot lose your only worker: its pods would wait until it returns"
+        return CanLose.NO, "you cannot lose your only worker, because its pods would wait until the worker returns"
     if len(waiting) == len(cells):
-        return CanLose.NO, f"after the loss of a worker, {_names(waiting)} may wait until it returns"
+        return CanLose.NO, f"after the loss of a worker, {_names(waiting)} may wait until the worker returns"
     return _approval(outcome, cells, waiting)
 
 
@@ -102,6 +106,10 @@ def _any_worker(outcome: ReportData) -> str:
     return "your only worker" if _workers(outcome) == 1 else f"any one of {counted(_workers(outcome), 'worker')}"
 
 
+def _a_worker(outcome: ReportData) -> str:
+    return _any_worker(outcome) if _workers(outcome) == 1 else f"one of {counted(_workers(outcome), 'worker')}"
+
+
 def _names(workloads: Sequence[str]) -> str:
     distinct = [*dict.fromkeys(workloads)]
     return series(distinct) if len(distinct) <= MAX_NAMES else listed(distinct, MAX_NAMES)
@@ -110,7 +118,7 @@ def _names(workloads: Sequence[str]) -> str:
 def _without_the_question(outcome: ReportData) -> str:
     if any(each.event == WORKER_LOST for each in outcome.result.cells):
         return "the loss of a worker was not checked, because no workload has to run again"
-    return f"the loss of a worker was not checked; --event {WORKER_LOST} does that"
+    return f"the loss of a worker was not checked. To check it, add --event {WORKER_LOST}"
 
 
 # ---------------------------------------------------------------- no
@@ -133,12 +141,12 @@ def _refusal(outcome: ReportData, cells: Sequence[EventCell]) -> str:
     shortages = [each for each in found if each.traces[0].shortage]
     if shortages:
         words = _shortage_words(max(shortages, key=_needs_nodes))
-        words += f", and there {'are' if len(found) > 2 else 'is'} {_more(len(found) - 1)}" if found[1:] else ""
+        words += f". There {'are' if len(found) > 2 else 'is'} {_more(len(found) - 1)}" if found[1:] else ""
     else:
         refuted = [each for each in cells if each.verdict is Verdict.REFUTED]
         names = [each.workload for each in refuted] or [name for each in found for name in each.objects]
         broken = _names([each.property_name for each in found] or [each.property_name for each in refuted])
-        words = f"you cannot count on losing {_any_worker(outcome)}: {broken} is REFUTED"
+        words = f"it is not safe to lose {_a_worker(outcome)}, because {broken} is REFUTED"
         words += f" for {_names(names)}" if names else ""
     if request.faults or request.actions:
         words = f"with the faults and actions that you have named, {words}"
@@ -162,12 +170,12 @@ def _shortage_words(finding: Finding) -> str:
     # From any placement but that of a dump, the run is one of those that the scheduler may choose.
     is_present = trace.run.get("request", {}).get("settings", {}).get(PLACEMENT) == DUMP
     if not trace.events:
-        lack = f"even before a worker is lost, {pods} {'will' if is_present else 'may'} find no node"
-        return f"{lack}: {_remedy(trace, pool_text(shortage))}"
+        lack = f"even before a worker is lost, {pods} {'will' if is_present else 'may'} not fit on any node"
+        return f"{lack}. {_remedy(trace, pool_text(shortage))}"
     lack = f"{'leaves' if is_present else 'can leave'} {pods} without a node"
     if shortage.pool and set(shortage.struck) <= set(shortage.pool_nodes):
-        return f"losing a worker of the pool {shortage.pool} {lack}: {_remedy(trace, 'the pool')}"
-    return f"losing a worker {lack}: {_remedy(trace, pool_text(shortage))}"
+        return f"losing a worker of the pool {shortage.pool} {lack}. {_remedy(trace, 'the pool')}"
+    return f"losing a worker {lack}. {_remedy(trace, pool_text(shortage))}"
 
 
 def _remedy(trace: Trace, pool: str) -> str:
@@ -178,12 +186,16 @@ def _remedy(trace: Trace, pool: str) -> str:
     assert shortage is not None
     if not shortage.like:
         resources = series(map(resource_name, shortage.resources), "or")
-        return f"no node that {shortage.waiting[0].workload} may use has enough {resources} left"
+        return f"No node that {shortage.waiting[0].workload} may use has enough {resources} left"
     tried = {e.like: e.number for e in added_nodes(trial.changes if trial else ()) if e.like in shortage.pool_nodes}
     numbers = tried or {shortage.like: shortage.at_least}
-    more = series(f"{'one' if number == 1 else number} more like {like}" for like, number in numbers.items())
+    more = series(_more_nodes(number, like) for like, number in numbers.items())
     is_enough = bool(tried) and trial is not None and trial.effect is Effect.PROVED
-    return f"{pool} needs {'' if is_enough else 'at least '}{more}"
+    return f"{_capitalized(pool)} needs {'' if is_enough else 'at least '}{more}"
+
+
+def _more_nodes(number: int, like: str) -> str:
+    return f"one more node like {like}" if number == 1 else f"{number} more nodes like {like}"
 
 
 # ---------------------------------------------------------------- unknown
@@ -199,7 +211,7 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
     if open_cells := [each for each in cells if each.verdict is not Verdict.PROVED and not each.found_nothing]:
         return f"there is no answer for {_names([each.workload for each in open_cells])}"
     if any(each.found_nothing for each in cells):
-        return "random scenarios have found no failure, which proves nothing"
+        return "only random scenarios were tried. They found no failure, but that is not a proof"
     outside = (one for answer, one in outcome.judgement.answered if not answer.after)
     if names := [one.name for one in outside if one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR)]:
         return f"there is no answer for {_names(names)}"
@@ -220,7 +232,7 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
     if is_as_placed:
         words += f" {AS_PLACED}"
     if margin and margin.percent and not is_partial:
-        words += f", even with {margin.percent}% more requests"
+        words += f", even if resource requests grow by {margin.percent}%"
         words += "" if margin.in_every_placement or is_as_placed else f" {AS_PLACED}"
     reservations = [*_reservations(outcome, waiting, has_limits=bool(limits - {LimitKind.ONE_PLACEMENT}))]
     can_lose = CanLose.YES_BUT if reservations or limits or is_partial else CanLose.YES
@@ -231,15 +243,15 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
 def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bool) -> Iterator[str]:
     """What the loss of a worker may still cost."""
     if waiting:
-        yield f"{_names(waiting)} may wait until it returns"
+        yield f"{_names(waiting)} may wait until the worker returns"
     if bare := [each.workload for each in outcome.result.cells if each.workload.startswith("Pod/")]:
         yield f"nothing replaces {_names(bare)}"
     if outcome.subject.room and (others := outcome.subject.room.others_without_room):
-        yield f"{_names(others)}, which only the dump shows, may find no node"
+        yield f"{_names(others)}, which only the dump shows, may not fit on any node"
     if has_limits:
-        yield "the proof has the limits below the table"
+        yield "the limits below the table apply"
     if outcome.subject.omitted:
-        yield "a part of the input has no cells"
+        yield "a part of the input was not checked"
 
 
 def _other_failures(outcome: ReportData) -> Iterator[str]:
@@ -269,15 +281,16 @@ def _counted(outcome: ReportData) -> str:
     size = f", with autoscaled workloads at {_SIZES.get(room.size, 'any size')}" if room.size else ""
     if room.other_pods:
         text = f"This counts the {own} of the checked workloads{size}, and {counted(room.other_pods, 'other pod')}"
-        text += f" that only {'takes' if room.other_pods == 1 else 'take'} room."
+        text += f" that only {'uses' if room.other_pods == 1 else 'use'} up capacity."
     elif room.has_placement:
         text = f"This counts the {own} of the dump's workloads{size}."
     else:
-        text = f"This counts only the {own} of the manifests{size}; a dump or --live adds the others on your nodes."
+        text = f"This counts only the {own} of the manifests{size}."
+        text += " To count the other pods on your nodes, use a dump or --live."
     if inputs.applied[0].status.inventory.lacks_pods:
         text += " The dump may lack pods of other namespaces."
     if room.closed:
-        text += f" {_names(room.closed)} {'takes' if len(room.closed) == 1 else 'take'} no new pods."
+        text += f" {_names(room.closed)} {'accepts' if len(room.closed) == 1 else 'accept'} no new pods."
     return text
 
 

@@ -125,6 +125,8 @@ class Why:
     """Sentences that say what the user can change."""
     codes: tuple[str, ...] = ()
     """For a cluster, the codes of all causes, such as multi-attach."""
+    failure: str = ""
+    """As in `Diagnosis`. Of a cluster's properties, only the built-in ones have it."""
     trial: Trial | None = None
     """What became of the changes that are patches; None if nobody has tried them."""
 

@@ -41,6 +41,7 @@ from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
 from clusterproof.checker.search.shared.timeless_loops import is_timeless
 from clusterproof.data_classes import frozen
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds
 
@@ -245,7 +246,7 @@ def _counterexample(recorded: Trace, compiled: Compiled, instance: PropertyInsta
     return Counterexample(
         instance=instance,
         says=recorded.says
-        if instance.prop.doc == recorded.doc
+        if instance.prop.doc == recorded.doc and not is_built_in(instance.prop.function)  # else it may be reworded
         else _claim_today(compiled, instance, path, recorded.says),
         path=path,
         loop_from=loop_from,

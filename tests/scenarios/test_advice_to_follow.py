@@ -40,7 +40,7 @@ STEPS = (
 )
 NO_SURGE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 RECREATE = {"type": "Recreate"}
-NO_NUMBER = "it has neither minAvailable nor maxUnavailable"
+NO_NUMBER = "The budget has neither minAvailable nor maxUnavailable"
 BLANK = {"maxUnavailable": None}
 TWO_EVENTS = "--event=rollout --event=worker-lost"
 

@@ -39,12 +39,12 @@ FLAWS = {
     "quorum": (RESTART, [members("quorum: readiness")], "OrderedReady creates"),
     "own Service": (RESTART, [members("db: readiness", 1, HEADLESS)], "lists only ready pods"),
     "both": (RESTART, [members("db, quorum: readiness", 2, HEADLESS)], "lists only ready pods"),
-    "init containers": (RESTART, [waits("a", "b"), waits("b", "a")], "answers only when"),
-    "declared": (RESTART, [app("a", needs="b: readiness"), app("b", needs="a: readiness")], "answers only when"),
+    "init containers": (RESTART, [waits("a", "b"), waits("b", "a")], "is available only when"),
+    "declared": (RESTART, [app("a", needs="b: readiness"), app("b", needs="a: readiness")], "is available only when"),
     "webhook": (RESTART, [app(), webhook()], "policy.example.com"),
-    "lock": ("rollout", [locked()], "has the lock"),
-    "lock with a standby": ("rollout", [locked(replicas=2)], "has the lock"),
-    "lock of a DaemonSet": ("rollout", [locked(kind="DaemonSet")], "has the lock"),
+    "lock": ("rollout", [locked()], "holds the lock"),
+    "lock with a standby": ("rollout", [locked(replicas=2)], "holds the lock"),
+    "lock of a DaemonSet": ("rollout", [locked(kind="DaemonSet")], "holds the lock"),
     "lock in order": ("container-crash", [locked(kind="StatefulSet", replicas=3)], "OrderedReady creates"),
 }
 
@@ -167,7 +167,7 @@ def test_the_drill_follows_a_lock(run):
     """It reports the rollout that hangs, misses no standby, and proposes no rolling update as a fix."""
     flawed, sound = (run("drill", locked(replicas=2, **each))[2] for each in ({}, {"strategy": RECREATE}))
 
-    assert "has the lock" in flawed
+    assert "holds the lock" in flawed
     assert "missing-replicas" not in flawed + sound
     assert "type: RollingUpdate" not in sound
 

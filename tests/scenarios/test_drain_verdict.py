@@ -55,7 +55,7 @@ def test_a_hang_names_the_pod_to_repair(ask: Ask) -> None:
     )
 
     assert report.startswith("Do not drain n1 and n2 yet: the drain of n1 hangs, and mail goes down.")
-    assert "(healthy pods: 1, needed: 1), because Pod/db-1 is not ready (CrashLoopBackOff)." in report
+    assert "(it requires 1 healthy pod, and has 1), because Pod/db-1 is not ready (CrashLoopBackOff)." in report
 
 
 def test_one_line_says_that_only_a_loss_fails_the_run(ask: Ask) -> None:

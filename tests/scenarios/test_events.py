@@ -406,5 +406,5 @@ def test_two_daemon_sets_on_one_host_port_are_told_to_change_it(run):
     """Further nodes would have the same conflict."""
     found = run("check --event upgrade", *(workload(name, ports(80, hostPort=80), kind="DaemonSet") for name in "ab"))
 
-    assert "give one of them another spec.template.spec.containers[].ports[].hostPort" in found["screen"]
+    assert "Change spec.template.spec.containers[].ports[].hostPort here, or in the other pod" in found["screen"]
     assert not re.search("add nodes|label a node", found["screen"])

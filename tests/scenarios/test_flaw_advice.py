@@ -94,7 +94,7 @@ def test_the_first_change_cures_the_flaw(tmp_path: Path, flaw: str) -> None:
         (
             [workload(kind="StatefulSet", replicas=2), service("web", {"statefulset.kubernetes.io/pod-name": "web-0"})],
             CRASH,
-            "by its name",
+            "by name",
         ),
         ([workload(), service("web", {"app": "web", "writes": "here"})], CRASH, "correct {writes: here}"),
         ([app("web", ports(8080))], CRASH, "declare containerPort 80"),

@@ -304,7 +304,7 @@ def test_what_no_node_has_room_for_is_a_verdict(
     code = main(["check", "-f", "web.yaml", "--property", "replicas-converge", "--fault", "stop-control-plane=0"])
 
     assert code == 1
-    assert "fits no node" in capsys.readouterr().out
+    assert "cannot be scheduled" in capsys.readouterr().out
 
 
 @pytest.mark.slow

@@ -83,8 +83,8 @@ def test_a_broken_manifest_turns_the_right_item_red(pytester: pytest.Pytester) -
     done.stdout.fnmatch_lines(
         [
             "REFUTED replicas-converge [[]Deployment/web]*",
-            "*expected  exactly the wanted pods run and are ready*",
-            "*  web-c fits no node:*",
+            "*expected  Exactly the desired pods are running and ready.*",
+            "*  Pod web-c cannot be scheduled:*",
             "*kind-worker: node(s) didn't match pod anti-affinity rules*",
             "*kind-worker2: node(s) didn't match pod anti-affinity rules*",
             "*spec.template.spec.affinity.podAntiAffinity*",
@@ -192,7 +192,7 @@ def test_junit(pytester: pytest.Pytester) -> None:
     case = cases["replicas-converge[Deployment/web]"]
     values = {each.attrib["name"]: each.attrib["value"] for each in case.iter("property")}
 
-    assert "  web-c fits no node" in (case.find("failure").text or "")
+    assert "  Pod web-c cannot be scheduled" in (case.find("failure").text or "")
     assert (values["verdict"], int(values["states"]) > 100) == ("REFUTED", True)
     assert cases["node-capacity[Node/kind-worker]"].find("failure") is None
 

@@ -20,16 +20,22 @@ DB = asking("db", "100m", kind="StatefulSet", serviceName="db")
 PAIR = [asking("web"), asking("mail")]
 YES = "You can lose any one of 2 workers"
 UNKNOWN = "It is not known whether you can lose any one of 2 workers: "
-SHORT = "Losing a worker can leave 1 pod without a node: the cluster needs at least one more like node-1"
-NO = "You cannot count on losing any one of 2 workers: "
+SHORT = "Losing a worker can leave 1 pod without a node. The cluster needs at least one more node like node-1"
+NO = "It is not safe to lose one of 2 workers, because "
 
 CASES = {
     "proved": ([WEB], [], "yes", YES, ""),
     "shortage": (PAIR, [], "no", f"{SHORT}.", ""),
     "accepted": (PAIR, ["--accept=unschedulable"], "no", SHORT, "(accepted or known)."),
     "another cause": ([workload(replicas=2, pod=apart())], [], "no", NO, "Deployment/web"),
-    "one may wait": ([WEB, DB], [], "yes, but", YES, "but StatefulSet/db may wait until it returns."),
-    "all may wait": ([DB], [], "no", "After the loss of a worker, StatefulSet/db may wait until it returns.", ""),
+    "one may wait": ([WEB, DB], [], "yes, but", YES, "but StatefulSet/db may wait until the worker returns."),
+    "all may wait": (
+        [DB],
+        [],
+        "no",
+        "After the loss of a worker, StatefulSet/db may wait until the worker returns.",
+        "",
+    ),
     "a bare pod": ([WEB, bare_pod("tool")], [], "yes, but", YES, "but nothing replaces Pod/tool."),
     "a limit": (
         [asking("web", 1, kind="Rollout") | {"apiVersion": "argoproj.io/v1alpha1"}],
@@ -89,7 +95,9 @@ def test_the_margin_holds() -> None:
     """The margin is on the screen and in the JSON, and the pods recover with that much more."""
     _, screen, data = checked([asking("web", "800m"), asking("mail", "800m")], nodes(2))
 
-    assert screen.startswith(f"{YES}, even with 25% more requests. This counts only the 2 pods of the manifests")
+    assert screen.startswith(
+        f"{YES}, even if resource requests grow by 25%. This counts only the 2 pods of the manifests"
+    )
     assert data["room"]["margin"] == {"percent": 25, "in_every_placement": True}
     assert [checked([asking("web", cpu), asking("mail", cpu)], nodes(2)).exit_code for cpu in (1, "1040m")] == [0, 1]
 
@@ -101,7 +109,7 @@ def test_it_names_what_was_counted() -> None:
     _, screen, data = checked([asking("web", "100m"), autoscaler(2, 3)], workers, "--set=autoscaled=max")
 
     assert "the 3 pods of the checked workloads, with autoscaled workloads at their largest size, and 1 other" in screen
-    assert "old-1 takes no new pods." in screen
+    assert "old-1 accepts no new pods." in screen
     counts = [data["room"][key] for key in ("workers", "closed", "own_pods", "other_pods", "size", "has_placement")]
     assert counts == [3, ["old-1"], 3, 1, "max", True]
 

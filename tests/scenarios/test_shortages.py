@@ -51,7 +51,9 @@ def test_the_number_of_nodes_is_found() -> None:
 
     _, screen, _ = checked(pods, nodes(2), TRY)
 
-    assert screen.startswith("Even before a worker is lost, 1 pod may find no node: the cluster needs 2 more like")
+    assert screen.startswith(
+        "Even before a worker is lost, 1 pod may not fit on any node. The cluster needs 2 more nodes like"
+    )
     assert [checked(pods, nodes(count)).exit_code for count in (3, 4)] == [1, 0]
 
 
@@ -61,7 +63,7 @@ def test_a_trial_that_is_cut_short_gives_a_lower_bound(monkeypatch: pytest.Monke
 
     _, screen, _ = checked([asking("web", replicas=3)], nodes(2, "a"), TRY)
 
-    assert "the pool a needs at least 2 more like a-1" in screen
+    assert "The pool a needs at least 2 more nodes like a-1" in screen
     assert "fix Add 2 nodes like a-1 to the pool a. tried This change could not be tried: no time" in screen
 
 
@@ -96,7 +98,7 @@ def test_a_new_node_has_its_daemons() -> None:
     [shortage] = [each for each in data["shortages"] if "Deployment/web" in each["objects"]]
     assert [each["closed"] for each in shortage["nodes"]] == ["cordoned", ""]
     assert shortage["enough"] == [{"like": "a-2", "number": 2}]
-    assert "untried or uncordon a-1" in screen
+    assert "untried Alternatively, uncordon a-1" in screen
 
 
 def test_the_daemons_of_a_dump_count_on_old_and_new_nodes() -> None:
@@ -125,7 +127,7 @@ def test_no_node_helps_a_pod_that_is_too_large() -> None:
     """More nodes of the same size are no advice for a pod that is larger than each."""
     _, screen, data = checked([asking("web", 3)], nodes(2))
 
-    assert "no node that web may use has enough CPU left" in screen
+    assert "No node that web may use has enough CPU left" in screen
     assert "lower spec.template.spec.containers[].resources.requests.cpu" in screen
     assert data["shortages"][0]["like"] == ""
 

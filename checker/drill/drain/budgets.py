@@ -87,7 +87,7 @@ class LiveBudget:
     def refusal(self) -> Factor:
         """The obstacle for a pod whose eviction it refuses now."""
         view = self.view()
-        reason = self._status.failure or why_no_eviction(
+        reason = self._status.failure or "it " + why_no_eviction(
             self._budget, healthy=view.current_healthy, needed=view.desired_healthy, expected=self._status.expected
         )
         return Factor(Obstacle.BUDGET, self.ref, reason)

@@ -20,6 +20,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components import kubectl
 from clusterproof.models.kubernetes.state import DrainState
 from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.wording import paragraph
 
 
 @frozen(kw_only=True)
@@ -90,5 +91,5 @@ def _hangs(world: World, nodes: Collection[NodeId]) -> Iterator[tuple[Ref, Facto
         part = world.part([name])
         why = why_drain_waits(part, name)
         reasons = filter(None, (why, why_pending(part) or why_not_ready(part)))
-        said = "; ".join(line.removesuffix(".") for each in reasons for line in each.quoted.happened)
+        said = paragraph(line for each in reasons for line in each.quoted.happened).removesuffix(".")
         yield Ref.named(name), Factor(Obstacle.SIMULATED, why.about[0], said or "it never leaves")

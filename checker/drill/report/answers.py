@@ -20,7 +20,7 @@ from clusterproof.checker.reports.repository import in_repository
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.setup.workloads import bare_name
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import duration
+from clusterproof.wording import duration, paragraph
 
 HELP = "A simulated event causes an outage, or never ends. `clusterproof drill --explain NAME` shows the timeline."
 """It names no fix, because findings with different causes can share a rule."""
@@ -73,7 +73,11 @@ class _Answers:
     def _finding(self, answer: Answer, row: ServiceResult, event: Event, fact: Outcome) -> Answer:
         """A finding with the title, the effect and the fix of the diagnostic for its cause."""
         who, broken = self._names[row.name], row.broken and diagnosis_of(row.broken)
-        text = f"{who} never answers: {'; '.join(broken.happened)}" if broken else outage_text(who, event, fact)
+        text = (
+            f"{who} never answers: {paragraph(broken.happened).removesuffix('.')}"
+            if broken
+            else outage_text(who, event, fact)
+        )
         if row.is_address and (same := same_outage(row, event.name, self.rows, fact)):
             text += f"; this counts as the finding of {self._names[same]}"
             return attrs.evolve(answer, state="not checked", text=text)
@@ -107,7 +111,7 @@ class _Answers:
             code=cause.code if cause else "",
             codes=tuple(dict.fromkeys(each.cause.code for each in harms if each.outcome.is_outage or each is harm)),
             help=HELP,
-            change="; ".join(broken.change) if broken else change,
+            change=" ".join(broken.change) if broken else change,
             change_has_place=any(SuggestedChange.of(each).place for each in (broken.change[:1] if broken else ())),
             story=tuple(f"{duration(each.seconds):>8}  {line_text(each)}" for each in fact.story),
             file=file,

@@ -22,7 +22,7 @@ from clusterproof.checker.results.codes import CODES
 from clusterproof.checker.results.diff import Diff
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.wording import duration, listed
+from clusterproof.wording import duration, listed, paragraph
 
 Detail = tuple[str, str]
 MAX_AFFECTED = 3
@@ -156,7 +156,7 @@ class Describer:
         """What the simulated cluster says, and the assumptions that the outage rests on."""
         outcome = finding.worst
         if finding.defect:
-            yield "reason", "; ".join(diagnosis_of(finding.defect).happened).rstrip(".")
+            yield "reason", paragraph(diagnosis_of(finding.defect).happened).rstrip(".")
             return
         obstacle: Reason | None = outcome.remedy.obstacle if outcome.remedy else None
         why = outcome.stuck.why if outcome.stuck else obstacle

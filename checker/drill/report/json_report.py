@@ -22,6 +22,7 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.manifests.routes import routes
+from clusterproof.wording import paragraph
 
 FORMAT = 1
 
@@ -109,7 +110,7 @@ def _row(row: ServiceResult, rows: Mapping[str, ServiceResult], failing: Collect
 
 
 def _why(defect: Reason | None) -> str | None:
-    return None if defect is None else "; ".join(diagnosis_of(defect).happened)
+    return None if defect is None else paragraph(diagnosis_of(defect).happened)
 
 
 def _pause(pause: MissingPause) -> dict[str, Any]:

@@ -69,9 +69,9 @@ def _advice(reason: Reason) -> Iterator[str]:
         case Why.NOT_MOUNTED, _:
             yield OWN_VOLUMES
         case Why.EXPIRED, _:
-            yield _filled("renew the certificate in the Secret {0}", reason)
+            yield _filled("Renew the certificate in the Secret {0}.", reason)
         case Why.OUTSIDE_LIMIT_RANGE, _:
-            yield placed("change its amounts, or write requests and limits that it allows into the containers")
+            yield placed("Change the LimitRange, or give the containers requests and limits that it allows.")
         case Why.INVALID_PODS, _:
             yield placed(against_refusal(reason.about[1]))
         case Why.KILLED_WHILE_STARTING, (str(probe), *_, threshold):

@@ -80,7 +80,7 @@ def _blocking_budgets(facts: Facts, pods: Sequence[PodStatus]) -> Iterator[Note]
         if nodes := tuple(sorted({each.node for each in kept})):
             failure = first_sentence(status.failure)
             if not (failure or status.expected):  # the counts would explain nothing
-                failure = why_no_eviction(budget, healthy=status.healthy, needed=status.needed, expected=0)
+                failure = "it " + why_no_eviction(budget, healthy=status.healthy, needed=status.needed, expected=0)
             yield note_on(
                 Ref.to(budget),
                 case="failure" if failure else "",

@@ -73,14 +73,14 @@ def _refused_on_the_server(change: Change) -> Iterator[RefusedUpdate]:
             yield RefusedUpdate(old, new.written, "spec.updateStrategy.type", TO_ON_DELETE)
 
 
-_NO_START = "Running pods go on, but no new pod can start."
-_KEEP = "Keep it until nothing names it, or change the name."
+_NO_START = "Existing pods keep running, but no new pod can start."
+_KEEP = "Keep it until nothing refers to it, or update the reference."
 
 
 @error(
     "A name no longer resolves",
     {
-        "start": "{1:kind} is deleted, but {0} still {0:names|name} it. " + _NO_START,
+        "start": "{1:kind} is deleted, but {0} still {0:refers|refer} to it. " + _NO_START,
         "key": "{1:kind} loses the key {2}, but {0} still {0:reads|read} it. " + _NO_START,
         "host": "{1:kind} is deleted, but {0} still {0:calls|call} it ({evidence}).",
         "port": "{1:kind} loses the port {2}, but {0} still {0:calls|call} it ({evidence}).",
@@ -109,12 +109,12 @@ _KEEP = "Keep it until nothing names it, or change the name."
     | {
         "flux": "Correct {evidence}, or add {1:kind}.",
         "namespace": "If not, add the Namespace.",
-        "new": "Write the name of an existing Service.",
+        "new": "Use the name of an existing Service.",
         "port": "Keep both ports until nothing calls the old one.",
-        "no-key": "Write one of its keys, or add this one.",
-        "no-port": "Write one of its ports, or add this one.",
-        "account": "Write serviceAccountName: default.",
-        "image": "Write the whole image.",
+        "no-key": "Use a key that exists, or add the missing key.",
+        "no-port": "Use a port that exists, or add the missing port.",
+        "account": "Set serviceAccountName: default.",
+        "image": "Give the full name and tag of the image.",
         "variable": "Keep both entries, or apply the change twice.",
     },
 )

@@ -38,7 +38,7 @@ def notes_of_remarks(facts: ManifestFacts, flaw: Flaw, origin: Basis = Basis.REA
     },
     {
         "": "Correct the name, or add the Service.",
-        "port": "Write a port of the Service, and not one of its pods.",
+        "port": "Use a port of the Service, and not a port of its pods.",
         "namespace": "If both are applied in {namespace}, add -n {namespace}.",
     },
 )
@@ -66,14 +66,14 @@ def _in_other_namespace(note: Note, spaces: set[str]) -> Note:
     return evolve(note, case="namespace", data=data, origin=Basis.ASSUMED)
 
 
-@mistake("Kubernetes drops a field", QUOTED, "Correct its name or its indentation, or remove it.")
+@mistake("Kubernetes drops a field", QUOTED, "Correct the name or the indentation of the field, or remove the field.")
 def unknown_field(facts: ManifestFacts) -> Iterator[Note]:
     """Those that would change the answers come first."""
     yield from notes_of_remarks(facts, Flaw.MISSPELT_FIELD)
     yield from notes_of_remarks(facts, Flaw.UNKNOWN_FIELD)
 
 
-@mistake("A field is given twice", QUOTED, "Keep one of the two.")
+@mistake("A field is given twice", QUOTED, "Remove one of the two fields.")
 def repeated_field(facts: ManifestFacts) -> Iterator[Note]:
     """Only the last value counts."""
     return notes_of_remarks(facts, Flaw.REPEATED_FIELD)
@@ -88,8 +88,8 @@ def repeated_field(facts: ManifestFacts) -> Iterator[Note]:
     },
     {
         "name": "[[Did you mean {meant}? ]]Correct the name, or remove the annotation.",
-        "kind": "It belongs on a {wanted}.",
-        "pods": "Move it to the metadata of the {kind}.",
+        "kind": "Move the annotation to a {wanted}.",
+        "pods": "Move the annotation to the metadata of the {kind}.",
     },
 )
 def idle_annotation(facts: ManifestFacts) -> Iterator[Note]:

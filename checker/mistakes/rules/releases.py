@@ -22,12 +22,13 @@ Source: https://helm.sh/docs/chart_best_practices/labels/
 @warning(
     "Pods need an object that their release lacks",
     {
-        "": "The pods of {0:kind} do not start without {1:kind}. It is named after their release, but is not in it.",
+        "": "The pods of {0:kind} do not start without {1:kind}. "
+        "The name suggests that it belongs to their release, which does not contain it.",
         "namespace": "The pods of {0:kind} do not start without {1:kind}, which is in another namespace, because only "
         "one of the two names a namespace.",
     },
     {
-        "": "Add it or correct the name, unless you create it yourself.",
+        "": "Add the object or correct the name, unless you create the object separately.",
         "namespace": "If both are applied in {namespace}, add -n {namespace}.",
     },
 )
@@ -42,7 +43,7 @@ def missing_object(facts: ManifestFacts) -> Iterator[Note]:
     "A field that cannot change has a version",
     "{0:kind} has a version in {1}: {labels}. That field cannot change, so the API server refuses the "
     "update to any other version.",
-    "Remove {labels:that label|those labels} there. If the object is installed already, first delete it with "
+    "Remove {labels:that label|those labels} from the field. If the object is installed already, first delete it with "
     "kubectl delete --cascade=orphan.",
 )
 def fixed_version(facts: ManifestFacts) -> Iterator[Note]:

@@ -12,10 +12,10 @@ from clusterproof.models.kubernetes.setup.workloads import template_of, workload
 @mistake(
     "A limit within which no pod runs",
     {
-        "memory": "The pods of {0} are killed again and again, because their limit of memory is {limit} B.",
-        DISK: "The pods of {0} are evicted again and again, because their limit of ephemeral-storage is {limit} B.",
+        "memory": "The pods of {0} are killed again and again, because their memory limit is {limit} B.",
+        DISK: "The pods of {0} are evicted again and again, because their ephemeral-storage limit is {limit} B.",
     },
-    "Write an amount such as 512Mi.",
+    "Set the limit to an amount such as 512Mi.",
 )
 def tiny_limit(facts: ManifestFacts) -> Iterator[Note]:
     """The simulation runs such pods all the same."""

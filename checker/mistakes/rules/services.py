@@ -138,7 +138,7 @@ _NO_PORT = "no container of {workloads:kind} has a port named {names}"
         "open": "{0:kind} answers only through an injected sidecar or other pods, because " + _NO_PORT + ".",
         "some": "{0:kind} does not answer on port {ports}, because " + _NO_PORT + ".",
     },
-    "Write the name or the number of a container's port as targetPort, with the same protocol.",
+    "Set targetPort to the name or the number of a container port that has the same protocol.",
 )
 def never_answers(facts: ManifestFacts) -> Iterator[Note]:
     """Only a name is certain to lead nowhere: a container may listen on a number that it does not declare.

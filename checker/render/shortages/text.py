@@ -54,11 +54,10 @@ def shortage_title(shortage: Shortage) -> str:
 
 def shortage_lines(shortage: Shortage) -> list[str]:
     """What runs out, and how near the first waiting pod comes to a node."""
-    pod, title = shortage.waiting[0], shortage_title(shortage)
-    lines = [title[0].lower() + title[1:]]
+    pod, lines = shortage.waiting[0], [f"{shortage_title(shortage)}."]
     for node in shortage.open_nodes[:1]:
         if lacking := [each for each in shortage.resources if node.lacks(each, pod)]:
             needs = series(amount_text(each, pod.requests[each]) for each in lacking)
             free = series(free_text(node, each) for each in lacking)
-            lines.append(f"{pod.pod} needs {needs}; the most room is on {node.name}, with {free} free")
+            lines.append(f"Pod {pod.pod} needs {needs}. Node {node.name} has the most left, with {free} free.")
     return lines

@@ -334,7 +334,12 @@ class _TraceBuilder:
         )
         diagnosis = narration.diagnose(state, broken)
         return attrs.evolve(
-            why, notes=tuple(notes), happened=diagnosis.happened, change=diagnosis.change, codes=diagnosis.codes
+            why,
+            notes=tuple(notes),
+            happened=diagnosis.happened,
+            change=diagnosis.change,
+            codes=diagnosis.codes,
+            failure=diagnosis.failure,
         )
 
     def _never_chosen(self) -> Iterator[tuple[Instance, str]]:

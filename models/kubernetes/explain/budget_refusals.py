@@ -6,6 +6,7 @@ Source: pkg/controller/disruption/disruption.go (getExpectedPodCount, updatePdbS
 from __future__ import annotations
 
 from clusterproof.models.kubernetes.api import PodDisruptionBudget
+from clusterproof.wording import counted
 
 
 def has_number(budget: PodDisruptionBudget) -> bool:
@@ -14,15 +15,18 @@ def has_number(budget: PodDisruptionBudget) -> bool:
 
 
 def why_no_eviction(budget: PodDisruptionBudget, *, healthy: int, needed: int, expected: int) -> str:
-    """The reason, from a status that the controller could compute. The counts are shown only if they explain it."""
+    """The reason, as words that follow "the budget". The counts are shown only if they explain the refusal.
+
+    The numbers are those of a status that the controller could compute.
+    """
     if not has_number(budget):
-        return "it has neither minAvailable nor maxUnavailable, so it allows none"
+        return "has neither minAvailable nor maxUnavailable, so it allows no evictions"
     if not expected and not needed:
         if healthy and (budget.max_unavailable is not None or isinstance(budget.min_available, str)):
-            return "it counts the replicas of its pods' controllers, and finds none"
-        return "its status expects no pods"
+            return "counts the replicas of its pods' controllers, and finds none"
+        return "expects no pods, according to its status"
     if healthy > needed:  # in a dump, such as while granted evictions are pending
-        return f"its status allows none, although it needs only {needed} of its {healthy} healthy pods"
+        return f"allows no evictions now, although it requires only {needed} of its {healthy} healthy pods"
     if not healthy and not needed:
-        return "none of its pods is healthy"
-    return f"healthy pods: {healthy}, needed: {needed}"
+        return "has no healthy pod"
+    return f"requires {counted(needed, 'healthy pod')}, and has {healthy}"

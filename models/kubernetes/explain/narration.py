@@ -29,6 +29,7 @@ from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_
 from clusterproof.models.kubernetes.state import Cluster, ContainerState, DrainState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import PodId, pod_name
 from clusterproof.system import Narration
+from clusterproof.wording import counted
 
 
 def describe(c: Cluster) -> list[str]:
@@ -37,22 +38,21 @@ def describe(c: Cluster) -> list[str]:
     for d, deployment in c.deployments.items():
         pods = [(p, c.pods[p]) for p in c.scope.pods_of_deployment[d] if p in c.pods]
         ready = sum(pod.ready for _, pod in pods)
-        lines.append(f"{c.scope.full_name_of(d)} {ready}/{deployment.replicas}: {_placement(c, pods)}")
+        lines.append(f"{c.scope.full_name_of(d)} {_readiness(c, pods, ready, deployment.replicas)}")
     for s, stateful_set in c.stateful_sets.items():
         pods = [(p, c.pods[p]) for p in c.scope.stateful_sets[s].all_pods if p in c.pods]
         ready = sum(pod.ready for _, pod in pods)
-        lines.append(f"StatefulSet/{s} {ready}/{stateful_set.replicas}: {_placement(c, pods)}")
+        lines.append(f"StatefulSet/{s} {_readiness(c, pods, ready, stateful_set.replicas)}")
     for daemon, daemon_set in c.daemon_sets.items():
         pods = [(p, c.pods[p]) for p in c.scope.daemon_sets[daemon].all_pods if p in c.pods]
-        lines.append(
-            f"DaemonSet/{daemon} {daemon_set.number_ready}/{daemon_set.desired_number_scheduled}: {_placement(c, pods)}"
-        )
+        ready, desired = daemon_set.number_ready, daemon_set.desired_number_scheduled
+        lines.append(f"DaemonSet/{daemon} {_readiness(c, pods, ready, desired)}")
     for j, job in c.jobs.items():
         pods = [(p, c.pods[p]) for p in c.scope.jobs[j].pods if p in c.pods]
         wanted = job_controller.manifest_of(c, j).completions
-        lines.append(f"{j} {job.succeeded}/{1 if wanted is None else wanted}: {_placement(c, pods)}")
+        lines.append(f"{j} has {job.succeeded}/{1 if wanted is None else wanted} completions; {_placement(c, pods)}")
     for k, cron_job in c.cron_jobs.items():
-        lines.append(f"CronJob/{k}: {cron_job.passed} times of its schedule have passed")
+        lines.append(f"CronJob/{k} has been due {counted(cron_job.passed, 'time')}")
     described = {p for pool in c.scope.pods_of_deployment.values() for p in pool}
     described |= {p for revision in c.scope.controller_revisions.values() for p in revision.pods}
     described |= set(c.scope.job_of)
@@ -62,8 +62,12 @@ def describe(c: Cluster) -> list[str]:
     for claim, held in c.claims.items():
         if held.volume is not None:
             where = f" of {held.home}" if c.scope.volumes[held.volume].reach == "node" else ""
-            lines.append(f"PersistentVolumeClaim/{claim}: {held.volume}{where}")
+            lines.append(f"PersistentVolumeClaim/{claim} is bound to {held.volume}{where}")
     return lines
+
+
+def _readiness(c: Cluster, pods: Sequence[tuple[PodId, Pod]], ready: int, wanted: int) -> str:
+    return f"has {ready}/{wanted} pods ready; {_placement(c, pods)}"
 
 
 def _placement(c: Cluster, pods: Sequence[tuple[PodId, Pod]]) -> str:
@@ -76,7 +80,7 @@ def _placement(c: Cluster, pods: Sequence[tuple[PodId, Pod]]) -> str:
             where = pod.phase.value
         by_node.setdefault(where, []).append(p)
     placed = [f"{', '.join(names)} {_verb(where, names)}" for where, names in by_node.items()]
-    return "; ".join(placed) or "no pods"
+    return "; ".join(placed) or "no pod exists"
 
 
 def _verb(where: str, names: list[str]) -> str:
@@ -102,7 +106,7 @@ def unschedulable_pods(c: Cluster) -> list[str]:
     lines: list[str] = []
     for p, pod in c.pods.items():
         if (reasons := refusals_of_nodes(c, p, pod)) is not None:
-            lines += [f"Pod/{p} fits no node:", *(f"  {n}: {reason}" for n, reason in reasons.items())]
+            lines += [f"Pod/{p} cannot be scheduled:", *(f"  {n}: {reason}" for n, reason in reasons.items())]
             lines += _fields(c, p, pod, reasons.values())
         elif pod.node is not None and p not in c.containers and not pod.deleting:
             reason = kubelet_admission.why_rejected(c, pod.node, p, pod)

@@ -84,7 +84,7 @@ def cell(data: Any, name: str = "Service/web", event: str = "change") -> str:
 COMPARISONS = {
     "nothing": ([WEB], [WEB], 0, "No object that was read differs"),
     "a whole application goes": ([mounting("a"), claim("a"), SERVICE], [], 0, "PersistentVolumeClaim/a, Deployment"),
-    "a ConfigMap goes": ([READER, SETTINGS], [READER], 1, "ConfigMap/env is deleted, but web still names it"),
+    "a ConfigMap goes": ([READER, SETTINGS], [READER], 1, "ConfigMap/env is deleted, but web still refers to it"),
     "an optional one goes": (
         [optional := workload(container={"envFrom": [{"configMapRef": {"name": "env", "optional": True}}]}), SETTINGS],
         [optional],

@@ -93,7 +93,7 @@ ADVICE = {
     ),
     "a Pod without a Deployment": Advice(
         (pod(), service()),
-        "let a Deployment with two pods take its place",
+        "Replace this pod with a Deployment that has two replicas.",
         (deployment(2), service()),
         CRASH,
     ),
@@ -136,18 +136,18 @@ ADVICE = {
     ),
     "a quota for fewer pods": Advice(
         (quota("pods: 1"), deployment(2)),
-        "set pods to 2 or more in spec.hard",
+        "Set pods to 2 or more in spec.hard",
         (quota("pods: 2"), deployment(2)),
     ),
     "a quota without room for a rollout": Advice(
         (quota("pods: 2"), deployment(2, container=PROBE), service()),
-        f"or {STOP_FIRST}",
+        f"Alternatively, s{STOP_FIRST[1:]}",
         (quota("pods: 2"), deployment(2, strategy=IN_PLACE, container=PROBE), service()),
         ROLLOUT,
     ),
     "a quota of something that is not requested": Advice(
         (quota("requests.cpu: 1"), deployment()),
-        "write these into the containers, or give the namespace a LimitRange with defaults",
+        "Add the missing requests or limits to the containers, or set defaults with a LimitRange.",
         (quota("requests.cpu: 1"), deployment(container=CPU)),
     ),
     "a webhook that refuses its own pods": Advice(
@@ -164,57 +164,57 @@ ADVICE = {
     ),
     "a port of the host": Advice(
         (deployment(2, container="ports: [{containerPort: 80, hostPort: 80}]"),),
-        "add nodes, or remove spec.template.spec.containers[].ports[].hostPort",
+        "Add nodes, or remove spec.template.spec.containers[].ports[].hostPort.",
         (deployment(2, container="ports: [{containerPort: 80}]"),),
         {"workers": 1},
     ),
     "a label that no node has": Advice(
         (deployment(spec="nodeSelector: {pool: web}"),),
-        "remove spec.template.spec.nodeSelector, or label a node with pool=web",
+        "Remove spec.template.spec.nodeSelector, or label a node with pool=web",
         (deployment(),),
     ),
     "a wrong selector": Advice(
         (deployment(), service().replace("app: web", "app: wep")),
-        "set spec.selector to {app: web}",
+        "Set spec.selector to {app: web}",
         (deployment(), service()),
     ),
     "a wrong port": Advice(
         (deployment(container=PORT), service().replace("port: 80,", "port: 80, targetPort: http,")),
-        "set targetPort of port 80 to 8080",
+        "Set the targetPort of port 80 to 8080.",
         (deployment(container=PORT), service().replace("port: 80,", "port: 80, targetPort: 8080,")),
     ),
-    "a Deployment that stays paused": Advice((deployment(more="paused: true"),), "remove spec.paused", (deployment(),)),
+    "a Deployment that stays paused": Advice((deployment(more="paused: true"),), "Remove spec.paused", (deployment(),)),
     "two budgets": Advice(
         (deployment(2, container=PROBE), disruption_budget(), disruption_budget().replace("name: web", "name: second")),
-        "delete it, or let it select other pods than PodDisruptionBudget/web",
+        "Delete this budget, or change its selector so that it shares no pod with PodDisruptionBudget/web.",
         (deployment(2, container=PROBE), disruption_budget()),
         DRAIN,
     ),
     "a Job with a proxy": Advice(
         (job(pod=f"restartPolicy: Never, {PROXY}"),),
-        "make proxy a sidecar: an init container with restartPolicy: Always",
+        "Make proxy a sidecar, which is an init container with restartPolicy: Always.",
         (job(pod="restartPolicy: Never, initContainers: [{name: proxy, image: p, restartPolicy: Always}]"),),
         {"properties": ["jobs-finish"]},
     ),
     "a probe of a port without a number": Advice(
         (deployment(container=PROBE.replace("80", "http")), service()),
-        "let readinessProbe ask the port on which the container listens",
+        "Point the readinessProbe at the port on which the container listens",
         (deployment(container=PROBE), service()),
     ),
     "a probe of another port than that in PORT": Advice(
         (deployment(container=f"env: [{{name: PORT, value: '8080'}}], {PROBE}"),),
-        "let readinessProbe ask port 8080",
+        "Point the readinessProbe at port 8080",
         (deployment(container=f"env: [{{name: PORT, value: '8080'}}], {PROBE}".replace("port: 80", "port: 8080")),),
     ),
     "a deadline that is too short": Advice(
         (deployment(more="progressDeadlineSeconds: 20", container=PROBE),),
-        "set spec.progressDeadlineSeconds to twice the time that a pod needs until it is ready",
+        "Set spec.progressDeadlineSeconds to twice the time that a pod needs to become ready.",
         (deployment(more="progressDeadlineSeconds: 60", container=PROBE),),
         {**ROLLOUT, "startup_seconds": 30, "properties": ["rollouts-meet-their-deadline"]},
     ),
     "a manifest that undoes what the autoscaler did": Advice(
         (deployment(container=CPU), autoscaler(2)),
-        "remove spec.replicas, first with kubectl apply edit-last-applied deployment/web, then here",
+        "Remove spec.replicas with kubectl apply edit-last-applied deployment/web, and then from this file.",
         (deployment(container=CPU).replace("  replicas: 1\n", ""), autoscaler(2)),
         {"applied_again": True, "actions": {"apply": 1}, "properties": ["apply-keeps-min-replicas"]},
     ),
@@ -226,8 +226,8 @@ ADVICE = {
     ),
     "the rollout of a DaemonSet with a lost worker": Advice(
         (daemon_set(),),
-        "set spec.updateStrategy.rollingUpdate.maxUnavailable to 2 or more, or once kind-worker is off permanently: "
-        "kubectl delete node kind-worker",
+        "Set spec.updateStrategy.rollingUpdate.maxUnavailable to 2 or more. "
+        "Alternatively, run kubectl delete node kind-worker, but only when the machine is permanently off.",
         (daemon_set(spec="updateStrategy: {rollingUpdate: {maxUnavailable: 2}}"),),
         {**LOST, "rollouts": 1, "actions": {"rollout-daemon-set": 1}},
     ),
@@ -239,19 +239,19 @@ ADVICE = {
     ),
     "a worker that reboots": Advice(
         (deployment(1), service()),
-        (TWICE, TWO_PODS, SPREAD),
+        (TWICE, *TWO_PODS, SPREAD),
         (deployment(2, spec=SPREAD), service()),
         {"faults": {"reboot-node": 1}, "properties": ["service-available"]},
     ),
     "a CronJob for a label that no node has": Advice(
         (cron_job(pod="restartPolicy: Never, nodeSelector: {pool: web}"),),
-        "remove spec.jobTemplate.spec.template.spec.nodeSelector, or label a node with pool=web",
+        "Remove spec.jobTemplate.spec.template.spec.nodeSelector, or label a node with pool=web",
         (cron_job(),),
         {"properties": ["jobs-finish"]},
     ),
     "one pod on a lost worker": Advice(
         (deployment(1), service()),
-        (TWICE, TWO_PODS, SPREAD),
+        (TWICE, *TWO_PODS, SPREAD),
         (deployment(2, spec=SPREAD), service()),
         LOST,
     ),
@@ -268,7 +268,7 @@ ADVICE = {
     ),
     "a spread over more workers than there are": Advice(
         (deployment(3, spec=MANY_PLACES),),
-        "remove minDomains from spec.template.spec.topologySpreadConstraints, or add nodes",
+        "Remove minDomains from spec.template.spec.topologySpreadConstraints, or add nodes.",
         (deployment(3, spec=SPREAD),),
     ),
     "more pods that keep apart than workers": Advice(

@@ -276,7 +276,7 @@ def test_nodes_that_are_full_break_the_promise() -> None:
     (found,) = check_system(system).properties
 
     assert found.verdict is Verdict.REFUTED
-    assert any("fits no node" in line for line in found.traces[0].why.notes)
+    assert any("cannot be scheduled" in line for line in found.traces[0].why.notes)
 
 
 @pytest.mark.slow

@@ -83,7 +83,7 @@ def test_a_start_is_told_in_a_line() -> None:
     """The initial state of a trace names the DaemonSet, its ready and wanted pods, and their nodes."""
     (line,) = describe(calm())
 
-    assert line == f"DaemonSet/agent 2/2: {A} runs on kind-worker; {OTHER} runs on kind-worker2"
+    assert line == f"DaemonSet/agent has 2/2 pods ready; {A} runs on kind-worker; {OTHER} runs on kind-worker2"
 
 
 @pytest.mark.slow

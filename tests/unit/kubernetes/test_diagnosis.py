@@ -57,8 +57,8 @@ def test_a_blocked_drain_names_its_budget() -> None:
     found = why(small_system(deployment(), disruption_budget("minAvailable: 1"), **drained))
 
     (happened,) = found.happened
-    assert happened.startswith("kubectl drain kind-worker waits forever: PodDisruptionBudget/web forbids")
-    assert happened.endswith("the eviction of web-a (healthy pods: 1, needed: 1)")
+    assert happened.startswith("The drain of kind-worker waits forever, because PodDisruptionBudget/web forbids")
+    assert happened.endswith("the eviction of pod web-a. The budget requires 1 healthy pod, and has 1.")
     [change] = found.change
     assert (
         "PodDisruptionBudget/web: Allow one eviction at a time: use a maxUnavailable of 1 instead of minAvailable. "
@@ -75,7 +75,7 @@ def test_a_rollout_is_told_what_is_missing() -> None:
     c = after(after(c, kubectl.rollout, "web"), deployment_controller.create_new_replica_set, "web")
     (found,) = service_unanswered(c, targets_of(at_once, service()), ServiceId("web"), ())
 
-    assert found.change[0].endswith("rollingUpdate: {maxSurge: 1, maxUnavailable: 0}})")
+    assert found.change[0].endswith("rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}.")
 
 
 @pytest.mark.slow
@@ -86,8 +86,8 @@ def test_two_budgets_for_a_pod_are_named() -> None:
     found = why(small_system(deployment(), *budgets, **drained))
 
     (happened,), (change,) = found.happened, found.change
-    assert "PodDisruptionBudget/web and PodDisruptionBudget/second select web-a" in happened
-    assert "PodDisruptionBudget/second: delete it" in change
+    assert "PodDisruptionBudget/web and PodDisruptionBudget/second select pod web-a" in happened
+    assert "PodDisruptionBudget/second: Delete this budget" in change
 
 
 @pytest.mark.slow
@@ -100,12 +100,12 @@ def test_a_lost_worker_says_where_the_pods_ran() -> None:
     single, together = (why(small_system(deployment(n), service(), **lost)) for n in (1, 2))
     pinned = deployment(2, spec=f"nodeSelector: {{kubernetes.io/hostname: {WORKER}}}")
 
-    assert single.happened == ("no pod of Service/web answers (on kind-worker2, which is down: web-a)",)
+    assert single.happened == ("No pod of Service/web answers. Pod web-a is on kind-worker2, which is down.",)
     assert "Run two pods." in single.change[0]
-    assert "The patch is spec.replicas: 2." in single.change[0]
+    assert "The patch is spec.replicas: 2" in single.change[0]
     assert together.happened == (
-        "no pod of Service/web answers (on kind-worker2, which is down: web-a and web-b)",
-        "the scheduler prefers different workers for them, but nothing in the manifests requires it",
+        "No pod of Service/web answers. Pods web-a and web-b are on kind-worker2, which is down.",
+        "The scheduler prefers to spread these pods over several nodes, but the manifests do not require that.",
     )
     assert len(why(small_system(pinned, service(), **lost)).happened) == 1
     assert "spec.template.spec.topologySpreadConstraints: " in together.change[0]
@@ -114,23 +114,23 @@ def test_a_lost_worker_says_where_the_pods_ran() -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("tolerations", "stays"),
-    [("[]", "stays Terminating"), ("[{operator: Exists}]", "tolerates lost nodes permanently and stays")],
+    [("[]", "stays Terminating"), ("[{operator: Exists}]", "tolerates unreachable nodes and is never evicted")],
 )
 def test_a_job_waits_for_its_pod_on_a_lost_worker(tolerations: str, stays: str) -> None:
     """A Job with a pod on a lost worker is complete only when somebody deletes the Node of this worker."""
     lost = {"workers": 2, "faults": {"crash-node": 1}, "properties": ["jobs-finish"]}
     found = why(small_system(job(pod=f"restartPolicy: Never, tolerations: {tolerations}"), **lost))
 
-    assert found.happened == (f"Job/pi waits for pi-a, which {stays} while kind-worker is down",)
-    assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
+    assert found.happened == (f"Job/pi waits for pod pi-a, which {stays} while kind-worker is down.",)
+    assert found.change == ("Run kubectl delete node kind-worker, but only when the machine is permanently off.",)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("budget", "advice"),
     [
-        ([], "add a PodDisruptionBudget"),
-        ([disruption_budget("maxUnavailable: 2")], "(PodDisruptionBudget/web, spec.maxUnavailable: 1)"),
+        ([], "Add a PodDisruptionBudget"),
+        ([disruption_budget("maxUnavailable: 2")], "for PodDisruptionBudget/web is spec.maxUnavailable: 1."),
     ],
     ids=["without a budget", "with a budget for all"],
 )
@@ -149,23 +149,23 @@ def test_the_advice_against_a_drain_is_something_new(budget: list[str], advice: 
     [
         (
             [deployment(container="resources: {requests: {cpu: 100}}")],
-            "web-a fits no node: 0/3 nodes are available: ",
-            "lower spec.template.spec.containers[].resources.requests.cpu, or add nodes or larger ones",
+            "Pod web-a cannot be scheduled: 0/3 nodes are available: ",
+            "Lower spec.template.spec.containers[].resources.requests.cpu, or use more nodes or larger nodes.",
         ),
         (
             [deployment(3, spec=APART)],
-            "web-c fits no node: 0/3 nodes are available: ",
-            "app: web}}, nodeTaintsPolicy: Honor, matchLabelKeys: [pod-template-hash]}]})",
+            "Pod web-c cannot be scheduled: 0/3 nodes are available: ",
+            "app: web}}, nodeTaintsPolicy: Honor, matchLabelKeys: [pod-template-hash]}]}.",
         ),
         (
             [deployment(3, spec=MANY_DOMAINS)],
-            "web-c fits no node: 0/3 nodes are available: ",
-            "by nodeTaintsPolicy: Honor in spec.template.spec.topologySpreadConstraints, or add nodes",
+            "Pod web-c cannot be scheduled: 0/3 nodes are available: ",
+            "with nodeTaintsPolicy: Honor in spec.template.spec.topologySpreadConstraints, or add nodes.",
         ),
         (
             [quota("pods: 1"), deployment(2)],
-            "ReplicaSet/web-1 is refused a pod: exceeded quota: all",
-            "ResourceQuota/all: set pods to 2 or more in spec.hard",
+            "ReplicaSet/web-1 cannot create a pod: exceeded quota: all",
+            "ResourceQuota/all: Set pods to 2 or more in spec.hard.",
         ),
     ],
     ids=["too large", "too many", "too few domains", "quota"],
@@ -185,8 +185,8 @@ def test_a_pod_that_stays_terminating_waits_for_its_node() -> None:
     """A StatefulSet with a pod on a lost worker is incomplete until somebody deletes the Node."""
     found = why(small_system(stateful_set(1), faults={"crash-node": 1}, **CONVERGE))
 
-    assert found.happened == ("db-0 stays Terminating while kind-worker is down, and is not replaced",)
-    assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
+    assert found.happened == ("Pod db-0 stays Terminating while kind-worker is down, and is not replaced.",)
+    assert found.change == ("Run kubectl delete node kind-worker, but only when the machine is permanently off.",)
 
 
 @pytest.mark.slow
@@ -196,8 +196,9 @@ def test_a_pod_with_a_name_of_its_own_that_tolerates_lost_nodes_waits_for_its_no
         small_system(stateful_set(1, pod="tolerations: [{operator: Exists}]"), faults={"crash-node": 1}, **CONVERGE)
     )
 
-    assert found.happened == ("db-0 stays on kind-worker, which is down, because it tolerates lost nodes permanently",)
-    assert found.change == ("once kind-worker is off permanently: kubectl delete node kind-worker",)
+    stays = "Pod db-0 is never evicted from kind-worker, which is down."
+    assert found.happened == (f"{stays} The pod tolerates unreachable nodes without a time limit.",)
+    assert found.change == ("Run kubectl delete node kind-worker, but only when the machine is permanently off.",)
 
 
 def test_a_paused_deployment_gets_no_pods() -> None:
@@ -205,8 +206,8 @@ def test_a_paused_deployment_gets_no_pods() -> None:
     c = running_cluster(deployment(more="paused: true"), service())
     (found,) = service_unanswered(c, no_targets, ServiceId("web"), ())
 
-    assert found.happened == ("Deployment/web has no pods, because it is created with spec.paused: true",)
-    assert found.change[0].endswith("Deployment/web: remove spec.paused")
+    assert found.happened == ("Deployment/web has no pods, because it is created with spec.paused: true.",)
+    assert found.change[0].endswith("Deployment/web: Remove spec.paused.")
 
 
 @pytest.mark.slow
@@ -215,4 +216,4 @@ def test_a_new_release_that_fits_nowhere() -> None:
     large = deployment(2, image="web:2", container="resources: {requests: {cpu: 100}}")
     found = why(small_system(deployment(2), second=(large,), actions={"apply": 1}, **CONVERGE))
 
-    assert "lower spec.template.spec.containers[].resources.requests.cpu" in found.change[0]
+    assert "Lower spec.template.spec.containers[].resources.requests.cpu" in found.change[0]

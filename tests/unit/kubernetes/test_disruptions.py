@@ -185,7 +185,7 @@ def test_the_flag_is_named_after_its_pod_has_ended() -> None:
     ended = changed(c, "pods", next(iter(c.pods)), phase=PodPhase.SUCCEEDED)
 
     assert [found.happened for found in drains_blocked(ended)] == [
-        (f"kubectl refused to drain {WORKER} without --force",)
+        (f"The drain of {WORKER} does not start, because kubectl requires --force.",)
     ]
 
 

@@ -449,5 +449,5 @@ def test_a_job_on_a_lost_machine_does_not_finish() -> None:
 @pytest.mark.slow
 def test_a_state_names_its_jobs() -> None:
     """The description of a state has the succeeded and the wanted pods of each Job, and their nodes."""
-    assert describe(busy()) == ["Job/pi 0/1: pi-a runs on kind-worker"]
-    assert describe(completed(busy())) == ["Job/pi 0/1: pi-a Succeeded"]
+    assert describe(busy()) == ["Job/pi has 0/1 completions; pi-a runs on kind-worker"]
+    assert describe(completed(busy())) == ["Job/pi has 0/1 completions; pi-a Succeeded"]

@@ -128,7 +128,7 @@ def test_nothing_is_scheduled_to_a_node_that_is_gone() -> None:
     c = changed(deleted(pod()), "pods", BARE, node=None, phase=PodPhase.PENDING)
 
     assert [line.partition(": ")[0] for line in unschedulable_pods(c)[:2]] == [
-        "Pod/bare fits no node:",
+        "Pod/bare cannot be scheduled:",
         "  kind-control-plane",
     ]
     assert not is_enabled(c, scheduler.bind, BARE)

@@ -40,7 +40,7 @@ def test_a_pod_runs_when_its_keys_are_there(given: str, container: str, verdict:
     assert converges.verdict is verdict
     if verdict is Verdict.REFUTED:
         kind = "Secret" if given == SECRET else "ConfigMap"
-        assert f"Pod/web-a cannot start: {kind}/settings has no key PROT" in converges.traces[0].why.happened
+        assert f"Pod web-a cannot start: {kind}/settings has no key PROT." in converges.traces[0].why.happened
 
 
 def test_a_key_that_comes_later_lets_the_pod_start() -> None:

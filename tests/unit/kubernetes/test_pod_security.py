@@ -47,9 +47,8 @@ def test_why_says_what_is_forbidden() -> None:
     """The explanation names the forbidden field, and the level and version of the policy."""
     c = running_cluster(namespace("baseline", "v1.30"), deployment(spec=HOST_NETWORK))
 
-    assert refused_pods(c) == [
-        'ReplicaSet/web-1 is refused a pod: violates PodSecurity "baseline:v1.30": host namespaces (hostNetwork=true)'
-    ]
+    violation = 'violates PodSecurity "baseline:v1.30": host namespaces (hostNetwork=true)'
+    assert refused_pods(c) == [f"ReplicaSet/web-1 cannot create a pod: {violation}"]
 
 
 def test_a_bare_pod_is_refused_like_any_manifest_that_the_api_server_does_not_take() -> None:

@@ -100,7 +100,7 @@ def test_without_a_status_nothing_is_let_in() -> None:
     """A quota without a status refuses every object that it limits."""
     c = changed(without(full(), "pods", A), "quotas", ALL, observed=False, used=Map({PODS: 0}))
 
-    assert refused_pods(c) == ["ReplicaSet/web-1 is refused a pod: status unknown for quota: all, resources: pods"]
+    assert refused_pods(c) == ["ReplicaSet/web-1 cannot create a pod: status unknown for quota: all, resources: pods"]
 
 
 @pytest.mark.slow
@@ -109,7 +109,7 @@ def test_why_names_the_quota() -> None:
     hard = quota("requests.cpu: 200m")
     refusal = "exceeded quota: all, requested: requests.cpu=200m, used: requests.cpu=200m, limited: requests.cpu=200m"
     two = running_cluster(hard, deployment(2, container=CPU))
-    assert refused_pods(two) == [f"ReplicaSet/web-1 is refused a pod: {refusal}"]
+    assert refused_pods(two) == [f"ReplicaSet/web-1 cannot create a pod: {refusal}"]
 
     silent = "failed quota: all: must specify requests.cpu"
     for name, document in (
@@ -117,7 +117,7 @@ def test_why_names_the_quota() -> None:
         ("StatefulSet/db", stateful_set(1)),
         ("DaemonSet/agent", daemon_set()),
     ):
-        assert refused_pods(running_cluster(hard, document)) == [f"{name} is refused a pod: {silent}"]
+        assert refused_pods(running_cluster(hard, document)) == [f"{name} cannot create a pod: {silent}"]
 
 
 @pytest.mark.slow
@@ -199,7 +199,7 @@ def test_a_pod_beyond_a_limit_range_is_never_let_in() -> None:
 
     assert len(c.pods) == 0
     assert refused_pods(c) == [
-        "ReplicaSet/web-1 is refused a pod: minimum cpu usage per Container is 300m, but request is 200m"
+        "ReplicaSet/web-1 cannot create a pod: minimum cpu usage per Container is 300m, but request is 200m"
     ]
     assert any("LimitRange/usual" in line and line.endswith("exists from the beginning") for line in system.assumptions)
 
@@ -210,7 +210,7 @@ def test_jobs_count_and_wait() -> None:
     c = after(running_cluster(quota("requests.cpu: 200m, count/jobs.batch: 1"), job()), kubectl.apply_document)
     (line,) = refused_pods(c)
     assert line.startswith("Job/")
-    assert line.endswith("is refused a pod: failed quota: all: must specify requests.cpu")
+    assert line.endswith("cannot create a pod: failed quota: all: must specify requests.cpu")
     assert quotas.current_usage(c, ALL)["count/jobs.batch"] == 1
 
     usual = limit_range("type: Container, defaultRequest: {cpu: 50m}")

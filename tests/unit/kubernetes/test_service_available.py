@@ -65,7 +65,7 @@ def test_the_outage_ends_the_story() -> None:
     assert (trace.steps[-1].component, trace.steps[-1].choices) == ("clock", "+10s")
     assert trace.why is not None
     assert [witness.text for witness in trace.why.witnesses] == ["web-a"]
-    assert "started, and not listening yet: web-a" in trace.why.happened[0]
+    assert "Pod web-a is running, but not listening yet" in trace.why.happened[0]
 
 
 def test_an_outage_for_ever_needs_no_clock() -> None:
@@ -123,4 +123,4 @@ def test_pods_of_another_application_are_no_endpoints() -> None:
     assert found["endpoints-eventually-right"].verdict is Verdict.REFUTED
     why = found["endpoints-eventually-right"].traces[0].why
     assert why is not None
-    assert "Service/web leads to port 80 of bare, where nothing listens" in why.happened
+    assert "Service/web sends requests to port 80 of pod bare, but nothing listens there." in why.happened

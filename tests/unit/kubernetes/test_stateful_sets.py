@@ -103,7 +103,7 @@ def test_what_points_to_an_old_pod_does_not_mean_the_new_one_of_its_name() -> No
 
 def test_a_start_is_told_in_a_line() -> None:
     """The initial state of a trace names the StatefulSet, its ready pods, and their nodes."""
-    assert describe(calm()) == ["StatefulSet/db 2/2: db-0, db-1 run on kind-worker"]
+    assert describe(calm()) == ["StatefulSet/db has 2/2 pods ready; db-0, db-1 run on kind-worker"]
 
 
 # ---------------------------------------------------------------- order

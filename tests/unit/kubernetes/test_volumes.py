@@ -196,7 +196,7 @@ def test_a_diagnosis_says_who_has_the_disk() -> None:
 
     (found,) = pods_never_started(apart)
     assert "Multi-Attach error: the volume of PersistentVolumeClaim/data is on kind-worker" in found.happened[0]
-    assert "give each pod its own volume" in found.change[0]
+    assert "Give each pod its own volume" in found.change[0]
 
 
 @pytest.mark.slow

@@ -72,7 +72,7 @@ def test_its_own_pods_wait_for_it_for_ever() -> None:
     assert not is_enabled(c, replicaset_controller.create_pod, WEB_1)
     (line,) = refused_pods(c)
     assert line == (
-        'ReplicaSet/web-1 is refused a pod: failed calling webhook "policy.example.com": '
+        'ReplicaSet/web-1 cannot create a pod: failed calling webhook "policy.example.com": '
         'no endpoints available for service "web"'
     )
 

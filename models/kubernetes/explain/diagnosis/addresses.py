@@ -23,27 +23,28 @@ def address_unanswered(c: Cluster, targets: Targets, a: AddressId) -> Iterator[D
     address = c.scope.traffic.addresses[a]
     down = [s for s in (*address.controllers, *address.services) if not is_answered(c, s)]
     for s in down:
-        yield Diagnosis(happened=(f"Service/{s} does not answer",))
+        yield Diagnosis(happened=(f"Service/{s} does not answer.",))
         yield from service_unanswered(c, targets, s, ())
     yield from address_unreachable(c, a)
     for g in (each.group for each in address.backends if each.group is not None and not down):
         group, states = c.scope.traffic.groups[g], {each.state for each in c.target_groups[g].targets.values()}
         if TargetState.UNHEALTHY in states and group.gate == "no" and group.sender.readiness_gate == "by label":
             yield Diagnosis(
-                happened=(f"the old pods are gone, and {group.sender.name} still waits for a health check",),
-                change=(f"add a readiness gate, usually with the label {INJECT_GATE}: enabled on the Namespace",),
+                happened=(f"The old pods are gone, but {group.sender.name} still waits for a health check.",),
+                change=(f"Add a readiness gate, usually with the label {INJECT_GATE}: enabled on the Namespace.",),
                 codes=(codes.NO_READINESS_GATE,),
             )
         elif TargetState.HEALTHY not in states and group.sender.targets == "pods":
-            happened = f"no pod is ready, and {group.sender.name} does not rely on a terminating one"
+            happened = f"No pod is ready, and {group.sender.name} does not rely on terminating pods."
             yield Diagnosis(happened=(happened,), codes=(codes.UNKNOWN_CAUSE,))
 
 
 def pod_stops_early(c: Cluster, g: TargetGroupId) -> Iterator[Diagnosis]:
     """A deleted pod stops listening before a sender has dropped it."""
     group = c.scope.traffic.groups[g]
+    happened = f"A pod of Service/{group.service} has stopped, but {group.sender.name} still sends requests to it."
     yield Diagnosis(
-        happened=(f"a pod of Service/{group.service} has stopped, and {group.sender.name} has not dropped it yet",),
+        happened=(happened,),
         change=tuple(dict.fromkeys(_pauses(c, group.service))),
         codes=(codes.NO_PRESTOP,),
     )
@@ -62,7 +63,7 @@ def address_unreachable(c: Cluster, a: AddressId) -> Iterator[Diagnosis]:
     """The load balancer of an address has no node to send to."""
     for backend in c.scope.traffic.addresses[a].backends:
         if backend.load_balancer is not None and all(is_excluded(c, n) for n in c.scope.nodes):
-            happened = f"load balancers leave out every node, for its label {EXCLUDE_NODE}"
+            happened = f"Load balancers use none of the nodes, because every node has the label {EXCLUDE_NODE}."
             yield Diagnosis(happened=(happened,), codes=(codes.UNKNOWN_CAUSE,))
         elif backend.group is not None and c.scope.traffic.groups[backend.group].sender.targets == "nodes":
             yield from _on_excluded_nodes(c, backend.service)
@@ -81,10 +82,10 @@ def _on_excluded_nodes(c: Cluster, s: ServiceId) -> Iterator[Diagnosis]:
     nodes = sorted({pod.node for pod in pods if pod.ready and pod.node is not None})
     if nodes and all(is_excluded(c, n) for n in nodes) and is_answered(c, s):
         happened = (
-            f"with externalTrafficPolicy Local only nodes with a pod of Service/{s} get requests, and load balancers "
-            f"leave these out ({', '.join(nodes[:3])}) for their label {EXCLUDE_NODE}"
+            f"With externalTrafficPolicy Local, only nodes with a pod of Service/{s} get requests. Load balancers "
+            f"skip those nodes ({', '.join(nodes[:3])}), because they have the label {EXCLUDE_NODE}."
         )
-        to_do = "move its pods to other nodes, or write externalTrafficPolicy: Cluster, which hides the client's IP"
+        to_do = "Move the pods to other nodes, or set externalTrafficPolicy: Cluster, which hides the client's IP."
         yield Diagnosis(
             happened=(happened,),
             change=(change(c.scope.services[s].source, f"Service/{s}", to_do),),

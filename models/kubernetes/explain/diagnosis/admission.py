@@ -23,13 +23,14 @@ from clusterproof.models.kubernetes.explain.catalogue.starts import leave_out_ow
 from clusterproof.models.kubernetes.explain.catalogue.target import Targets, no_targets
 from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.rollouts import stopping_first
-from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, change, edit, setting, workload_of
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import advice, alternative, change, edit, workload_of
 from clusterproof.models.kubernetes.kubectl.api_objects.quantities import quantity
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.admission_state import Resource
 from clusterproof.models.kubernetes.state.names import OwnerId, PodId, QuotaId
 from clusterproof.models.kubernetes.state.pods import is_active
 from clusterproof.system import Diagnosis
+from clusterproof.wording import with_full_stop
 
 
 def refused_pods(c: Cluster) -> list[str]:
@@ -41,7 +42,7 @@ def _refusals(c: Cluster) -> Iterator[tuple[str, PodId, OwnerId]]:
     """Each refusal as a line, with one of the refused pods and its owner."""
     for name, owner, pool, _ in owners_lacking_pods(c) if admission.may_refuse(c) else ():
         for reason in admission.refusals_of_pod(c, pool[0], owner):
-            yield f"{name} is refused a pod: {reason}", pool[0], owner
+            yield f"{name} cannot create a pod: {reason}", pool[0], owner
 
 
 def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId, ...], int]]:
@@ -65,19 +66,19 @@ def pods_refused(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosi
     """A diagnosis for every workload whose new pods are refused."""
     for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in _refusals(c)).items():
         changes = tuple(dict.fromkeys(_changes(c, targets, p, owner)))
-        yield Diagnosis(happened=tuple(happened), change=changes, codes=(codes.POD_REFUSED,))
+        yield Diagnosis(happened=tuple(map(with_full_stop, happened)), change=changes, codes=(codes.POD_REFUSED,))
 
 
 def against_refusal(by: Ref) -> str:
     """What to change in a workload whose pods an object refuses."""
     match by.kind:
         case "Namespace":
-            return "change these fields of the pods, or lower the level in the labels of the Namespace"
+            return "Change these fields of the pods, or lower the Pod Security level in the labels of the Namespace."
         case "LimitRange":
-            return f"write requests and limits that {by} allows into the containers, or change its amounts"
+            return f"Give the containers requests and limits that {by} allows, or change the LimitRange."
         case "PriorityClass":
-            return "remove priority and preemptionPolicy from the pods, which get them from their class"
-    return "change that field. kubectl apply accepts it, because the rule applies only to pods"
+            return "Remove priority and preemptionPolicy from the pods. Pods get both from their PriorityClass."
+    return "Change that field. kubectl apply accepts the manifest, because the rule applies only to pods."
 
 
 def _changes(c: Cluster, targets: Targets, p: PodId, owner: OwnerId) -> Iterator[str]:
@@ -92,16 +93,16 @@ def _changes(c: Cluster, targets: Targets, p: PodId, owner: OwnerId) -> Iterator
         if target and scope.webhook.name in own and (exempted := leave_out_own_namespace(target)):
             yield of_pods(advice(exempted))
         else:
-            text = "keep its Service answering, or leave these pods out with its namespaceSelector or objectSelector"
+            text = "Keep the webhook available, or exclude these pods with its namespaceSelector or objectSelector."
             yield change(scope.source, f"webhook {scope.webhook.name}", text)
     for q in quotas.of_namespace(c, namespace):
         manifest = c.scope.quotas[q].manifest
         if constraints(manifest.hard, spec):
-            yield of_pods("write these into the containers, or give the namespace a LimitRange with defaults")
+            yield of_pods("Add the missing requests or limits to the containers, or set defaults with a LimitRange.")
         elif c.quotas[q].observed and quotas.refusal(c, q, pod_compute_usage(spec)):
             yield change(manifest.source, f"ResourceQuota/{q}", _more_room(c, q))
             if fix := advice(stopping_first(c, targets, workload)):
-                yield of_pods(setting(fix.field, f"or {fix}"))
+                yield of_pods(alternative(fix))
 
 
 def _more_room(c: Cluster, q: QuotaId) -> str:
@@ -114,6 +115,6 @@ def _more_room(c: Cluster, q: QuotaId) -> str:
             needed.update({resource: usage.get(resource, 0) * missing for resource in hard})
     short = {resource: amount for resource, amount in needed.items() if amount > hard[resource]}
     amounts = " and ".join(f"{name} to {quantity(name.rpartition('.')[2], amount)}" for name, amount in short.items())
-    less = ", or let the pods request less" if short.keys() - {"pods", "count/pods"} else ""
+    less = ", or lower the requests of the pods" if short.keys() - {"pods", "count/pods"} else ""
     head = head_of("v1", "ResourceQuota", scope.manifest.metadata.name, scope.manifest.metadata.namespace)
-    return edit(head, "spec.hard", hard_limits(short)["hard"], f"set {amounts} or more in {{field}}{less}")
+    return edit(head, "spec.hard", hard_limits(short)["hard"], f"Set {amounts} or more in {{field}}{less}.")

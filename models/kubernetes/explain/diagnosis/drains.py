@@ -23,7 +23,7 @@ from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
 from clusterproof.wording import listed, series
 
-_COUNT_PODS = "give it only minAvailable, as a whole number below the number of its pods"
+_COUNT_PODS = "only minAvailable, as a whole number below the number of its pods"
 """Only then does a budget count its pods themselves, and not the replicas of their controllers."""
 
 
@@ -39,14 +39,14 @@ def drains_blocked(c: Cluster, targets: Targets = no_targets, missing: Diagnosis
             needed = needed or dict.fromkeys(sorted(c.scope.user.missing_flags))  # the pods may no longer exist
             flags = series(needed)
             yield Diagnosis(
-                happened=(f"kubectl refused to drain {n} without {flags}",),
-                change=(f"kubectl drain {n}: add {flags}, if its pods may be removed like this",),
+                happened=(f"The drain of {n} does not start, because kubectl requires {flags}.",),
+                change=(f"Add {flags} to kubectl drain {n}, but only if the pods on {n} may be removed that way.",),
                 codes=(codes.UNKNOWN_CAUSE,),
             )
         if drain is DrainState.ABORTED:
             yield Diagnosis(
-                happened=(f"kubectl gave up draining {n} when the connection to the API server was refused",),
-                change=(f"run kubectl drain {n} again once the API server answers",),
+                happened=(f"The drain of {n} is aborted, because kubectl cannot connect to the API server.",),
+                change=(f"Run kubectl drain {n} again when the API server is available.",),
                 codes=(codes.UNKNOWN_CAUSE,),
             )
         if drain is DrainState.DRAINING:
@@ -66,10 +66,14 @@ def _several_budgets(c: Cluster, n: NodeId, waiting: Sequence[PodId]) -> Iterato
     pods_of = grouped((covering, p) for p in waiting if len(covering := budgets_of(c, p)) > 1)
     for (first, *others), pods in pods_of.items():
         names = series(f"PodDisruptionBudget/{b}" for b in (first, *others))
-        text = f"delete it, or let it select other pods than PodDisruptionBudget/{first}"
+        text = f"Delete this budget, or change its selector so that it shares no pod with PodDisruptionBudget/{first}."
         fixes = {b: SuggestedChange(text, fixes=(deleting([c.scope.budgets[b]]),)) for b in others}
+        happened = (
+            f"The drain of {n} fails, because {names} select {pods_text(c, pods)}. "
+            "A pod with more than one budget cannot be evicted."
+        )
         yield Diagnosis(
-            happened=(f"kubectl drain {n} fails: {names} select {pods_text(c, pods)}, and a pod may have only one",),
+            happened=(happened,),
             change=tuple(change(c.scope.budgets[b].source, f"PodDisruptionBudget/{b}", fixes[b]) for b in others),
             about=tuple(pods),
             codes=(codes.EVICTION_REFUSED,),
@@ -86,27 +90,30 @@ def _blocked(
         manifest, healthy=budget.current_healthy, needed=budget.desired_healthy, expected=budget.expected_pods
     )
     if unscaled:
-        reason = f"it cannot count its pods, because it also selects those of {listed(unscaled)}"
-    happened = f"kubectl drain {n} waits forever: {name} forbids the eviction of {pods_text(c, pods)} ({reason})"
+        reason = f"cannot count its pods, because it also selects the pods of {listed(unscaled)}"
+    happened = (
+        f"The drain of {n} waits forever, because {name} forbids the eviction of {pods_text(c, pods)}. "
+        f"The budget {reason}."
+    )
     text: str
     if not unscaled and budget.desired_healthy < budget.expected_pods:
         if missing and missing.change and all(c.pods[p].ready for p in pods):
             return Diagnosis(
                 happened=(happened, *missing.happened), change=missing.change, about=tuple(pods), codes=missing.codes
             )
-        words = "set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy"
+        words = "Set unhealthyPodEvictionPolicy: AlwaysAllow, or find out why a pod is not healthy."
         text = edit(head_of_budget(manifest), "spec.unhealthyPodEvictionPolicy", "AlwaysAllow", words)
     elif any(JobId(each) not in c.scope.jobs for each in unscaled):  # no label tells the pods of a DaemonSet apart
-        text = f"let it select no pods of {listed(unscaled)}, or {_COUNT_PODS}"
+        text = f"Exclude the pods of {listed(unscaled)} from the selector, or give the budget {_COUNT_PODS}."
     elif not unscaled and not budget.expected_pods and c.pods[pods[0]].owner is None:
-        text = _COUNT_PODS
+        text = f"Give the budget {_COUNT_PODS}."
     else:
         owner = workload_of(c.scope, pods[0], c.pods[pods[0]].owner)
         target = targets(owner.name) if owner else None
         if target and target.maker and manifest.source == target.workload.source:
             return _of_operator(target, happened, pods)
         fix = (one_at_a_time(target) or more_pods(target)) if target else None
-        text = advice(fix, of=name) or "let it allow an eviction"
+        text = advice(fix, of=name) or "Change the budget so that it allows an eviction."
     return Diagnosis(
         happened=(happened,),
         change=(change(manifest.source, name, text),),
@@ -119,7 +126,7 @@ def _of_operator(target: Target, happened: str, pods: Sequence[PodId]) -> Diagno
     """The operator would undo any change of a budget that it makes, so the fix is for its custom object."""
     assert target.maker is not None
     name = str(Ref(target.maker.kind, target.maker.metadata.name, target.maker.metadata.namespace))
-    text = advice(more_instances(target), of=name) or "let the operator make a budget that allows an eviction"
+    text = advice(more_instances(target), of=name) or "Configure the operator so that its budget allows evictions."
     return Diagnosis(
         happened=(happened,),
         change=(change(target.workload.source, name, text),),

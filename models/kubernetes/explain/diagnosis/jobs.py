@@ -19,12 +19,12 @@ def jobs_with_servers(c: Cluster) -> Iterator[Diagnosis]:
         fixed = c.scope.jobs[j]
         endless = endless_container(fixed.template.spec)
         if endless is not None and not job.finished and any(p in c.containers for p in fixed.pods):
-            text = f"make {endless.name} a sidecar: an init container with restartPolicy: Always"
+            text = f"Make {endless.name} a sidecar, which is an init container with restartPolicy: Always."
             if len(fixed.template.spec.containers) == 1:
-                text = f"let the command of {endless.name} end when its work is done"
-            what = "whose command never ends" if endless.waits_for_ever else "a server that never exits"
+                text = f"Make the command of {endless.name} exit when its work is done."
+            what = "runs a command that never ends" if endless.waits_for_ever else "is a server that never exits"
             yield Diagnosis(
-                happened=(f"{j} waits for its container {endless.name}, {what}",),
+                happened=(f"{j} cannot finish, because its container {endless.name} {what}.",),
                 change=(workload_of_job(j, fixed).change(text),),
                 codes=(codes.UNKNOWN_CAUSE,),
             )
@@ -41,8 +41,8 @@ def jobs_with_lost_pods(c: Cluster) -> Iterator[Diagnosis]:
             if pod is None or pod.node is None or c.machines[pod.node].up:
                 continue
             if pod.deleting or tolerates_lost_node(c.scope.template(p, pod.owner).spec):
-                stays = "stays Terminating" if pod.deleting else "tolerates lost nodes permanently and stays"
-                happened = f"{j} waits for {p}, which {stays} while {pod.node} is down"
+                stays = "stays Terminating" if pod.deleting else "tolerates unreachable nodes and is never evicted"
+                happened = f"{j} waits for pod {p}, which {stays} while {pod.node} is down."
                 yield Diagnosis(
                     happened=(happened,), change=(delete_node_advice(pod.node),), codes=(codes.UNKNOWN_CAUSE,)
                 )

@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.explain.diagnosis import codes
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     PodOwner,
     advice,
+    alternative,
     change,
     edit,
     setting,
@@ -24,8 +25,11 @@ from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
 )
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, NodeId
+from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
 from clusterproof.wording import series
+
+_FOREVER = "The pod tolerates unreachable nodes without a time limit."
 
 
 def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
@@ -33,9 +37,10 @@ def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:
     for n, machine in c.machines.items():
         pods = [p for p, pod in c.pods.items() if pod.node == n and pod.deleting and keeps_its_name(c, pod)]
         if pods and not machine.up and not node_objects.is_given_up(c, n):
-            stay, are = ("stays", "is") if len(pods) == 1 else ("stay", "are")
+            noun, stay, are = ("Pod", "stays", "is") if len(pods) == 1 else ("Pods", "stay", "are")
+            subject = f"{noun} {series(pods)}"
             yield Diagnosis(
-                happened=(f"{series(pods)} {stay} Terminating while {n} is down, and {are} not replaced",),
+                happened=(f"{subject} {stay} Terminating while {n} is down, and {are} not replaced.",),
                 change=(delete_node_advice(n),),
                 about=tuple(pods),
                 codes=(codes.PARTIAL_RECOVERY,),
@@ -49,8 +54,9 @@ def pods_that_never_leave(c: Cluster, targets: Targets) -> Iterator[Diagnosis]:
         if pod.node is None or pod.deleting or c.machines[pod.node].up or workload is None or not workload.replicas:
             continue
         if tolerates_lost_node(c.scope.template(p, pod.owner).spec):
+            happened = f"Pod {p} is never evicted from {pod.node}, which is down. {_FOREVER}"
             yield Diagnosis(
-                happened=(f"{p} stays on {pod.node}, which is down, because it tolerates lost nodes permanently",),
+                happened=(happened,),
                 change=(delete_node_advice(pod.node) if keeps_its_name(c, pod) else _name_taints(targets, workload),),
                 about=(p,),
                 codes=(codes.NEVER_EVICTED,),
@@ -72,9 +78,9 @@ def pods_put_on_lost_workers(c: Cluster, targets: Targets) -> Iterator[Diagnosis
         if not tolerates_lost_node(spec) and not find_untolerated_taint(
             scheduler.taints_of(c, pod.node), spec.tolerations
         ):
-            new_pods = f"new pods of {workload.name} may be put on {pod.node}"
+            new_pods = f"New pods of {workload.name} may be scheduled on {pod.node} again and again"
             yield Diagnosis(
-                happened=(f"{new_pods}, which is down, again and again, because they tolerate its taints",),
+                happened=(f"{new_pods}. The node is down, but the pods tolerate its taints.",),
                 change=(_name_taints(targets, workload),),
                 codes=(codes.NEVER_EVICTED,),
             )
@@ -92,9 +98,9 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
         manifest = c.scope.daemon_sets[d].manifests[-1]
         if down and old and manifest.strategy == "RollingUpdate":
             field = "spec.updateStrategy.rollingUpdate.maxUnavailable"
-            words = f"set {field} to {len(down) + 1} or more, or {' and '.join(map(delete_node_advice, down))}"
+            words = f"Set {field} to {len(down) + 1} or more. {alternative(SuggestedChange(delete_node_advice(*down)))}"
             text = edit(head_of_workload(manifest), field, len(down) + 1, words)
-            happened = f"the rollout of DaemonSet/{d} waits for its pods on lost workers: {series(down)}"
+            happened = f"The rollout of DaemonSet/{d} waits for its pods on nodes that are down ({series(down)})."
             yield Diagnosis(
                 happened=(happened,),
                 change=(change(manifest.source, f"DaemonSet/{d}", text),),
@@ -104,13 +110,14 @@ def daemon_rollouts_blocked(c: Cluster) -> Iterator[Diagnosis]:
 
 def _name_taints(targets: Targets, workload: PodOwner) -> str:
     target = targets(workload.name)
-    otherwise = setting(f"{workload.pod_spec}.tolerations", "add tolerationSeconds for lost nodes in {field}")
+    otherwise = setting(f"{workload.pod_spec}.tolerations", "Add tolerationSeconds for unreachable nodes in {field}.")
     return workload.change(advice(leave_at_all(target) if target else None) or otherwise)
 
 
-def delete_node_advice(n: NodeId) -> str:
-    """The advice for a node that is permanently down."""
-    return f"once {n} is off permanently: kubectl delete node {n}"
+def delete_node_advice(*nodes: NodeId) -> str:
+    """The advice for nodes that are permanently down."""
+    machines = "the machines are" if nodes[1:] else "the machine is"
+    return f"Run kubectl delete node {' '.join(nodes)}, but only when {machines} permanently off."
 
 
 def keeps_its_name(c: Cluster, pod: Pod) -> bool:

@@ -33,7 +33,7 @@ def changes_against_outages(c: Cluster, targets: Targets, service: Service, pods
     """A line for each workload behind a Service of which no pod answers."""
     for workload, own in _by_workload(c, pods):
         if POD_NAME in (service.selector or {}) and (workload.replicas or 0) > 1:
-            text = "accept this if clients can wait or use another pod, because it selects one pod by its name"
+            text = "Accept this finding if clients can wait or use another pod. The Service selects one pod by name."
             yield change(service.source, str(Ref.to(service)), text)
         else:
             yield from _changes(c, targets, workload, own)
@@ -89,15 +89,15 @@ def _changes(c: Cluster, targets: Targets, workload: PodOwner, own: Sequence[Pod
     """The change against the faults that have hit the pods of a workload in this state."""
     target = targets(workload.name)
     if target is None or isinstance(target.workload, Pod):
-        yield from [workload.change("let a Deployment with two pods take its place")] if target else ()
+        yield from [workload.change("Replace this pod with a Deployment that has two replicas.")] if target else ()
     elif any(_is_on_lost_node(c, p) for p in own) and len(_workers(c)) < 2:
         yield ADD_WORKER
     elif fixes := [*filter(None, _fixes(c, target, own))]:
         yield workload.change(advice(*fixes))
     elif workload.replicas == 1 and target.twice.is_against:
-        text = f"accept this, or set up a standby. A plain second pod may do harm, because {target.twice.reason}"
+        text = f"Accept this finding, or set up a standby. A second replica may do harm, because {target.twice.reason}."
         if target.twice.is_guess:
-            text += f'. If that guess is wrong, add the annotation {MAY_RUN_TWICE}: "true"'
+            text += f' If that guess is wrong, add the annotation {MAY_RUN_TWICE}: "true".'
         yield workload.change(text)
 
 

@@ -98,47 +98,55 @@ SPREAD = "topologySpreadConstraints"
 
 PLACEMENT_FIXES = (
     PlacementFix(
-        SPREAD, "set nodeTaintsPolicy: Honor in {field}", _spread(node_taints_policy="Honor"), patch=leave_out_tainted
+        SPREAD, "Set nodeTaintsPolicy: Honor in {field}.", _spread(node_taints_policy="Honor"), patch=leave_out_tainted
     ),
-    PlacementFix(SPREAD, "remove minDomains from {field}, or add nodes", _spread(min_domains=None), adds_nodes=True),
+    PlacementFix(SPREAD, "Remove minDomains from {field}, or add nodes.", _spread(min_domains=None), adds_nodes=True),
     PlacementFix(
         SPREAD,
-        "replace minDomains by nodeTaintsPolicy: Honor in {field}, or add nodes",
+        "Replace minDomains with nodeTaintsPolicy: Honor in {field}, or add nodes.",
         _spread(min_domains=None, node_taints_policy="Honor"),
         adds_nodes=True,
     ),
     PlacementFix(
         SPREAD,
-        "{softly} whenUnsatisfiable: ScheduleAnyway in {field}, or add nodes",
+        "{softly} whenUnsatisfiable: ScheduleAnyway in {field}, or add nodes.",
         _spread(min_domains=None, when_unsatisfiable="ScheduleAnyway"),
         adds_nodes=True,
     ),
-    PlacementFix("containers[].resources", "lower {field}, or add nodes or larger ones", _small, adds_nodes=True),
-    PlacementFix("containers[].ports[].hostPort", "add nodes, or remove {field}", _without_host_ports, adds_nodes=True),
-    PlacementFix("affinity.podAffinity", "let {field} select pods that run", _with(required_pod_affinity=())),
+    PlacementFix(
+        "containers[].resources", "Lower {field}, or use more nodes or larger nodes.", _small, adds_nodes=True
+    ),
+    PlacementFix(
+        "containers[].ports[].hostPort", "Add nodes, or remove {field}.", _without_host_ports, adds_nodes=True
+    ),
+    PlacementFix(
+        "affinity.podAffinity", "Change {field} so that it selects running pods.", _with(required_pod_affinity=())
+    ),
     PlacementFix(
         "tolerations",
-        "add {toleration} to {field}, or remove the taint or cordon",
+        "Add {toleration} to {field}, or remove the taint or the cordon from a node.",
         _with(tolerations=(Toleration(operator="Exists"),)),
     ),
     PlacementFix(
         "nodeSelector",
-        "remove {field}, or label a node with {labels}",
+        "Remove {field}, or label a node with {labels}.",
         _with(node_selector={}, required_node_affinity=None),
         patch=allow_more_nodes,
     ),
-    PlacementFix("schedulingGates", "remove {field}, or let a controller do it", _with(scheduling_gates=())),
-    PlacementFix("volumes", "use a StorageClass whose volumes other nodes can use", _with()),
+    PlacementFix(
+        "schedulingGates", "Remove {field}, or run a controller that removes the gates.", _with(scheduling_gates=())
+    ),
+    PlacementFix("volumes", "Use a StorageClass whose volumes other nodes can mount.", _with()),
     PlacementFix(
         "affinity.podAntiAffinity",
-        "add nodes, or replace {field} by topologySpreadConstraints",
+        "Add nodes, or replace {field} with topologySpreadConstraints.",
         _evenly,
         adds_nodes=True,
         patch=share_workers,
     ),
     PlacementFix(
         "affinity.podAntiAffinity",
-        "make {field} preferred instead of required, or add nodes",
+        "Make {field} preferred instead of required, or add nodes.",
         _with(required_pod_anti_affinity=()),
         adds_nodes=True,
     ),

@@ -24,8 +24,8 @@ def pods_without_keys(c: Cluster) -> Iterator[Diagnosis]:
             continue
         versions = [c.config_maps[m].version for m in c.scope.config_maps_of(p, pod.owner)]
         for missing in missing_keys(c.scope, p, pod.owner, versions) if all(versions) else ():
-            text = f"name a key that {missing.kind}/{missing.name} has, or add {missing.key} to it"
-            yield about_pod(c, p, codes.NEVER_ANSWERS, f"cannot start: {missing}", text)
+            text = f"Use a key that {missing.kind}/{missing.name} has, or add the key {missing.key}."
+            yield about_pod(c, p, codes.NEVER_ANSWERS, f"cannot start: {missing}.", text)
 
 
 def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -> Iterator[Diagnosis]:
@@ -37,7 +37,7 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
     if not c.scope.pods_of_service[s]:
         labels = ", ".join(f"{key}={value}" for key, value in (service.selector or {}).items())
         yield Diagnosis(
-            happened=(f"Service/{s} selects no pod: none has the labels {labels}",),
+            happened=(f"Service/{s} selects no pod, because no pod has the labels {labels}.",),
             change=(
                 change(
                     service.source,
@@ -53,14 +53,17 @@ def wrong_references(c: Cluster, s: ServiceId, among: Collection[object] = ()) -
         found = {port_targets(c, p, s)[position] for p in pods}
         if Target.ANSWERS in found:
             continue
-        why = "nothing listens" if Target.REFUSES in found else "no container has a port of this name"
+        why = "nothing listens there" if Target.REFUSES in found else "no container has a port of this name"
         protocol = "" if port.protocol == "TCP" else f"/{port.protocol}"
-        text = f"set targetPort of port {port.port} to {_suggested_ports(c, pods[0], port.protocol)}"
-        text += ", or let spec.selector leave these pods out" if among else ""
+        text = f"the targetPort of port {port.port} to {_suggested_ports(c, pods[0], port.protocol)}"
+        text += ", or exclude these pods from spec.selector." if among else "."
         if Target.REFUSES in found:  # containerPort is only informational, so the Service may be right
-            text = f"declare containerPort {port.target_port} if a container listens there; otherwise {text}"
+            text = f"Declare containerPort {port.target_port} if a container listens there. Otherwise, set {text}"
+        else:
+            text = f"Set {text}"
+        target = f"port {port.target_port}{protocol} of {pods_text(c, pods)}"
         yield Diagnosis(
-            happened=(f"Service/{s} leads to port {port.target_port}{protocol} of {pods_text(c, pods)}, where {why}",),
+            happened=(f"Service/{s} sends requests to {target}, but {why}.",),
             change=(change(service.source, f"Service/{s}", setting("spec.selector" if among else "spec.ports", text)),),
             codes=(codes.NEVER_ANSWERS,),
         )
@@ -73,8 +76,8 @@ def selector_advice(selector: Labels, labels: Labels, service: Service | None = 
     """
     if labels and labels.items() < selector.items():  # a wider selector might send writes to a standby
         further = yaml_line({key: value for key, value in selector.items() if key not in labels})
-        return setting("spec.selector", f"correct {further} in {{field}}, or label the pods that are meant to answer")
-    text = f"set {{field}} to {yaml_line(dict(labels))}" if labels else "write the labels of its pods in {field}"
+        return setting("spec.selector", f"Correct {further} in {{field}}, or label the pods that are meant to answer.")
+    text = f"Set {{field}} to {yaml_line(dict(labels))}." if labels else "Set {field} to the labels of the pods."
     if service is None or not labels:
         return setting("spec.selector", text)
     return edit(head_of_service(service), "spec.selector", {**dict.fromkeys(service.selector or ()), **labels}, text)
@@ -91,7 +94,7 @@ def _labels_of_namesake(c: Cluster, s: ServiceId) -> Labels:
 
 def _suggested_ports(c: Cluster, p: PodId, protocol: str) -> str:
     """The ports to suggest instead of a targetPort on which nothing listens."""
-    return " or ".join(map(str, listened_ports(c, p, protocol))) or "one on which a container listens"
+    return " or ".join(map(str, listened_ports(c, p, protocol))) or "a port on which a container listens"
 
 
 def listened_ports(c: Cluster, p: PodId, protocol: str = "TCP") -> list[int]:

@@ -26,8 +26,9 @@ from clusterproof.models.kubernetes.explain.diagnosis.room import LackOfRoom, po
 from clusterproof.models.kubernetes.explain.diagnosis.workloads import (
     PodOwner,
     advice,
+    alternative,
     change,
-    pods_text,
+    pods_as_subject,
     setting,
     workload_of,
 )
@@ -36,14 +37,14 @@ from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
-from clusterproof.wording import listed
+from clusterproof.wording import listed, with_full_stop
 
-ADD_WORKER = "add a worker, or bring back the nodes that are down or cordoned"
-ADD_NODES = SuggestedChange("or add nodes", adds_nodes=True)
+ADD_WORKER = "Add a worker node, or bring back the nodes that are down or cordoned."
+ADD_NODES = SuggestedChange("Alternatively, add nodes.", adds_nodes=True)
 _BY_REASON = {
-    LABEL_MISSING: "label the nodes with the topologyKey of {field}",
-    IN_USE: f"let one pod at a time have the volume (in a Deployment, {TO_RECREATE})",
-    NO_VOLUME: "add a PersistentVolume that fits, or use a StorageClass that makes volumes like this",
+    LABEL_MISSING: "Label the nodes with the topologyKey of {field}.",
+    IN_USE: f"Make sure that only one pod at a time uses the volume. In a Deployment, {TO_RECREATE}.",
+    NO_VOLUME: "Add a matching PersistentVolume, or use a StorageClass that provisions such volumes.",
 }
 """The advice for each reason that a filter gives."""
 
@@ -73,8 +74,7 @@ def pods_without_node(c: Cluster, targets: Targets = no_targets) -> Iterator[Dia
                 changes = _for_a_surge(workload, fix, changes, needs_nodes=bool(lack and lack.more))
             groups.setdefault((refusals_text(incoming.spec, reasons), changes, _code(reasons)), []).append(p)
     for (error, changes, code), pods in groups.items():
-        fit = "fits" if len(pods) == 1 else "fit"
-        happened = f"{pods_text(c, pods)} {fit} no node: {error}"
+        happened = with_full_stop(f"{pods_as_subject(c, pods)} cannot be scheduled: {error}")
         yield Diagnosis(happened=(happened,), change=changes, about=tuple(pods), codes=(code,))
 
 
@@ -89,8 +89,10 @@ def _for_empty_classes(c: Cluster, p: PodId, pod: Pod) -> Iterator[str]:
     workload = workload_of(c.scope, p, pod.owner)
     claims = (c.scope.claims[each] for each in c.scope.claims_of(p, pod.owner))
     if workload and any(each.has_empty_class and not each.volumes for each in claims):
-        why = 'its claim has storageClassName: "", which turns the default class off'
-        yield workload.change(f"{why}; remove that field, name a class, or add a PersistentVolume that fits")
+        yield workload.change(
+            'Remove storageClassName: "" from the PersistentVolumeClaim, name a class, or add a matching '
+            "PersistentVolume. An empty name turns off the default StorageClass."
+        )
 
 
 def _for_room(workload: PodOwner | None, lack: LackOfRoom, others: tuple[str, ...]) -> tuple[str, ...]:
@@ -99,15 +101,15 @@ def _for_room(workload: PodOwner | None, lack: LackOfRoom, others: tuple[str, ..
     others: the changes to its spec. Those that let pods share a node stay as alternatives, which are not tried.
     """
     if workload and isinstance(workload.manifest, DaemonSet):  # its pod is meant for one node
-        text = "set {field}, so that its pods preempt others, or lower their requests, or use larger nodes"
+        text = "Set {field} so that these pods preempt other pods, or lower their requests, or use larger nodes."
         return (workload.change(setting(f"{workload.pod_spec}.priorityClassName", text)),)
     if lack.more is None:
         return others
     sharing = (each for each in map(SuggestedChange.of, others) if each.adds_nodes and ".resources." not in each.field)
     return (
         add_nodes(lack.more),
-        *([f"or uncordon {listed(lack.cordoned)}"] if lack.cordoned else []),
-        *(change(each.place, each.object_name, setting(each.field, f"or {each.text}")) for each in sharing),
+        *([f"Alternatively, uncordon {listed(lack.cordoned)}."] if lack.cordoned else []),
+        *(change(each.place, each.object_name, alternative(each)) for each in sharing),
     )
 
 
@@ -119,9 +121,9 @@ def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...], *
     if not stop_first.costs_an_outage:
         return workload.change(stopping), ADD_NODES
     if needs_nodes:  # one node spares all workloads of the pool their outages
-        return *others, workload.change(setting(stopping.field, f"or {stopping.text}"))
+        return *others, workload.change(alternative(stopping))
     best, *rest = sorted([*map(SuggestedChange.of, others), stopping], key=lambda each: not each.fixes)
-    alternatives = (setting(each.field, f"or {each.text}", adds_nodes=each.adds_nodes) for each in rest)
+    alternatives = (alternative(each, adds_nodes=each.adds_nodes) for each in rest)
     return (workload.change(best) if best is stopping else best), *map(workload.change, alternatives)
 
 
@@ -154,7 +156,7 @@ def _changes(
     if isinstance(workload.manifest, DaemonSet) and (port := next((e for e in fields if e.endswith("hostPort")), "")):
         field = f"{workload.pod_spec}.{port}"  # its pod is meant for one node, so the others do not matter
         yield workload.change(
-            setting(field, f"another pod has this port on the node; give one of them another {field}")
+            setting(field, f"Change {field} here, or in the other pod that uses this port on the node.")
         )
         return
     found = []
@@ -163,12 +165,13 @@ def _changes(
         fixes = [fix for fix in PLACEMENT_FIXES if field.startswith(fix.field)]
         suffices = next((fix for fix in fixes if fix.is_enough(pod, nodes, workload.selector)), None)
         fix = None if special or not fixes else suffices or fixes[-1]
-        texts = special or [fix.text if fix else "change {field}"]
+        texts = special or [fix.text if fix else "Change {field}."]
         names = {
             "field": f"{workload.pod_spec}.{_rule_for_nodes(pod.spec) if field.startswith('nodeSelector') else field}",
-            "labels": ",".join(f"{key}={value}" for key, value in pod.spec.node_selector.items()) or "what it asks for",
+            "labels": ",".join(f"{key}={value}" for key, value in pod.spec.node_selector.items())
+            or "the needed labels",
             "toleration": _toleration(pod, nodes),
-            "softly": "remove minDomains and set" if _has_minimum(pod.spec) else "set",
+            "softly": "Remove minDomains and set" if _has_minimum(pod.spec) else "Set",
         }
         adds_nodes = fix is not None and fix.adds_nodes
         target = targets(workload.name)

@@ -23,8 +23,8 @@ def replicas_beside_autoscaler(c: Cluster, a: AutoscalerId) -> Iterator[Diagnosi
         source = written[-1].source
     else:
         return
-    happened = f"the manifest sets spec.replicas of {kind}/{name}, which HorizontalPodAutoscaler/{a} scales"
-    first = f"remove spec.replicas, first with kubectl apply edit-last-applied {kind.lower()}/{name}, then here"
+    happened = f"The manifest of {kind}/{name} sets spec.replicas, although HorizontalPodAutoscaler/{a} scales it."
+    first = f"Remove spec.replicas with kubectl apply edit-last-applied {kind.lower()}/{name}, and then from this file."
     yield Diagnosis(happened=(happened,), change=(change(source, f"{kind}/{name}", setting("spec.replicas", first)),))
 
 
@@ -32,6 +32,6 @@ def short_deadline(c: Cluster, d: DeploymentId) -> Iterator[Diagnosis]:
     """A rollout that is still going on after its progressDeadlineSeconds."""
     written = c.scope.deployments[d][-1]
     seconds = written.progress_deadline_seconds
-    happened = f"no new pod of Deployment/{d} became ready within {seconds} seconds"
-    text = setting("spec.progressDeadlineSeconds", "set {field} to twice the time that a pod needs until it is ready")
+    happened = f"No new pod of Deployment/{d} becomes ready within {seconds} seconds."
+    text = setting("spec.progressDeadlineSeconds", "Set {field} to twice the time that a pod needs to become ready.")
     yield Diagnosis(happened=(happened,), change=(change(written.source, f"Deployment/{d}", text),))

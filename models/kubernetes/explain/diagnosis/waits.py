@@ -26,10 +26,10 @@ _SYMPTOMS: Mapping[Effect, str] = {
     "readiness": "fails its readiness probe",
     "init-waits": "waits in an init container",
     "init-fails": "fails in an init container",
-    "exits": "exits at its start",
+    "exits": "exits on startup",
     "requests": "answers no requests",
 }
-_IN_ORDER = "OrderedReady creates the next pod only when this one is ready"
+_IN_ORDER = "With OrderedReady, the next pod is created only when this pod is ready."
 
 
 def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
@@ -40,12 +40,12 @@ def pods_without_locks(c: Cluster, targets: Targets = no_targets) -> Iterator[Di
         if holder is None or holder not in c.pods or not locks.is_standby(c, p) or pod.owner in reported:
             continue
         target = _target_of(c, p, targets)
-        waits = f"is not ready while {holder if c.scope.has_trace else 'another one'} has the lock"
+        waits = f"is not ready while {f'pod {holder}' if c.scope.has_trace else 'another pod'} holds the lock."
         if _holds_up_its_set(c, p):
             fixes = (start_in_parallel(target), release_lock_first(target)) if target else ()
-            yield about_pod(c, p, codes.DEPENDENCY_CYCLE, f"{waits}, and {_IN_ORDER}", advice(*fixes))
+            yield about_pod(c, p, codes.DEPENDENCY_CYCLE, f"{waits} {_IN_ORDER}", advice(*fixes))
         elif _is_rolling_out(c, p):
-            happened = f"{waits}, and the rollout goes on only when more pods are ready"
+            happened = f"{waits} The rollout continues only when more pods are ready."
             fix = release_lock_first(target) if target else None
             yield about_pod(c, p, codes.DEPENDENCY_CYCLE, happened, advice(fix))
         reported.add(pod.owner)
@@ -68,7 +68,7 @@ def pods_without_dependencies(
             if (c.pods[p].owner, need) not in reported:
                 reported.add((c.pods[p].owner, need))
                 cycle, fixes = _cycle(c, p, need, targets)
-                happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}{cycle}"
+                happened = f"{_SYMPTOMS[need.effect]}, because it needs {_what(need)}.{cycle}"
                 code = _code(c, p, need, is_cycle=bool(cycle))
                 yield about_pod(c, p, code, happened, advice(*fixes) or _change(need))
 
@@ -94,23 +94,23 @@ def _unmet_needs(c: Cluster, p: PodId) -> list[Need]:
 
 
 def _cycle(c: Cluster, p: PodId, need: Need, targets: Targets) -> tuple[str, list[Fix | None]]:
-    """The words for how a need leads back to its pod, and the fixes to make together; none without a cycle."""
+    """The sentences on how a need leads back to its pod, and the fixes to make together; none without a cycle."""
     needed = c.scope.needed.get(NeededId(need.target))
     if needed is None:
         return "", []
     words, fixes, target = "", list[Fix | None](), _target_of(c, p, targets)
     if p in needed.pods and need.effect in PROBE_KINDS:
         if needed.service:
-            words += ", which lists only ready pods"
+            words += " That Service lists only ready pods."
             fixes.append(list_unready_pods(c.scope.services[needed.service]))
         if needed.least > 1 and _holds_up_its_set(c, p):
-            words += f", and {_IN_ORDER}"
+            words += f" {_IN_ORDER}"
             fixes.append(start_in_parallel(target) if target else None)
         return words, fixes
     awaited = {each: _awaited_pods(c, each) for each in c.pods}
     cycle = [each for each in sorted(reachable(awaited, p)) if p in reachable(awaited, each)]
     if waiting := [each for each in cycle if each in needed.pods]:
-        words = f", which answers only when {pods_text(c, waiting[:1])} is ready"
+        words = f" That dependency is available only when {pods_text(c, waiting[:1])} is ready."
         if c.pods[cycle[0]].owner == c.pods[p].owner:  # one change breaks a cycle
             fixes.append(do_without(target, need) if target else None)
     return words, fixes
@@ -147,7 +147,7 @@ def _what(need: Need) -> str:
 
 def _change(need: Need) -> str:
     if need.effect == "requests":
-        return "let the application answer from a cache while the API server is away"
+        return "Make the application answer from a cache while the API server is unavailable."
     if need.effect == "liveness" or (need.target == API_SERVER and need.effect in PROBE_KINDS):
-        return f"let {need.effect}Probe ask only the container, not {_what(need)}"
+        return f"Make the {need.effect}Probe check only the container itself, and not {_what(need)}."
     return ""

@@ -81,13 +81,19 @@ def change(source: Source | str, name: str, *parts: str) -> SuggestedChange:
     field = next((each.field for each in records if each.field), "")
     fixes = tuple(fix for each in records for fix in each.fixes) if all(each.fixes for each in records) else ()
     adds_nodes = any(each.adds_nodes for each in records)
-    summary = ", and ".join(each.summary for each in records)
-    return SuggestedChange(", and ".join(records), field, name, str(source), adds_nodes, fixes, summary)
+    summary = " ".join(each.summary for each in records)
+    return SuggestedChange(" ".join(records), field, name, str(source), adds_nodes, fixes, summary)
 
 
 def setting(field: str, text: str, *, adds_nodes: bool = False) -> SuggestedChange:
     """An edit of one field without a patch, for `change`. text: the advice, with {field} for the field's path."""
     return SuggestedChange(text.replace("{field}", field), field, adds_nodes=adds_nodes)
+
+
+def alternative(other: SuggestedChange, *, adds_nodes: bool = False) -> SuggestedChange:
+    """The words of a change that the user may make instead of an earlier one. It has no patch, so it is not tried."""
+    text = f"Alternatively, {other.text[0].lower()}{other.text[1:]}"  # each change begins with a verb
+    return setting(other.field, text, adds_nodes=adds_nodes)
 
 
 def edit(head: Yaml, field: str, value: Any, text: str) -> SuggestedChange:
@@ -116,22 +122,28 @@ def workload_of(scope: ClusterScope, p: PodId, owner: OwnerId | None) -> PodOwne
 
 
 def pods_text(c: Cluster, pods: Sequence[PodId]) -> str:
-    """Some pods by name. Without a trace, those whose names are in no input are counted by their workloads."""
+    """Such as `pod web-a`. Without a trace, those whose names are in no input are counted by their workloads."""
     made = [] if c.scope.has_trace else [p for p in pods if c.pods[p].owner and p not in c.scope.existing_pods]
     owners = {p: each.name.partition("/")[2] for p in made if (each := workload_of(c.scope, p, c.pods[p].owner))}
     counts = (f"{counted(n, 'pod') if n > 1 else 'a pod'} of {name}" for name, n in Counter(owners.values()).items())
-    return series([*(p for p in pods if p not in owners), *counts])
+    named = [p for p in pods if p not in owners]
+    return (f"{'pods' if named[1:] else 'pod'} " if named else "") + series([*named, *counts])
+
+
+def pods_as_subject(c: Cluster, pods: Sequence[PodId]) -> str:
+    """The same at the beginning of a sentence."""
+    text = pods_text(c, pods)
+    return text[0].upper() + text[1:]
 
 
 def about_pod(c: Cluster, p: PodId, code: str | None, happened: str, *changes: str) -> Diagnosis:
     """What happens to a pod, with alternative changes to its workload if it has one.
 
     code: None if this is only the effect of another cause.
-    happened: without its subject.
+    happened: sentences, of which the first lacks its subject.
     """
-    workload, name = workload_of(c.scope, p, c.pods[p].owner), pods_text(c, [p])
+    workload, subject = workload_of(c.scope, p, c.pods[p].owner), pods_as_subject(c, [p])
     edits = tuple(map(workload.change, filter(None, changes))) if workload else ()
-    subject = f"Pod/{name}" if name == p else name
     return Diagnosis(happened=(f"{subject} {happened}",), change=edits, about=(p,), codes=(code,) if code else ())
 
 
