@@ -36,7 +36,7 @@ def locked(**spec):
 
 
 FLAWS = {
-    "quorum": (RESTART, [members("quorum: readiness")], "OrderedReady creates"),
+    "quorum": (RESTART, [members("quorum: readiness")], "With OrderedReady, the next pod"),
     "own Service": (RESTART, [members("db: readiness", 1, HEADLESS)], "lists only ready pods"),
     "both": (RESTART, [members("db, quorum: readiness", 2, HEADLESS)], "lists only ready pods"),
     "init containers": (RESTART, [waits("a", "b"), waits("b", "a")], "is available only when"),
@@ -45,7 +45,7 @@ FLAWS = {
     "lock": ("rollout", [locked()], "holds the lock"),
     "lock with a standby": ("rollout", [locked(replicas=2)], "holds the lock"),
     "lock of a DaemonSet": ("rollout", [locked(kind="DaemonSet")], "holds the lock"),
-    "lock in order": ("container-crash", [locked(kind="StatefulSet", replicas=3)], "OrderedReady creates"),
+    "lock in order": ("container-crash", [locked(kind="StatefulSet", replicas=3)], "With OrderedReady, the next pod"),
 }
 
 

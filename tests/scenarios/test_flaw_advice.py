@@ -96,8 +96,8 @@ def test_the_first_change_cures_the_flaw(tmp_path: Path, flaw: str) -> None:
             CRASH,
             "by name",
         ),
-        ([workload(), service("web", {"app": "web", "writes": "here"})], CRASH, "correct {writes: here}"),
-        ([app("web", ports(8080))], CRASH, "declare containerPort 80"),
+        ([workload(), service("web", {"app": "web", "writes": "here"})], CRASH, "Correct {writes: here}"),
+        ([app("web", ports(8080))], CRASH, "Declare containerPort 80"),
     ],
 )
 def test_nothing_harmful_is_proposed(tmp_path: Path, objects: list[Object | str], keys: Object, words: str) -> None:

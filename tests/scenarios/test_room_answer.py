@@ -19,7 +19,7 @@ WEB = asking("web", 1)
 DB = asking("db", "100m", kind="StatefulSet", serviceName="db")
 PAIR = [asking("web"), asking("mail")]
 YES = "You can lose any one of 2 workers"
-UNKNOWN = "It is not known whether you can lose any one of 2 workers: "
+UNKNOWN = "It is not known whether you can lose any one of 2 workers, because "
 SHORT = "Losing a worker can leave 1 pod without a node. The cluster needs at least one more node like node-1"
 NO = "It is not safe to lose one of 2 workers, because "
 
@@ -59,7 +59,7 @@ CASES = {
     "another property": ([WEB, service()], ["--property=endpoints-eventually-right"], "unknown", UNKNOWN, "come back."),
     "a refuted property": ([WEB, service()], ["--property=service-available"], "no", NO, "service-available"),
     "named faults": (PAIR, ["--fault=crash-container=1"], "no", "With the faults and actions that you have named", ""),
-    "not asked": ([WEB], ["--event=container-crash"], "not asked", "The loss of a worker was not checked; ", ""),
+    "not asked": ([WEB], ["--event=container-crash"], "not asked", "The loss of a worker was not checked. ", ""),
 }
 
 
@@ -141,7 +141,9 @@ def test_a_single_worker() -> None:
 def test_a_random_search_says_no_yes() -> None:
     """`explore` finds a shortage, but proves no room."""
     assert checked(PAIR, nodes(2), "--examples=2", command="explore").screen.startswith(SHORT)
-    assert checked([WEB], nodes(2), "--examples=2", command="explore").screen.startswith(f"{UNKNOWN}random scenarios")
+    assert checked([WEB], nodes(2), "--examples=2", command="explore").screen.startswith(
+        f"{UNKNOWN}only random scenarios"
+    )
 
 
 def test_an_interrupted_check_says_no_yes(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -35,7 +35,7 @@ def test_one_finding_with_a_fix_that_works() -> None:
 
     assert (code, screen.count("REFUTED replicas-converge")) == (1, 1)
     assert "fix Add 1 node like main-1 to the pool main. tried With this change" in screen
-    assert "is PROVED for Deployment/" in screen
+    assert "replicas-converge is PROVED for " in screen
     assert "lower" not in screen
     assert Path("out.html").read_text().count('"title":"replicas-converge · ') == 1
     [shortage] = data["shortages"]
@@ -85,7 +85,7 @@ def test_pools_stay_apart() -> None:
 
     found = {each["pool"]: (each["objects"], each["like"]) for each in data["shortages"]}
     assert found == {"main": (["Deployment/web"], "main-1"), "gpu": (["Deployment/train"], "gpu-1")}
-    assert "and there is another finding." in screen
+    assert "There is another finding." in screen
 
 
 def test_a_new_node_has_its_daemons() -> None:
@@ -128,7 +128,7 @@ def test_no_node_helps_a_pod_that_is_too_large() -> None:
     _, screen, data = checked([asking("web", 3)], nodes(2))
 
     assert "No node that web may use has enough CPU left" in screen
-    assert "lower spec.template.spec.containers[].resources.requests.cpu" in screen
+    assert "Lower spec.template.spec.containers[].resources.requests.cpu" in screen
     assert data["shortages"][0]["like"] == ""
 
 
@@ -136,7 +136,7 @@ def test_no_node_helps_the_pod_of_a_daemon_set() -> None:
     """It can only run on its own node, so the advice is neither a node nor another node affinity."""
     _, screen, _ = checked([workload("agent", requests(cpu=3), kind="DaemonSet")], nodes(2), "-v")
 
-    assert "DaemonSet/agent: set spec.template.spec.priorityClassName" in screen
+    assert "DaemonSet/agent: Set spec.template.spec.priorityClassName" in screen
     assert "remove" not in screen
 
 

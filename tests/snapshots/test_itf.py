@@ -49,7 +49,7 @@ def tuples_of(kind: type) -> st.SearchStrategy:
 
 
 FIELDS[Why] = {"says": text, "witnesses": tuples_of(Witness), "notes": texts, "happened": texts, "change": texts}
-FIELDS[Why]["codes"] = texts
+FIELDS[Why] |= {"codes": texts, "failure": text}
 FIELDS[RefutedCell] = {"workload": text, "event": text}
 FIELDS[Trial] = {
     "effect": st.sampled_from(Effect),
