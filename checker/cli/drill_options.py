@@ -41,9 +41,9 @@ def drill_help() -> str:
 
 def add_drill_options(parser: argparse.ArgumentParser) -> None:
     """Add the options of the command."""
-    parser.add_argument(
-        "target", nargs="?", default="", metavar="TARGET", help="a built-in cluster, a check file or a directory"
-    )
+    what = "a built-in cluster, a check file or a directory"
+    default = "default without -f: the nearest clusterproof.yaml, or else the example shop"
+    parser.add_argument("target", nargs="?", default="", metavar="TARGET", help=f"{what}; {default}")
     add_input_options(parser)
     _add_what_to_drill(parser.add_argument_group("what to drill"))
     _add_results(parser.add_argument_group("results"))
