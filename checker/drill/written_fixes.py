@@ -68,9 +68,10 @@ def deliver_fixes(result: DrillResult, directory: Path, workers: int) -> None:
     elif result.is_interrupted:
         lines = [f"The drill was interrupted before it found a change, so nothing is written to {directory}."]
     else:  # kustomize refuses a component without changes
-        lines = [f"There are no changes{' to write' * bool(fixes)}, so nothing is written to {directory}."]
+        changes = "changes to write" if fixes or result.questions else "changes"
+        lines = [f"There are no {changes}, so nothing is written to {directory}."]
     if skipped := len(result.questions):
-        lines.append(f"Skipped {counted(skipped, 'change')} that may do harm. The report says what to consider.")
+        lines.append(f"Skipped {counted(skipped, 'change')} that may do harm. -v shows the details.")
     for each, why in (each for each in reasons if each[1]):
         _, field = result.places(each.workload, each)
         lines.append(f"Change {each.workload} by hand ({field}), because {why}. {each.what_to_do}")

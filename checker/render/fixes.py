@@ -46,7 +46,8 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     """What a trial has shown about a property of some objects. It may still fail for others."""
     count = sum(len(SuggestedChange.of(each).fixes) or 1 for each in trial.changes)
     change = "this change" if count == 1 else "these changes"
-    whose = f" for {listed(dict.fromkeys(objects), MAX_NAMES)}" if objects else ""
+    objects = [*dict.fromkeys(objects)]
+    whose = f" for {listed(objects, MAX_NAMES) if objects[MAX_NAMES:] else series(objects)}" if objects else ""
     if trial.events:
         whose += f" after {series(trial.events)}"
     refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""

@@ -132,7 +132,8 @@ def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
         yield from (each for each in (first, *others) if each.object_name == first.object_name)
         if elsewhere := [each for each in others if each.object_name != first.object_name]:
             what = "these fields" if len(first.fixes) > 1 or not first.field else first.field
-            yield f"also change {what} of {named(elsewhere)}"
+            caution = " The same caution applies." if any(fix.caution for fix in first.fixes) else ""
+            yield f"Also change {what} of {named(elsewhere)}.{caution}"
 
 
 def _objects_of(found: Iterable[tuple[str, Trace | None]]) -> tuple[str, ...]:

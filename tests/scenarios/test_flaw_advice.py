@@ -112,4 +112,4 @@ def test_half_a_fix_names_what_it_cures(tmp_path: Path, capsys: pytest.CaptureFi
     """A data store gets no patch, so the trial claims a proof only for the other Service."""
     explanation(tmp_path, [app("cart"), app("redis")], CRASH, AVAILABLE)
 
-    assert "service-available is PROVED for Service cart;" in " ".join(capsys.readouterr().out.split())
+    assert "service-available is PROVED for Service cart, and no other" in " ".join(capsys.readouterr().out.split())

@@ -119,7 +119,7 @@ def test_only_the_workload_with_too_large_requests_is_refused(limits: Any) -> No
     found = drill("rollout", *TWO_SIZES, limit_range(**limits))
 
     assert found.rows["Deployment/large"]["broken"].startswith("LimitRange/small refuses new pods: ")
-    assert "LimitRange/small: Change the amounts" in found.said
+    assert "LimitRange/small: Change the LimitRange" in found.said
     assert (found.rows["Deployment/little"]["broken"], found.outage("Deployment/little")) == (None, ("ok", 0))
 
 

@@ -131,7 +131,7 @@ def test_changes_that_differ_by_labels_are_told_once() -> None:
     lines = screen(PropertyResult(name="answers", verdict=Verdict.REFUTED, traces=tuple(traces)))
 
     said = " ".join(" ".join(lines).split())
-    assert "Deployment/web: add {app: web} also change spec of Deployment/cart (k8s/cart.yaml:3)" in said
+    assert "Deployment/web: add {app: web} Also change spec of Deployment/cart (k8s/cart.yaml:3)" in said
 
 
 def test_the_simplest_counterexample_comes_first() -> None:

@@ -41,8 +41,9 @@ def list_unready_pods(service: api.Service) -> Fix:
     """Let peers find each other before they are ready."""
     fix = object_fix({**head_of_service(service), "spec": {"publishNotReadyAddresses": True}})
     return fix.saying(
-        "Set publishNotReadyAddresses to true, so that the pods find each other before they are ready.",
-        f"Service/{service.metadata.name} has no clients other than its own pods",
+        f"Set publishNotReadyAddresses to true in Service/{service.metadata.name}, "
+        "so that the pods find each other before they are ready.",
+        "that Service has no clients other than its own pods",
     )
 
 
