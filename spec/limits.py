@@ -16,7 +16,10 @@ class Effect(Enum):
 
 
 class LimitKind(Enum):
-    """The kinds of limits, each with its effect and its sentence. Its `code` is part of the JSON."""
+    """The kinds of limits, each with its effect and its text. Its `code` is part of the JSON.
+
+    A text may follow ", but", so it has neither its first capital nor its last full stop.
+    """
 
     JUMPING_CLOCK = (
         Effect.WEAKENS,
@@ -36,56 +39,78 @@ class LimitKind(Enum):
     )
     NETWORK_ENTRIES = Effect.WEAKENS, "{about} reads {detail}, and not messages. Write network.waiting(s)"
     UNKNOWN_LABEL = Effect.VOIDS, "{about} names no label of the process. Write one of {detail}"
-    UNMODELLED_INPUT = Effect.VOIDS, "{about}: the model leaves out {detail}"
-    DECLARED_FACT = Effect.VOIDS, "{about} is assumed to {detail}. clusterproof drill takes that into account"
+    UNMODELLED_INPUT = Effect.VOIDS, "for {about}, this check does not cover {detail}"
+    DECLARED_FACT = (
+        Effect.VOIDS,
+        "{about} is assumed to {detail}. To simulate it without this assumption, run clusterproof drill",
+    )
     UNMODELLED_PROGRAM = Effect.IS_NAMED, "{about} is assumed to {detail}"
     UNMODELLED_VERSION = (
         Effect.WEAKENS,
-        "the nodes run Kubernetes {about}, which is checked as {detail}, the nearest version that is modelled",
+        "the nodes run Kubernetes {about}, which is not modelled. The check uses the nearest version, {detail}",
     )
     LIKELY_LEADER = (
         Effect.IS_NAMED,
         (
-            "{about} may write Leases, so it probably elects a leader, which may exit without the API server. "
-            'If it does, declare clusterproof/needs: "kubernetes: requests"; if not, "kubernetes: nothing"'
+            "{about} may write Leases, so it probably elects a leader, which may exit while the API server is down. "
+            'If the leader exits, add the annotation clusterproof/needs: "kubernetes: requests". '
+            'Otherwise, use the value "kubernetes: nothing"'
         ),
     )
-    UNSEARCHED_EVENT = Effect.IS_NAMED, "{about} does not recover from --event {detail}"
-    GUESSED_WAIT = Effect.IS_NAMED, "if {about} {detail}"
+    UNSEARCHED_EVENT = (
+        Effect.IS_NAMED,
+        "{about} does not recover from the event {detail} in a simulation. To see why, add --event {detail}",
+    )
+    GUESSED_WAIT = Effect.IS_NAMED, "if {about} {detail}, it never recovers from the loss of all its pods"
     ONLY_SIMULATED = (
         Effect.IS_NAMED,
-        "{about} was only simulated for {detail}, because that search is large. --event {detail} searches it",
+        (
+            "{about} was only simulated for the event {detail}, because the full search is large. "
+            "To run the full search, add --event {detail}"
+        ),
     )
     LARGE_SEARCH = (
         Effect.WEAKENS,
-        "{about} was only simulated where its search is too large. --bound states=N searches further",
+        (
+            "{about} was only simulated for the events whose full search is too large. "
+            "To search further, add --bound states=N"
+        ),
     )
-    IMPOSSIBLE_EVENT = Effect.VOIDS, "{detail} cannot happen in this cluster, so nothing is proved about it"
-    SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved on {detail}. Write your number with --workers N"
+    IMPOSSIBLE_EVENT = Effect.VOIDS, "the event {detail} cannot happen in this cluster, so nothing is proved about it"
+    SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved to recover on {detail}"
     LARGEST_SIZE = (
         Effect.IS_NAMED,
-        "{about} fails at its autoscaler's maximum, with {detail}. --set autoscaled=max shows why",
+        "{about} fails at the autoscaler's maximum, with {detail}. To see why, add --set autoscaled=max",
     )
     ONE_PLACEMENT = (
         Effect.WEAKENS,
-        "there is room while the pods are where the dump shows them; after they have moved, there may be none",
+        (
+            "the nodes have enough capacity while the pods are where the cluster dump shows them. "
+            "After pods have moved, the capacity may not be enough"
+        ),
     )
     FIRST_DEPLOYMENT = (
         Effect.IS_NAMED,
-        "{about} is assumed to run before the event, although it may find no room if it is deployed last",
+        "{about} is assumed to be running before the event, although its pods may not fit if it is deployed last",
     )
     DRAIN_OF_OTHERS = (
         Effect.IS_NAMED,
-        "a pod may find room only after the drain, and {detail} is assumed not to hold the drain up",
+        (
+            "a pod may not fit on any node until the drain has finished. "
+            "The drain is assumed not to be blocked by {detail}"
+        ),
     )
-    NO_ROOM = Effect.VOIDS, "counting does not show that there is room for {about}, {detail}"
-    NOT_PLAYED_BACK = Effect.IS_NAMED, "{about} is not checked {detail}"
-    LIMITED_NEED = Effect.IS_NAMED, "{about} needs {detail}, which is itself not proved without a limit"
+    NO_ROOM = (
+        Effect.VOIDS,
+        "the check could not prove that the nodes have enough capacity for {about}, and no simulation found a shortage",
+    )
+    NOT_PLAYED_BACK = Effect.IS_NAMED, "this check does not cover {about} {detail}"
+    LIMITED_NEED = Effect.IS_NAMED, "the proof for {about} depends on {detail}, whose own recovery is not fully proved"
     HELD_DRAIN = (
         Effect.IS_NAMED,
         (
-            "{about} may come back only when the drain has ended, and {detail} may hold the drain until then. "
-            "--set dependencies=on searches them together"
+            "the pods of {about} may come back only after the drain has finished, and {detail} may block the drain "
+            "until they are back. To check these workloads together, add --set dependencies=on"
         ),
     )
 
@@ -110,9 +135,24 @@ class Limit:
     """The words that complete the sentence of the kind."""
     is_minor: bool = False
     """Whether users can do nothing about it. It then qualifies no cell of a check of events."""
+    advice: str = ""
+    """Whole sentences that say what to do, unless the text of the kind says so."""
+    others: str = ""
+    """Further objects with the same limit, if a report tells it only once."""
 
     def __str__(self) -> str:
-        return self.kind.sentence.format(about=self.about, detail=self.detail)
+        text = self.kind.sentence  # a name at its beginning keeps its case
+        return self._completed(text[0].upper() + text[1:])
+
+    def after_a_comma(self) -> str:
+        """The same sentences, of which the first continues another one."""
+        return self._completed(self.kind.sentence)
+
+    def _completed(self, text: str) -> str:
+        sentences = [f"{text.format(about=self.about, detail=self.detail)}.", self.advice]
+        if self.others:
+            sentences.append(f"The same applies to {self.others}.")
+        return " ".join(filter(None, sentences))
 
     def to_json(self) -> dict[str, str | None]:
         """As JSON."""

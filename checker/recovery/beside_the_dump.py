@@ -25,7 +25,10 @@ from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by
 from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
 from clusterproof.wording import listed
 
-_EVICTED = "be evicted from a lost worker, although Kubernetes slows or stops that with so many dead nodes in a zone"
+_EVICTED = (
+    "be evicted from a lost node, although Kubernetes slows or stops evictions "
+    "when so many nodes of a zone are not ready"
+)
 
 
 def records_of_the_dump(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simplification]:
@@ -48,14 +51,14 @@ def _about_its_nodes(whole: WholeCluster, pool: PodPool) -> Iterator[str]:
     topology, dumped, pod = whole.inputs.topology, whole.dumped, pool.templates[0]
     unhealthy = unhealthy_nodes(topology)
     if tolerated := [each.name for each in topology.nodes if each.name in unhealthy and may_run_on(pod.spec, each)]:
-        yield f"run on the unhealthy {listed(tolerated)}, whose taint it tolerates"
+        yield f"run normally on the unhealthy nodes whose taints it tolerates ({listed(tolerated)})"
     others = (*dumped.staying, *(each.pods[0] for each in dumped.stand_ins.values()))
     if near := dict.fromkeys(each.workload[2] for each in others if is_constrained_by(pod, as_placed(each))):
-        yield f"be placed as if the pods of {listed(near)} were not there, although rules relate them"
+        yield f"be scheduled without regard to the pods of {listed(near)}, although scheduling rules connect them"
     if any(_has_fewer_nodes(each, pod.spec, topology) for each in dumped.of_workload.get(pool.name, ())[:1]):
-        yield "run on all nodes that its template allows, although its running pods may not"
+        yield "be able to run on every node that its template allows, although its running pods are more restricted"
     if _may_lose_its_priority(whole, pool):
-        yield "have the priority of its running pods, although its template names no class"
+        yield "have the priority of its running pods, although its template has no priorityClassName"
 
 
 def _may_lose_its_priority(whole: WholeCluster, pool: PodPool) -> bool:
@@ -80,13 +83,13 @@ def _about_unknown_pods(whole: WholeCluster) -> Iterator[str]:
     """What is assumed about the pods that take room, but that nothing describes."""
     status, of_nodes = whole.inputs.applied[0].status, whole.inputs.topology.status
     if status.inventory.lacks_pods:
-        yield "share the nodes only with the pods that could be listed. Allow listing all pods"
+        yield "share the nodes only with the pods that could be listed. Allow listing the pods of all namespaces"
     if place := next((source for source, field, _ in (*status.damaged, *of_nodes.damaged) if "spec." in field), None):
-        yield f"share the nodes only with what could be read of their pods, unlike {place}"
+        yield f"share the nodes only with what could be read of the other pods. A field at {place} could not be read"
     running = {each.workload for each in (*status.pods, *of_nodes.pods)}
     unread = (each for each in sorted(status.unread_workloads - running) if each[0] != "Pod")
     if others := dict.fromkeys(namespace for _, namespace, _ in unread):
-        yield f"share the nodes with no workload of {listed(others)}, which -n leaves out"
+        yield f"have no pods from the namespaces that -n leaves out ({listed(others)}) on its nodes"
 
 
 def _may_stop_evictions(topology: api.Topology) -> bool:

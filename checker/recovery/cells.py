@@ -108,7 +108,9 @@ def _qualifies(limit: Limit, row: str, group: WorkloadGroup, owners: Owners) -> 
 
 
 def _hidden_by(blocking: Iterable[str]) -> str:
-    return f"a drain never ends because of {listed(sorted(blocking))}; fix that first"
+    return (
+        f"A drain never finishes because of {listed(sorted(blocking))}. Fix that first, and then run the check again."
+    )
 
 
 def without_bystanders(

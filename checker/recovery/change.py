@@ -69,7 +69,7 @@ class EarlierVersion:
         wanted = cells_of(attrs.evolve(plan, groups=tuple(plan.searched)))
         subject = with_only_cells(selected, {*wanted} - unchanged)
         if self.problem:
-            warning = f"everything counts as new, because {self.name} cannot be checked: {self.problem}"
+            warning = f"Every finding counts as new, because {self.name} cannot be checked: {self.problem}"
             subject = attrs.evolve(subject, file_warnings=(warning, *subject.file_warnings))
         searched = set(cells_of(EventPlan.of(subject)))
         rest = (key for key in cells_of(plan) if key not in searched)

@@ -47,7 +47,7 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.own import workload_of
 from clusterproof.system import Bounds
 
-EXCEEDS_THE_MODEL = StopReason("too many pods or objects to search or simulate; use clusterproof drill")
+EXCEEDS_THE_MODEL = StopReason("There are too many pods or objects for this command. Use clusterproof drill instead.")
 TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
 """The last is also the reason if not even the placements were found."""
 
@@ -227,7 +227,7 @@ class EventSearch:
         has_several = sum(map(is_workload, self.group.objects or self.plan.whole.names)) > 1
         if one.verdict is not Verdict.UNDETERMINED or not (is_stopped and has_several and self.group.joined_by):
             return one.reason
-        return joined_reasons([f"several workloads are one search, because {self.group.joined_by}", one.reason])
+        return joined_reasons([one.reason, f"Several workloads are searched together, because {self.group.joined_by}."])
 
     def _compared(self, result: CheckResult) -> tuple[CheckResult, list[PropertyResult]]:
         """The verdicts of the search and of the simulator. A contradiction is an ERROR, and no other proof stands.

@@ -87,21 +87,22 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     ]
     if any(ROLLOUT in each.starts for each in events_of(plan.request)):
         if others:
-            yield f"{listed(others)}: no rollout replaces the pods, as with OnDelete or a pause"
+            why = "a new template replaces no pods (as with the strategy OnDelete, or a paused rollout)"
+            yield f"No rollout is checked for {listed(others)}, because {why}."
         if of_argo:
-            yield f"{listed(of_argo)}: the releases of an Argo Rollout are not modelled"
+            yield f"No rollout is checked for {listed(of_argo)}, because Argo Rollouts releases are not modelled."
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
-        yield f"{listed(jobs, MAX_JOBS)}: a Job need not run again"
+        yield f"Recovery is not checked for {listed(jobs, MAX_JOBS)}, because a Job does not have to run again."
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
-        yield f"{listed(bare)}: nothing replaces a pod without a controller"
+        yield f"Recovery is not checked for {listed(bare)}, because nothing replaces a pod that has no controller."
 
 
 def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
     without_pods = _without_pods(plan)
     found = sorted(each for scope in scopes for each in _excuses_in(scope).items() if each[0] not in without_pods)
     for excuse, names in grouped((excuse, name) for name, excuse in found).items():
-        yield DetailLine(f"{', '.join(names)} may wait until a lost worker returns, because {excuse}")
+        yield DetailLine(f"{', '.join(names)} may wait until a lost node returns, because {excuse}.")
     if request.faults[LOSS].budget != 1 or scopes[0].user.drains:
-        yield "all workloads may wait while a second node is away or being drained"
+        yield "While a second node is lost or being drained, no workload is required to recover."
     if shared := shared_control_planes(scopes[0]):
-        yield f"{listed(shared)}: a worker that also runs the control plane is never lost"
+        yield f"The loss of a worker node that also runs the control plane is not checked ({listed(shared)})."

@@ -20,7 +20,7 @@ def limits_of_event(question: Question, result: CheckResult, first: Cluster) -> 
     """
     idle = (*result.never_struck, *result.never_fired)
     if CHECKED_EVENTS[question.event].strikes == "worker" and (spared := shared_control_planes(first.scope)):
-        detail = "the loss of a worker that also runs the control plane"
+        detail = "the loss of a worker node that also runs the control plane"
         yield from (Limit(LimitKind.UNMODELLED_INPUT, name, detail) for name in spared)
     elif result.exhaustive and str(action_of(question)) in idle and _has_replicas(first):
         yield Limit(LimitKind.IMPOSSIBLE_EVENT, detail=question.event)

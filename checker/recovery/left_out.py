@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
 from clusterproof.checker.inputs.clusters.facts.scalers import scaled_to_zero
+from clusterproof.checker.inputs.clusters.invention_limits import GIVE_WORKERS
 from clusterproof.checker.inputs.clusters.noticed_nodes import noticed_keys, notices_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
@@ -67,9 +68,10 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
         yield from (each for name in in_the_model if name in guesses for each in _guess(guesses[name], group))
 
 
-def unplayed(cover: Cover, rows: Sequence[str], detail: str) -> Simplification:
+def unplayed(cover: Cover, rows: Sequence[str], detail: str, advice: str = "") -> Simplification:
     """The record for something that concerns a whole group, and that a run or a search is to play back."""
-    return Simplification(cover=cover, limit=Limit(LimitKind.NOT_PLAYED_BACK, listed(rows), detail), rows=tuple(rows))
+    limit = Limit(LimitKind.NOT_PLAYED_BACK, listed(rows), detail, advice=advice)
+    return Simplification(cover=cover, limit=limit, rows=tuple(rows))
 
 
 # ---------------------------------------------------------------- sizes
@@ -100,12 +102,12 @@ def _at_size(
 ) -> Iterator[Simplification]:
     """search: None if the user has named properties, which need not hold at another size."""
     size = SIMULATED_SIZES[run]
-    pods, advice = pods_at(group, size), f"--set autoscaled={size} searches that size"
-    yield unplayed(run, group.workloads, f"with {pods}, {UNFINISHED}. {advice}")
+    pods, advice = pods_at(group, size), f"To check that size, add --set autoscaled={size}."
+    yield unplayed(run, group.workloads, f"with {pods}, {UNFINISHED}", advice)
     yield from _quotas_at(whole, request, group, size)
     starts = tuple(each.start for each in group.questions if each.start != OUTAGE)
     if starts and search and _placement_matters(whole, request, group):
-        record = unplayed(search, group.workloads, f"with {pods} in every placement. {advice}")
+        record = unplayed(search, group.workloads, f"with {pods} for every way to place them on the nodes", advice)
         yield attrs.evolve(record, starts=starts)
 
 
@@ -114,7 +116,7 @@ def _needed_at_zero(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Simpl
     needed = {name for own in group.needed.values() for name in own}
     for name in sorted(needed & scaled_to_zero(whole.described.applied[0])) if needed else ():
         for row in (each for each in group.needing([name]) if each != name):
-            detail = f"find a pod of {name}, although an autoscaler may remove them all"
+            detail = f"always find a pod of {name}, although an autoscaler may scale that workload to zero"
             limit = Limit(LimitKind.UNMODELLED_PROGRAM, row, detail)
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=(row,))
 
@@ -140,10 +142,10 @@ def _quotas_at(whole: WholeCluster, request: Request, group: WorkloadGroup, size
         if quota.metadata.namespace not in namespaces:
             continue
         pods = pods_at(group, size)
-        detail = f"{key} ({quota.source}), which the manifests may exceed with {pods}"
+        detail = f"the limit on {key} ({quota.source}), which the manifests may exceed with {pods}"
         limit = Limit(LimitKind.UNMODELLED_INPUT, str(Ref.to(quota)), detail)
         if size == "max":  # that many pods may never run
-            detail = f"stay within {key} of {Ref.to(quota)}, which the manifests may exceed with {pods}"
+            detail = f"stay within the limit on {key} in {Ref.to(quota)}, which the manifests may exceed with {pods}"
             limit = Limit(LimitKind.UNMODELLED_PROGRAM, listed(group.sizes), detail)
         yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads)
 
@@ -158,9 +160,10 @@ def _other_nodes(whole: WholeCluster, request: Request, group: WorkloadGroup) ->
     nodes = _topology_with(whole, request, OWN_NODES)
     labels = [each.labels for each in nodes.nodes]
     if labels != [each.labels for each in group.inputs.topology.nodes]:
-        workers = counted(len(workers_of(nodes.nodes)), "worker")
-        detail = f"on the {workers} of the whole cluster, {UNFINISHED}. --set {OWN_NODES}=off searches them"
-        yield attrs.evolve(unplayed(Cover.WRITTEN_RUN, group.workloads, detail), omitted=tuple(labels))
+        workers = counted(len(workers_of(nodes.nodes)), "worker node")
+        detail = f"on the {workers} of the whole cluster, {UNFINISHED}"
+        advice = f"To search on all nodes, add --set {OWN_NODES}=off."
+        yield attrs.evolve(unplayed(Cover.WRITTEN_RUN, group.workloads, detail, advice), omitted=tuple(labels))
 
 
 def _other_labels(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
@@ -177,7 +180,7 @@ def _other_labels(whole: WholeCluster, request: Request, group: WorkloadGroup) -
         bare = attrs.evolve(node, labels={key: value for key, value in node.labels.items() if key in kept})
         lost = node.labels.keys() - kept
         if lost & keys_of_rules or any(may_run_on(spec, node) != may_run_on(spec, bare) for spec in specs):
-            limit = Limit(LimitKind.UNMODELLED_INPUT, listed(group.workloads), f"labels of Node/{node.name}")
+            limit = Limit(LimitKind.UNMODELLED_INPUT, listed(group.workloads), f"some labels of node {node.name}")
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads)
             return
 
@@ -192,8 +195,8 @@ def _nodes_under_load(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Sim
     except UsageError:  # there would be more nodes than the model allows
         is_noticed = True
     if is_noticed:
-        detail = "on the nodes that other workloads need at their largest size. Write your number with --workers N"
-        yield unplayed(Cover.NOTHING, group.workloads, detail)
+        detail = "on the larger cluster that other workloads need at their autoscalers' maximum"
+        yield unplayed(Cover.NOTHING, group.workloads, detail, GIVE_WORKERS)
 
 
 def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
@@ -204,8 +207,8 @@ def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) 
         return
     fewer = len(workers_of(_topology_with(whole, request, SPARE_WORKERS).nodes))
     for row in group.workloads if fewer < workers else ():
-        detail = f"on {counted(fewer, 'worker')} instead of {workers}, {UNFINISHED}. Write your number with --workers N"
-        record = unplayed(Cover.RUN_WITHOUT_SPARES, [row], detail)
+        detail = f"on {counted(fewer, 'worker node')} instead of {workers}, {UNFINISHED}"
+        record = unplayed(Cover.RUN_WITHOUT_SPARES, [row], detail, GIVE_WORKERS)
         yield attrs.evolve(record, starts=starts, omitted=(workers, fewer))
 
 
@@ -223,7 +226,7 @@ def _guess(guess: GuessedWait, group: WorkloadGroup) -> Iterator[Simplification]
     # If a pod itself calls its Service, not even the first deployment may end, so that concerns every question.
     starts = () if guess.call else tuple(each.start for each in group.questions if _may_stop_all(each, guess))
     if starts or guess.call:
-        limit, rows = Limit(LimitKind.GUESSED_WAIT, name, _advice(guess)), tuple(group.needing([name]))
+        limit, rows = _limit_of(guess), tuple(group.needing([name]))
         yield Simplification(cover=Cover.RUN_WITH_GUESS, limit=limit, rows=rows, starts=starts, omitted=(guess,))
 
 
@@ -234,19 +237,20 @@ def _may_stop_all(question: Question, guess: GuessedWait) -> bool:
     return event.takes_a_worker or event.is_for_cycles
 
 
-def _advice(guess: GuessedWait) -> str:
-    """The words after "if" and the workload. The condition comes first, because it is often false."""
+def _limit_of(guess: GuessedWait) -> Limit:
+    """The condition comes first, because it is often false."""
     purpose = Purpose.READINESS
-    needed = "needs a majority of its pods to become ready"
-    fix = f"podManagementPolicy: Parallel ({anew('StatefulSet')})"
+    needed = "becomes ready only when a majority of its pods are running"
+    fix = f"set podManagementPolicy: Parallel ({anew('StatefulSet')})"
     if guess.call:
-        purpose, fix = guess.call.purpose, "to let the first pod start without it"
+        purpose, fix = guess.call.purpose, "let the first pod start without that Service"
         needed = f"waits in each pod for its own {guess.call.service} ({guess.call.evidence})"
     elif guess.service:
-        needed = "needs to find its peers to become ready"
-        fix = f"publishNotReadyAddresses: true in {service_name(guess.service)}"
-    return (
-        f"{needed}, which is a guess, it never recovers from the loss of all its pods. "
-        f'If so, annotate it with {ANNOTATION}: "{guess.target}: {purpose.value}"; '
-        f'the fix is {fix}. If not, write "{guess.target}: nothing"'
+        needed = "has to find its peers to become ready"
+        fix = f"set publishNotReadyAddresses: true in {service_name(guess.service)}"
+    advice = (
+        "This is only a guess. If the guess is right, add the annotation "
+        f'{ANNOTATION}: "{guess.target}: {purpose.value}", and {fix}. '
+        f'If the guess is wrong, use the value "{guess.target}: nothing".'
     )
+    return Limit(LimitKind.GUESSED_WAIT, full_name(guess.workload), needed, advice=advice)

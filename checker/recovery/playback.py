@@ -15,6 +15,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
+from clusterproof.checker.inputs.clusters.invention_limits import GIVE_WORKERS
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN_NODES, SPARE_WORKERS
 from clusterproof.checker.recovery.left_out import NEED_ROOM, pods_at
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
@@ -65,11 +66,11 @@ class Playback:
     def assumed(self) -> Iterator[str]:
         """The sizes at which each autoscaled workload was tried."""
         for name, sizes in self.group.sizes.items() if self.group.has_smallest_size else ():
-            line = f"{name}: searched with {counted(sizes.min, 'pod')}, the fewest that its autoscaler runs"
+            line = f"{name} was checked with {counted(sizes.min, 'pod')}, the minimum of its autoscaler."
             runs = ((size, self._runs[cover]) for cover, size in SIMULATED_SIZES.items() if cover in self._runs)
             simulated = {getattr(sizes, size) for size, run in runs if run.is_deployed and not run.unfinished}
             if others := sorted(simulated - {sizes.min}):
-                line += f"; simulated with {series(map(str, others))}"
+                line += f" It was also simulated with {series(map(str, others))} pods."
             yield SpecificAssumption(line)
 
     def _left_of(self, record: Simplification, question: Question) -> Iterator[Simplification]:
@@ -84,8 +85,9 @@ class Playback:
             yield record
         elif record.cover is Cover.RUN_WITHOUT_SPARES and self._fails_without_spares(record.rows[0], question):
             workers, fewer = record.omitted
-            detail = f"{workers} workers, and does not recover on {fewer}"
-            yield attrs.evolve(record, limit=Limit(LimitKind.SPARE_WORKERS, record.rows[0], detail))
+            detail = f"{workers} worker nodes, and does not recover on {fewer}"
+            limit = Limit(LimitKind.SPARE_WORKERS, record.rows[0], detail, advice=GIVE_WORKERS)
+            yield attrs.evolve(record, limit=limit)
         elif not self._runs[record.cover].has_finished(question):
             yield record
 

@@ -191,7 +191,7 @@ def _others(outcome: ReportData) -> Iterator[str]:
 def _but(limits: Sequence[Limit]) -> str:
     """The first limits of a proof."""
     merged = [*merged_limits(limits, MAX_ASSUMED)]
-    more = f"; and {len(merged) - MAX_ASSUMED} more, with -v" if len(merged) > MAX_ASSUMED else ""
+    more = f" -v shows {counted(len(merged) - MAX_ASSUMED, 'more limit')}." if len(merged) > MAX_ASSUMED else ""
     return but(merged[:MAX_ASSUMED]) + more
 
 
@@ -279,7 +279,7 @@ def _without_details(lines: Sequence[str], outcome: ReportData) -> Sequence[str]
     """Beside a table, leave out each DetailLine, and each line if that of another group says the same and more."""
     if not outcome.has_table:
         return lines
-    words = {each: set(re.split("[,: ]+", each)) for each in lines if not isinstance(each, DetailLine)}
+    words = {each: set(re.split("[,.: ]+", each)) for each in lines if not isinstance(each, DetailLine)}
     return [line for line, own in words.items() if not any(own < each for each in words.values())]
 
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 
+import attrs
+
 from clusterproof.checker.results.audit import Audit
 from clusterproof.checker.results.reductions import Basis, in_order
 from clusterproof.checker.results.result import CheckResult, but
@@ -89,9 +91,8 @@ def notes_on_names(result: CheckResult) -> list[str]:
 
 def merged_limits(limits: Iterable[Limit], max_names: int) -> Iterator[Limit]:
     """Tell the same assumption about several objects once."""
-    for first, *others in grouped(((each.kind, each.detail), each) for each in limits).values():
-        like = f" (like {listed((each.about for each in others), max_names)})" if others else ""
-        yield Limit(first.kind, first.about + like, first.detail)
+    for first, *others in grouped((attrs.evolve(each, about="", is_minor=False), each) for each in limits).values():
+        yield attrs.evolve(first, others=listed((each.about for each in others), max_names))
 
 
 def with_caveats(description: str, limits: Collection[Limit]) -> str:

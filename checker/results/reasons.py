@@ -1,6 +1,7 @@
 """The reason for a verdict: a text for people that keeps its parts, so that no report has to take it apart."""
 
 from collections.abc import Iterable
+from functools import reduce
 from typing import Self
 
 NO_CLAIM = "made no claim"
@@ -52,12 +53,22 @@ def joined_reasons(reasons: Iterable[str]) -> str:
 
     >>> joined_reasons([joined_reasons(["too deep", Hint("write less")]), "", "too deep", "too wide"])
     'too deep; too wide\n  write less'
+    >>> joined_reasons(["too deep", "A is unknown.", "B is unknown."])
+    'too deep. A is unknown. B is unknown.'
     """
     parts = tuple(dict.fromkeys(part for each in reasons for part in parts_of(each)))
     if len(parts) == 1:
         return parts[0]
     hints = "".join(f"\n  {each}" for each in parts if isinstance(each, Hint))
-    return _Joined("; ".join(each for each in parts if not isinstance(each, Hint)) + hints, parts) if parts else ""
+    text = reduce(_followed_by, (each for each in parts if not isinstance(each, Hint)), "")
+    return _Joined(text + hints, parts) if parts else ""
+
+
+def _followed_by(text: str, part: str) -> str:
+    """Semicolons separate phrases, and full stops separate whole sentences."""
+    if not text or text.endswith("."):
+        return f"{text} {part}" if text else part
+    return f"{text}. {part}" if part.endswith(".") else f"{text}; {part}"
 
 
 def parts_of(reason: str) -> tuple[str, ...]:

@@ -117,8 +117,8 @@ def apply_limits(result: PropertyResult, limits: Iterable[Limit]) -> PropertyRes
 
 def but(limits: Iterable[Limit]) -> str:
     """The words that follow a verdict with these limits."""
-    text = "; and ".join(map(str, limits))
-    return text and f", but {text}"
+    given = [*limits]
+    return " ".join([f", but {given[0].after_a_comma()}", *map(str, given[1:])]) if given else ""
 
 
 @frozen(kw_only=True)

@@ -43,7 +43,8 @@ MAX_PLACEMENTS, MAX_STATES_IN_GROUPS = 64, 20_000
 MAX_STATES = 300_000
 """How many states the search of the whole cluster may find."""
 OWN_TIMERS = DetailLine(
-    "faults and users affect a workload only when one of its own timers is due; --slicing off adds those of the others"
+    "Faults and commands are tried on a workload only at the moments when one of its own timers is due. "
+    "To include the timers of the other workloads, add --slicing off."
 )
 """The assumption of a proof that was only made for a group, if the groups may notice each other's timers."""
 

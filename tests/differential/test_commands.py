@@ -299,7 +299,7 @@ def test_a_policy_on_evictions_limits_a_drain(resource: str, is_named: bool) -> 
 
     for command in ("check", "drill"):
         _, screen = run(f"{command} --event=upgrade", [web(), service(), budget(), policy, binding], {})
-        assert ("freeze is assumed to admit evictions" in screen) == is_named, screen
+        assert ("freeze is assumed to allow evictions" in screen) == is_named, screen
 
 
 @pytest.mark.parametrize(("key", "expected"), [("count/pods", Answer.STUCK), ("pods", Answer.YES)])

@@ -110,4 +110,4 @@ def test_a_large_cluster_names_the_missing_moments(bound, most, hanging, tmp_pat
     monkeypatch.setattr(separate_groups, bound, most)
     (answer,) = check(tmp_path, *hanging)["properties"]
     assert answer["verdict"] == "PROVED"
-    assert "assumed   faults and users affect a workload only when one of its own timers" in capsys.readouterr().out
+    assert "assumed   Faults and commands are tried on a workload only at the moments" in capsys.readouterr().out

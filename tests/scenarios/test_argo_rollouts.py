@@ -69,7 +69,9 @@ def test_only_its_own_cells_have_the_limit(capsys: pytest.CaptureFixture[str]) -
         ("Deployment/cart", "PROVED"),
     }
     assert ("Rollout/web", "rollout") not in cells
-    assert "Rollout/web: the releases of an Argo Rollout are not modelled" in capsys.readouterr().out
+    assert "checked for web, because Argo Rollouts releases are not modelled" in " ".join(
+        capsys.readouterr().out.split()
+    )
 
 
 @pytest.mark.parametrize(

@@ -244,7 +244,7 @@ def test_after_a_broken_revision_all_is_new(capsys: pytest.CaptureFixture[str]) 
     commit()
 
     assert checked([WEB, BLOCKING], "--from=HEAD", "--event=upgrade")[0] == 1
-    assert "everything counts as new" in capsys.readouterr().out
+    assert "Every finding counts as new" in capsys.readouterr().out
 
 
 @pytest.mark.slow

@@ -114,7 +114,7 @@ def test_an_added_search_that_is_too_large_fails_nothing(run, monkeypatch):
 
     assert (code, cells["db", RESTART]) == (0, "simulated")
     assert '<skipped message="only simulated' in Path("out.xml").read_text()
-    assert f"--event {RESTART} searches it" in screen
+    assert f"To run the full search, add --event {RESTART}." in screen
     assert run(f"check --event {RESTART}", sound)[1] == {("db", RESTART): "PROVED"}
 
 

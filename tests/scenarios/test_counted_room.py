@@ -107,7 +107,7 @@ def test_what_nothing_settles_is_undetermined(monkeypatch: pytest.MonkeyPatch) -
     found = checked(objects, nodes(3), "--workload=web")
 
     assert (found.exit_code, cell_of(found)[0]) == (3, "UNDETERMINED")
-    assert "room for web, and no simulation found a shortage. Give a dump" in found.screen
+    assert "capacity for web, and no simulation found a shortage. To start from where" in found.screen
 
 
 def test_the_largest_size_is_counted() -> None:

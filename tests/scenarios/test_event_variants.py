@@ -89,11 +89,11 @@ def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):
 
     shown, output = run("check --event rollout", *objects)
     assert shown == "PROVED"
-    assert "searched with 1 pod, the fewest that its autoscaler runs; simulated with 3" in output
+    assert "checked with 1 pod, the minimum of its autoscaler. It was also simulated with 3" in output
 
     shown, output = run("check --event rollout --workers 3", *objects)
     assert shown == "PROVED, but"
-    assert "fails at its autoscaler's maximum" in output
+    assert "fails at the autoscaler's maximum" in output
 
 
 @pytest.mark.parametrize("largest", [100, 1000])
@@ -102,7 +102,7 @@ def test_a_huge_maximum_is_named_as_not_simulated(run, largest):
     shown, output = run("check --event rollout", web(pod=apart()), autoscaler(1, largest))
 
     assert shown == "PROVED, but"
-    assert f"is not checked with {largest:,} pods, because that simulation did not finish" in output
+    assert f"cover web with {largest:,} pods, because that simulation did not finish" in output
 
 
 def test_a_proof_says_if_it_needs_the_spare_worker(run):
@@ -112,7 +112,7 @@ def test_a_proof_says_if_it_needs_the_spare_worker(run):
     shown, output = run("check --event rollout", workload(replicas=2, pod=apart()))
 
     assert shown == "PROVED, but"
-    assert "is proved on 3 workers, and does not recover on 2" in output
+    assert "is proved to recover on 3 worker nodes, and does not recover on 2" in output
     assert run("check --event rollout --workers 2", workload(replicas=2, pod=apart()))[0] == "REFUTED"
     assert run("check --event rollout", workload(replicas=2, pod=apart(), strategy=in_place))[0] == "PROVED"
     assert run("check --event rollout", workload(pod=apart()))[0] == "PROVED"

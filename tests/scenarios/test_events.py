@@ -129,7 +129,7 @@ def test_invented_nodes_raise_no_alarm(run, name):
     found = run(f"{EXPLORE} --event all", *SOUND[name])
 
     assert found["code"] == 0, found["screen"]
-    assert "a spare worker in each zone and pool" in found["screen"]
+    assert "one spare worker node per zone and node pool" in found["screen"]
 
 
 def test_described_nodes_keep_their_size(run):
@@ -185,9 +185,9 @@ def test_the_screen_repeats_nothing_and_drops_nothing(run):
     leaders = [workload(name, {"args": ["--leader-elect"]}) for name in "ab"]
     screen = run("check --event control-plane-away", *leaders, job("once"))["screen"]
 
-    assert "a (like b) is assumed" in screen
-    assert screen.count("although a leader exits") == 1
-    assert "Job/once: a Job need not run again" in screen
+    assert re.search(" a is assumed .* The same applies to b", screen)
+    assert screen.count("although it elects a leader") == 1
+    assert "checked for once, because a Job does not have to run again" in screen
     assert "Job/once -" not in screen
 
 
@@ -237,7 +237,7 @@ def test_invented_zones_are_named(run):
     """Three pods that need a zone each cannot surge, and the screen says how many zones it has assumed."""
     found = run("check --event rollout", workload(replicas=3, pod=apart(key=ZONE)))
 
-    assert (found["code"], "so they have 3 zones" in found["screen"]) == (1, True)
+    assert (found["code"], "is assumed to have 3 zones" in found["screen"]) == (1, True)
 
 
 @pytest.mark.parametrize(
@@ -275,8 +275,8 @@ def test_excused_workloads_are_named(run):
     found = run("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
 
     assert cells(found) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
-    assert "may wait Deployment/web: until the worker returns, because a volume is tied" in found["screen"]
-    assert "Pod/alone: nothing replaces" in found["screen"]
+    assert "may wait Deployment/web: until the worker returns, because a volume is still in use" in found["screen"]
+    assert "checked for alone, because nothing replaces" in found["screen"]
 
 
 @pytest.mark.parametrize("command", ["check", EXPLORE])

@@ -63,7 +63,9 @@ def test_newer_nodes_limit_a_proof() -> None:
 
     assert found.exit_code == 0
     assert [each["code"] for each in found.data["cells"][0]["limits"]] == ["unmodelled-version"]
-    assert f"run Kubernetes {NEXT}, which is checked as 1.{NEWEST}" in found.screen
+    assert (
+        f"run Kubernetes {NEXT}, which is not modelled. The check uses the nearest version, 1.{NEWEST}" in found.screen
+    )
     assert checked(mended, workers(NEXT), UPGRADE, "--strict").exit_code == 3
     assert not limits_of(checked(mended, workers(NEXT), UPGRADE, f"--set=kubernetes_version=1.{NEWEST}"))
 
@@ -146,4 +148,4 @@ def test_a_modelled_autoscaler_keeps_the_last_pod_and_says_so(capsys: pytest.Cap
     )
 
     assert main(["check", "idle.yaml", "--cores=1"]) == 0
-    assert "may remove them all" in " ".join(capsys.readouterr().out.split())
+    assert "may scale it to zero" in " ".join(capsys.readouterr().out.split())

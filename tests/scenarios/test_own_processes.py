@@ -331,7 +331,7 @@ def test_only_several_workloads_are_called_joined(names):
     system = system_from(manifests=[*map(workload, names)], events="container-crash", components=[agent])
     with pytest.raises(PropertyFailed, match="UNDETERMINED") as failure:
         check(system, bounds=Bounds(states=20))
-    assert ("several workloads are one search" in str(failure.value)) == (len(names) > 1)
+    assert ("Several workloads are searched together" in str(failure.value)) == (len(names) > 1)
 
 
 def test_a_process_joins_independent_workloads():

@@ -321,9 +321,9 @@ def test_a_joined_webhook_excuses_its_client_only_while_it_is_away(cell):
     ("objects", "words"),
     [
         ([workload("web", CPU, replicas=2), autoscaler(1, 2)], "with 2 pods"),
-        ([workload(), THREE_APART], "on the 4 workers of the whole cluster"),
+        ([workload(), THREE_APART], "on the 4 worker nodes of the whole cluster"),
         ([workload(), gate()], "together with the pods of ValidatingWebhookConfiguration/policy"),
-        ([workload(replicas=2, pod=apart())], "on 2 workers instead of 3"),
+        ([workload(replicas=2, pod=apart())], "on 2 worker nodes instead of 3"),
     ],
     ids=["size", "nodes", "webhook", "spare workers"],
 )
@@ -346,7 +346,10 @@ def test_one_run_answers_for_no_size_whose_placement_matters(cell, monkeypatch):
     monkeypatch.setattr(guarantees, "MAX_OPTIONAL_STATES", 1)
 
     assert [each["text"] for each in cell("rollout", *objects)["limits"]] == [
-        "Deployment/web is not checked with 2 pods in every placement. --set autoscaled=max searches that size"
+        (
+            "This check does not cover Deployment/web with 2 pods for every way to place them on the nodes. "
+            "To check that size, add --set autoscaled=max."
+        )
     ]
 
 

@@ -155,7 +155,7 @@ def test_what_voids_a_proof_voids_a_simulation(check):
     for replicas in (1, 6):
         run = check("", workload(replicas=replicas, pod=mounts("data")), *unenforced)
         assert (run.code, run.cell("web", "rollout")) == (3, "UNDETERMINED")
-        assert "the model leaves out requests.storage" in run.screen
+        assert "this check does not cover the limit on requests.storage" in run.screen
 
 
 @pytest.mark.slow
@@ -276,4 +276,4 @@ def test_workloads_on_a_shared_volume_have_the_cells_of_one_search(check, furthe
 
     assert apart.code == together.code == len(further)
     for one, other in zip(apart.data["cells"], together.data["cells"], strict=True):
-        assert one["shown"] == other["shown"] or "fix that first" in other["reason"]
+        assert one["shown"] == other["shown"] or "Fix that first" in other["reason"]

@@ -103,7 +103,7 @@ def missing_part(coverage: Coverage) -> str:
 def assumed_sources(coverage: Coverage, *, verbose: bool) -> Iterator[str]:
     """A sentence for each assumption with which the charts were rendered."""
     lines = rendering_assumptions(coverage.folders)
-    return (f"Assumed: {each}." for each in lines if verbose or isinstance(each, SourceAssumption))
+    return (f"Assumed: {each}" for each in lines if verbose or isinstance(each, SourceAssumption))
 
 
 def coverage_lines(coverage: Coverage) -> Iterator[str]:

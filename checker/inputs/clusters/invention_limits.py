@@ -13,7 +13,8 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
 
 CONTROL_PLANE_LABELS = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
-_DESCRIBE = "describe your nodes with --nodes"
+GIVE_NODES = "To check your own nodes, add --nodes FILE."
+GIVE_WORKERS = "To check your own number of worker nodes, add --workers N."
 
 
 def limits_of_labels(manifests: api.Manifests, topology: api.Topology, shunned: Collection[str]) -> Iterator[Limit]:
@@ -24,13 +25,15 @@ def limits_of_labels(manifests: api.Manifests, topology: api.Topology, shunned: 
         spec, assumed = template_of(workload).spec, list[str]()
         for key, _ in pod_requirements(spec):
             if key in CONTROL_PLANE_LABELS:
-                assumed.append(f"run on workers, although it asks for a node with the label {key}")
+                assumed.append(f"run on worker nodes, although it requires a node with the label {key}")
             elif key in shunned:
-                assumed.append(f"run on any worker, although it asks for a node with the label {key}")
+                assumed.append(f"run on any worker node, although it requires a node with the label {key}")
         for term in spec.required_pod_anti_affinity:
             if term.topology_key not in present and index.matched_by(workload, term):
-                assumed.append(f"run on nodes without the label {term.topology_key}, which turns its anti-affinity off")
-        yield from (Limit(LimitKind.UNMODELLED_PROGRAM, full_name(workload), f"{e}; {_DESCRIBE}") for e in assumed)
+                assumed.append(
+                    f"run on nodes without the label {term.topology_key}, where its anti-affinity has no effect"
+                )
+        yield from (Limit(LimitKind.UNMODELLED_PROGRAM, full_name(workload), e, advice=GIVE_NODES) for e in assumed)
 
 
 def unread_claims(manifests: api.Manifests, missing: Collection[Ref]) -> list[Ref]:
@@ -44,7 +47,14 @@ def limits_of_claims(manifests: api.Manifests, shared: Collection[Ref], unread: 
     for workload in (each for each in workloads_of(manifests) if replicas_of(each) != 0):
         for claim in claims_of(workload):
             if claim in unread:
-                yield Limit(LimitKind.UNMODELLED_INPUT, full_name(workload), f"{claim}, which was not read")
+                detail = f"{claim}, which could not be read"
+                yield Limit(
+                    LimitKind.UNMODELLED_INPUT,
+                    full_name(workload),
+                    detail,
+                    advice="Correct the manifest of that claim.",
+                )
             elif claim in shared:
-                assumed = f"mount {claim} on any number of nodes; add the manifest of that claim"
-                yield Limit(LimitKind.UNMODELLED_PROGRAM, full_name(workload), assumed)
+                assumed = f"be able to mount {claim} on any number of nodes"
+                advice = "To check its real access mode, add the manifest of that claim."
+                yield Limit(LimitKind.UNMODELLED_PROGRAM, full_name(workload), assumed, advice=advice)

@@ -32,7 +32,13 @@ from clusterproof.checker.inputs.clusters.assumed_storage import (
 from clusterproof.checker.inputs.clusters.facts.storage import claims_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_topology
 from clusterproof.checker.inputs.clusters.invented import Invented, missing_claims
-from clusterproof.checker.inputs.clusters.invention_limits import limits_of_claims, limits_of_labels, unread_claims
+from clusterproof.checker.inputs.clusters.invention_limits import (
+    GIVE_NODES,
+    GIVE_WORKERS,
+    limits_of_claims,
+    limits_of_labels,
+    unread_claims,
+)
 from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.release import Release
@@ -72,7 +78,8 @@ def with_enough_workers(inputs: Inputs, request: Request) -> tuple[Inputs, Reque
         return inputs, request
     request = attrs.evolve(request, settings={**request.settings, "workers": str(needed)})
     assumed = SpecificAssumption(
-        "number of workers: unknown without --workers, so there are enough for pods that keep apart"
+        "The cluster is assumed to have enough worker nodes for the pods that must run on different nodes. "
+        f"{GIVE_WORKERS}"
     )
     return attrs.evolve(inputs, topology=read_topology(request), assumed=(*inputs.assumed, assumed)), request
 
@@ -84,9 +91,7 @@ def with_check_preset(inputs: Inputs, request: Request) -> Inputs:
         scaled = with_autoscaled_replicas(manifests) if request.release >= Release.V0_4 else manifests
         larger = with_capacity(topology, scaled)
         if larger != topology:
-            assumed.append(
-                SpecificAssumption("size of the nodes: unknown without --nodes, so each has room for all pods")
-            )
+            assumed.append(SpecificAssumption(f"Each node is assumed to be large enough for all pods. {GIVE_NODES}"))
         topology = larger
     if not (request.nodes or request.cluster):
         labelled = with_wanted_labels(topology, manifests)
@@ -96,8 +101,8 @@ def with_check_preset(inputs: Inputs, request: Request) -> Inputs:
                 new.setdefault(key, set()).add(value)
         labels = ", ".join(f"{key}={'|'.join(sorted(values))}" for key, values in sorted(new.items()))
         if labels:
-            why = "unknown without --cluster or --nodes, so they have those that pods ask for"
-            assumed.append(SpecificAssumption(f"labels of the workers: {why}: {labels}"))
+            line = f"The worker nodes are assumed to have the labels that pods need ({labels})."
+            assumed.append(SpecificAssumption(f"{line} {GIVE_NODES}"))
         topology = labelled
     return attrs.evolve(inputs, topology=topology, assumed=tuple(assumed))
 
@@ -140,24 +145,24 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
     topology, applied = inputs.topology, inputs.applied
     manifests = with_autoscaled_replicas(applied[0])
     sizes = [resource for key, resource in SIZES.items() if key in request.settings]
-    assumed = [] if sizes else ["room for all pods"]
+    assumed = [] if sizes else ["unlimited capacity"]
     if not request.cluster:
         topology = min(_candidates(inputs, request, manifests), key=lambda each: _missing_workers(each, manifests))
+        if any(wanted_labels(manifests)):
+            assumed.append("the node labels that pods need")
         if "workers" not in request.settings and request.is_on(SPARE_WORKERS, default=True):
             topology = _with_spares(topology)
-            assumed.append("a spare worker in each zone and pool")
+            assumed.append("one spare worker node per zone and node pool")
         zones = {node.labels[ZONE] for node in topology.nodes if ZONE in node.labels}
         if zones and "zones" not in request.settings:
             assumed.insert(0, counted(len(zones), "zone"))
         if len({node.labels[REGION] for node in topology.nodes if REGION in node.labels}) == 1:
             assumed.insert(0, f"one region ({REGION})")
-        if any(wanted_labels(manifests)):
-            assumed.append("the labels that pods ask for")
         usual = {key for node in inputs.topology.nodes for key in node.labels}
         shunned = set(shunned_labels(topology, manifests)) - usual
         inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_labels(manifests, topology, shunned)))
         applied = tuple(without_labels(each, shunned) for each in applied)
-    lines = [SpecificAssumption(f"nodes: unknown without --nodes, so they have {series(assumed)}")] if assumed else []
+    lines = [SpecificAssumption(f"The cluster is assumed to have {series(assumed)}. {GIVE_NODES}")] if assumed else []
     topology = with_unlimited_capacity(topology, manifests, keep=sizes)
     return attrs.evolve(inputs, applied=applied, topology=topology, assumed=(*lines, *inputs.assumed))
 
@@ -226,10 +231,15 @@ def _with_storage(inputs: Inputs, release: Release) -> Inputs:
         inputs = attrs.evolve(inputs, invented=(*inputs.invented, *limits_of_claims(manifests, missing, ())))
         claims = (*manifests.persistent_volume_claims, *Invented(claims=missing).shared_claims)
         manifests = attrs.evolve(manifests, persistent_volume_claims=claims)
-        lines.append(f"{listed(map(str, missing))}: in no manifest, so any number of nodes can mount it")
+        names = listed(map(str, missing))
+        lines.append(
+            f"These volumes are in no manifest, and are assumed to be mountable on any number of nodes: {names}."
+        )
     if any(assumed_disks(each, manifests, topology) for each in workloads_of(manifests)):
-        instead = "for disks that stay on their node, write --set storage_classes=default=local, or with your class"
-        lines.append(f"volumes: a claim of an unknown class gets a network disk; {instead}")
+        lines.append(
+            "Volumes of an unknown StorageClass are assumed to be network disks. For local disks, "
+            "add --set storage_classes=default=local, or write your class in place of default."
+        )
     assumed = (*map(SpecificAssumption, lines), *inputs.assumed)
     return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)
 

@@ -67,7 +67,7 @@ def _without(inputs: Inputs, quotas: Collection[Ref]) -> Inputs:
     (manifests,) = inputs.applied
     kept = tuple(_unenforced(each) if Ref.to(each) in quotas else each for each in manifests.resource_quotas)
     lines = (
-        DetailLine(f"{each}: not searched, because it holds all pods of its namespace and their successors")
+        DetailLine(f"{each} is left out, because all pods of its namespace and their replacements fit within it.")
         for each in sorted(map(str, quotas))
     )
     applied = (attrs.evolve(manifests, resource_quotas=kept),)
@@ -109,8 +109,8 @@ def _with_dumped_sizes(inputs: Inputs, dumped: CountedPods) -> Inputs:
         return attrs.evolve(spec, dumped_usage=usage)
 
     applied = tuple(with_pod_specs(each, sized) for each in inputs.applied)
-    why = "quotas count new pods like those in the dump, which are larger than their template"
-    lines = [SpecificAssumption(f"{listed(larger)}: {why}")] if larger else []
+    why = "are larger than their template. For quotas, new pods are assumed to be just as large."
+    lines = [SpecificAssumption(f"The running pods of {listed(larger)} {why}")] if larger else []
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
 
 
@@ -142,7 +142,9 @@ def _limits(manifests: api.Manifests, dumped: CountedPods, unreachable: Sequence
         # The pods of Jobs end, and those of the manifests' Jobs are in the model.
         others = [e for e in dumped.others if e.namespace == namespace and e.is_active and e.runs_permanently]
         if others and quota.hard and quota not in unreachable:
-            reasons.append(f"that also counts {counted(len(others), 'pod')} of other owners, such as {others[0].name}")
+            reasons.append(
+                f"the quota also counts {counted(len(others), 'pod')} of other owners, such as {others[0].name}"
+            )
         for reason in reasons:
             detail = f"stay within {Ref.to(quota)}, although {reason}"
             yield from (Limit(LimitKind.UNMODELLED_PROGRAM, str(each.owner), detail) for each in near)

@@ -410,7 +410,7 @@ def _group_subject(
 def _refusal_warnings(system: System[Any]) -> list[str]:
     """A warning for each workload that admission refuses in some initial state, where properties then ignore it."""
     names = dict.fromkeys(name for c in system.initial_states for name, refused in c.refused.items() if refused)
-    return [f"{name} may not exist: admission refuses it when kubectl applies it" for name in names]
+    return [f"{name} may not exist, because admission control refuses it when kubectl applies it." for name in names]
 
 
 def _why_incomplete(found: StableStates, preparation: Preparation, *, sampled: bool) -> str:

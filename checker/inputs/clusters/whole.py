@@ -65,8 +65,8 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
 )
 
 COUNTED_ROOM = (
-    "room: the pods of other groups are counted, and not searched. An event begins while all pods run, "
-    "and a Job that has a node ends"
+    "Unrelated workloads only take up capacity, and their steps are not searched. "
+    "An event begins while all pods are running. A Job that has been scheduled finishes."
 )
 
 

@@ -166,18 +166,18 @@ def choices(deployed: Deployed) -> Iterator[str]:
 
 
 def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
-    """What was assumed to render the charts, as clauses. The first screen has those that are a SourceAssumption."""
+    """What was assumed to render the charts. The first screen has those that are a SourceAssumption."""
     units = [unit for each in folders for unit in (*each.units, *each.empty)]
     if stand_ins := [each for unit in units for each in unit.stand_ins]:
         pairs = dict.fromkeys(f"{each.published} ({each.shown})" for each in stand_ins)
-        which = "the published chart" if len(pairs) == 1 else "each published chart"
-        failed = "; a download failed" if any(each.download_failed for each in stand_ins) else ""
-        yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}{failed}")
+        which = "The published chart" if len(pairs) == 1 else "Each published chart"
+        failed = " A download failed." if any(each.download_failed for each in stand_ins) else ""
+        yield SourceAssumption(f"{which} is the same as the local one: {listed(pairs, MAX_UNITS)}.{failed}")
     looked_up = [(unit, each) for unit in units for each in unit.looked_up]
     if others := [(unit, each) for unit, each in looked_up if each.kind != "Secret"]:
-        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}")
+        yield SourceAssumption(f"Helm's `lookup` finds nothing, which may {_effects(others)}.")
     if secrets := [(unit, each) for unit, each in looked_up if each.kind == "Secret"]:
-        yield f"Helm's `lookup` finds no earlier passwords, which may {_effects(secrets)}"
+        yield f"Helm's `lookup` finds no earlier passwords, which may {_effects(secrets)}."
 
 
 def _effects(objects: Sequence[tuple[Rendered, LookedUp]]) -> str:

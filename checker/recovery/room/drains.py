@@ -35,7 +35,10 @@ def with_drains_of_others(
     for search in waiting:
         own, event = search.group.workloads, search.question.event
         if others := [name for name in holding if name not in own]:
-            why = f"a pod may find room only after the drain, which {listed(others)} may hold up; settle that first"
+            why = (
+                f"A pod may not fit on any node until the drain has finished, and {listed(others)} may block "
+                "the drain. Resolve that first, and then run the check again."
+            )
             results[search] = search.skipped(StopReason(why))
         elif others := [name for name in limited if name not in own]:
             limits = (Limit(LimitKind.DRAIN_OF_OTHERS, detail=listed(others)),)

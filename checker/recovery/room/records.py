@@ -37,7 +37,7 @@ def no_room(room: Room, group: WorkloadGroup, question: Question, lacking: Seque
     """The record for a question that counting has not settled. lacking: as in `Settlement`."""
     return Simplification(
         cover=Cover.SHARED_SEARCH,
-        limit=Limit(LimitKind.NO_ROOM, listed(lacking), f"and no simulation found a shortage. {advice_for(room)}"),
+        limit=Limit(LimitKind.NO_ROOM, listed(lacking), advice=advice_for(room)),
         rows=group.rows(question),
         questions=(question,),
         omitted=_WHOLE_CLUSTER,
@@ -47,8 +47,8 @@ def no_room(room: Room, group: WorkloadGroup, question: Question, lacking: Seque
 def advice_for(room: Room) -> str:
     """What the user can do about a cell that counting has not settled."""
     if room.load.has_dump:
-        return "clusterproof drill simulates the present placement"
-    return "Give a dump of your cluster, or --live, so that its own placement counts"
+        return "To simulate the pods where they run now, use clusterproof drill."
+    return "To start from where your pods run now, add --live, or give a dump of your cluster with its pods."
 
 
 def with_room_of_guards(room: Room, group: WorkloadGroup) -> WorkloadGroup:
@@ -98,7 +98,7 @@ def _of_misplaced_pods(room: Room, group: WorkloadGroup) -> Iterator[Simplificat
     for pods in (room.load.pods[name] for name in group.workloads if name in room.load.pods):
         moving = tuple(each for each in group.questions if gets_new_pods(pods, each))
         if moving and room.is_misplaced(pods):
-            detail = "in all orders from its place in the dump, which the scheduler would not give it again"
+            detail = "in every order of steps from its current nodes, where the scheduler would no longer place it"
             limit, rows = Limit(LimitKind.NOT_PLAYED_BACK, pods.name, detail), tuple(group.needing([pods.name]))
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=rows, questions=moving, omitted=_WHOLE_CLUSTER)
 
@@ -120,6 +120,7 @@ def _at_the_largest_size(
     for name in (each for each in group.workloads if each in largest and each in load.pods):
         moving = (each for each in settled if each.start in STRIKING or each.workload == name)
         if short := tuple(e for e in moving if not has_room(load, load.pods[name], e.start, settled[e].start)):
-            detail = f"for room with {counted(largest[name], 'pod')}. --set autoscaled=max counts that many"
-            limit = Limit(LimitKind.NOT_PLAYED_BACK, name, detail)
+            detail = f"with {counted(largest[name], 'pod')}, for which the nodes may not have enough capacity"
+            advice = "To check that size, add --set autoscaled=max."
+            limit = Limit(LimitKind.NOT_PLAYED_BACK, name, detail, advice=advice)
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=(name,), questions=short)

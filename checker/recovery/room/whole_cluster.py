@@ -58,7 +58,8 @@ class WholeSearch:
             return None
         if group.exceeds_the_model:
             return None
-        group = attrs.evolve(group, joined_by=f"their requests may fill the nodes. {advice_for(plan.room)}")
+        advice = advice_for(plan.room).removesuffix(".")
+        group = attrs.evolve(group, joined_by=f"their requests may fill the nodes. {advice}")
         return cls(
             plan=attrs.evolve(plan, request=request, groups=(group,), room=None, all_groups=()),
             is_from_dump=is_from_dump,

@@ -73,7 +73,7 @@ def assumptions(
     scheduler = HIGHEST_SCORE.format(size=node_size(list(scope.nodes.values()))) if scores_decide else any_node
     lines: list[str] = [scheduler, *first, *_control_planes(scope), last, *_traffic_assumptions(scope.traffic)]
     if start == "deployed":
-        lines.append("the check begins when all pods run, in the placements that were found for kubectl apply")
+        lines.append("the check begins when all pods are running, in each placement that was found after kubectl apply")
         lines += [
             f"{len(nodes)} workers ({nodes[0]}, ...) are equal, so placements that only exchange them are checked once"
             for nodes in reducible_node_classes(scope, also_small=few_nodes)
@@ -128,7 +128,9 @@ def _assumed_to_exist(scope: ClusterScope, applied: Sequence[Manifests]) -> list
             wanted.append(f"pods of Service/{s}")
     missing = [each for each in dict.fromkeys(wanted) if each not in given]
     line = DetailLine if for_starts.isdisjoint(missing) else SpecificAssumption
-    return [line(f"{', '.join(missing)}: in no manifest, and taken to exist")] if missing else []
+    return (
+        [line(f"These objects are in no manifest, and are assumed to exist: {', '.join(missing)}.")] if missing else []
+    )
 
 
 def _control_planes(scope: ClusterScope) -> tuple[str, ...]:
@@ -149,14 +151,14 @@ def _read_but_without_effect(applied: Sequence[Manifests]) -> list[str]:
     lines: list[str] = []
     for manifests in applied:
         named: list[Any] = [*manifests.deployments, *manifests.stateful_sets, *manifests.daemon_sets, *manifests.jobs]
-        lines += [f"{_placed(each)}: its finalizers are ignored" for each in named if each.metadata.finalizers]
+        lines += [f"The finalizers of {_placed(each)} are ignored." for each in named if each.metadata.finalizers]
         for name, _, spec in _pods_of(manifests):
             if spec.init_containers:
-                lines.append(DetailLine(f"{name}: {_initialization(spec)}"))
+                lines.append(DetailLine(f"In {name}, {_initialization(spec)}."))
         lines += _policies_of_jobs(manifests)
-        lines += [f"{_placed(each)}: {_runs(each)}" for each in manifests.cron_jobs]
+        lines += map(_runs, manifests.cron_jobs)
         lines += [
-            f"{_placed(service)}: {_local_traffic(service)}"
+            _local_traffic(service)
             for service in manifests.services
             if service.internal_traffic_policy != "Cluster" and service.cluster_ip != "None"
         ]
@@ -166,21 +168,24 @@ def _read_but_without_effect(applied: Sequence[Manifests]) -> list[str]:
 def _runs(cron_job: CronJob) -> str:
     """The assumption about the runs of a CronJob."""
     if not scheduled_times(cron_job):
-        return "its schedule never comes, and nobody starts it by hand"
-    return f"only {CRON_JOB_RUNS} runs are checked, beginning with the start of a year"
+        return f"The schedule of {_placed(cron_job)} is never due, and nobody is assumed to start it by hand."
+    return f"Only {CRON_JOB_RUNS} runs of {_placed(cron_job)} are checked, beginning with the start of a year."
 
 
 def _local_traffic(service: Service) -> str:
     """The assumption about a Service with internalTrafficPolicy Local."""
+    name = _placed(service)
     if service.type in ("NodePort", "LoadBalancer"):
-        return "its internalTrafficPolicy is ignored, because only connections to its node port are checked"
-    return "with internalTrafficPolicy Local, it counts as answered while the pod of one node answers"
+        return f"The internalTrafficPolicy of {name} is ignored, because only connections to its node port are checked."
+    return f"{name} has internalTrafficPolicy Local, and counts as available while a pod on any one node answers."
 
 
 def _preferences(applied: Sequence[Manifests]) -> list[str]:
     """A line for each workload with scheduling preferences, which are ignored without scores."""
     return [
-        DetailLine(f"{name}: its preferred nodes are ignored; --set scheduler=highest-score respects them")
+        DetailLine(
+            f"The scheduling preferences of {name} are ignored. To apply them, add --set scheduler=highest-score."
+        )
         for manifests in applied
         for name, _, spec in _pods_of(manifests)
         if spec.preferred_node_affinity
@@ -208,22 +213,21 @@ def _initialization(spec: PodSpec) -> str:
     """The assumptions about init containers and sidecars."""
     says = []
     if not all(map(is_sidecar, spec.init_containers)):
-        says.append("init containers take no time, and fail only through the fault fail-init-container")
+        says.append("init containers take no time and fail only through the fault fail-init-container")
     if any(map(is_sidecar, spec.init_containers)):
         says.append("all sidecars exit and restart together")
-    return "; ".join(says)
+    return ", and ".join(says)
 
 
 def _probes(scope: ClusterScope, applied: Sequence[Manifests]) -> Iterator[str]:
     """The assumptions about the ports and the patience of probes."""
     for name, namespace, spec in (each for manifests in applied for each in _pods_of(manifests)):
         for probe in refusable_probes(scope, namespace, spec) if spec.restart_policy != "Always" else ():
-            yield f"{name}: its {probe} is assumed to succeed, although nothing may listen on its port"
+            yield f"The {probe} of {name} is assumed to succeed, although its port may be closed."
         if (kill := early_kill(spec, scope.startup_seconds)) and not crash_loop(scope, spec):
-            yield f"{name}: it is assumed to answer its {kill.probe} within {kill.allowed_seconds} seconds of its start"
+            yield f"{name} is assumed to answer its {kill.probe} within {kill.allowed_seconds} seconds of its start."
         for port in undeclared_ports(spec):
-            assumed = f"something is assumed to listen on port {port}"
-            yield f"{name}: {assumed}, which its probes ask and no container declares"
+            yield f"{name} is assumed to listen on port {port}, which its probes use but no container declares."
 
 
 def undeclared_ports(spec: PodSpec) -> list[int]:
@@ -247,8 +251,8 @@ def undeclared_ports(spec: PodSpec) -> list[int]:
 def _policies_of_jobs(manifests: Manifests) -> list[str]:
     """The assumption about what a Job's podFailurePolicy tests."""
     return [
-        f"Job/{job.metadata.name} ({job.source}): a failed container may have any exit code that podFailurePolicy "
-        "mentions, and a deleted pod may have the condition DisruptionTarget"
+        f"In Job/{job.metadata.name} ({job.source}), a failed container may have any exit code that podFailurePolicy "
+        "mentions, and a deleted pod may have the condition DisruptionTarget."
         for job in (*manifests.jobs, *(cron_job.job for cron_job in manifests.cron_jobs))
         if job.pod_failure_policy
     ]
@@ -257,40 +261,43 @@ def _policies_of_jobs(manifests: Manifests) -> list[str]:
 def _changed_later(applied: Sequence[Manifests]) -> list[str]:
     """Objects that a later manifest changes, because the model has only one version of each."""
     changed = (Ref.to(each.changed) for each in later_versions(applied))
-    return [f"{ref.kind}/{ref.name} changes in a later manifest, which is used from the beginning" for ref in changed]
+    return [
+        f"{ref.kind}/{ref.name} changes in a later manifest. The later version is used from the beginning."
+        for ref in changed
+    ]
 
 
 # ---------------------------------------------------------------- admission
 def _admission_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> list[str]:
     """One line for each part of the quotas and webhooks in these manifests that is not modelled."""
-    order = "kubectl apply creates webhooks last; with --start apply in the order of the files"
+    order = "kubectl apply creates webhooks last; with --start apply, it creates them in the order of the files"
     general = [order] if scope.webhooks_come_last and scope.webhooks else []
     lines: list[str] = []
     for quota in (quota for manifests in applied for quota in manifests.resource_quotas):
         who = _placed(quota)
         if quota.scoped:
-            lines.append(f"{who}: is ignored, because it counts only some pods")
+            lines.append(f"{who} is ignored, because its scopes select only some pods.")
             continue
-        lines += [f"{who}: {resource} is assumed to be within the quota" for resource in quota.other_resources]
+        lines += [f"The use of {resource} is assumed to stay within {who}." for resource in quota.other_resources]
     for manifests in applied:
         for configuration in manifests.webhook_configurations:
             lines += [_webhook_assumption(scope, configuration, each) for each in configuration.webhooks]
         for limit_range in manifests.limit_ranges:
-            lines += [f"{_placed(limit_range)}: {other} is ignored" for other in limit_range.other_limits]
+            lines += [f"In {_placed(limit_range)}, {other} is ignored." for other in limit_range.other_limits]
         # Nobody can act on these, so they must not take the place of others on the first screen.
-        general += [f"{_placed(each)}: exists from the beginning" for each in manifests.limit_ranges]
-        general += [f"{_placed(each)}: exists from the beginning" for each in manifests.namespaces]
+        general += [f"{_placed(each)} exists from the beginning" for each in manifests.limit_ranges]
+        general += [f"{_placed(each)} exists from the beginning" for each in manifests.namespaces]
     return [*general, *map(_as_specific, lines)]
 
 
 def _webhook_assumption(scope: ClusterScope, configuration: WebhookConfiguration, webhook: Webhook) -> str:
     """It is a detail, unless the webhook could keep pods from being created, and nothing here says who answers it."""
-    who, requests = f"{_placed(configuration)}: {webhook.name}", _matched_requests(webhook)
+    who, requests = f"The webhook {webhook.name} of {_placed(configuration)}", _matched_requests(webhook)
     if can_refuse(webhook, scope.services):
-        return DetailLine(f"{who} accepts everything when it answers; it is asked when {', '.join(requests)}")
+        return DetailLine(f"{who} accepts every request that it answers. It is called when {' or '.join(requests)}.")
     if webhook.failure_policy == "Ignore":
-        return DetailLine(f"{who} accepts everything, even when it fails")
-    line = f"{who} always answers and accepts everything"
+        return DetailLine(f"{who} lets every request pass, even while it is down.")
+    line = f"{who} is assumed to be always available, and to accept every request."
     return line if requests else DetailLine(line)
 
 
@@ -316,7 +323,7 @@ def _autoscaler_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -
         if a not in scope.autoscalers:
             target = "/".join(target_of(manifest))
             who = f"HorizontalPodAutoscaler/{a} ({manifest.source})"
-            lines.append(SpecificAssumption(f"{who}: scales nothing, because {target} does not exist"))
+            lines.append(SpecificAssumption(f"{who} scales nothing, because {target} does not exist."))
     return lines
 
 
@@ -324,17 +331,17 @@ def _assumptions_of(scope: ClusterScope, a: AutoscalerId, autoscaler: Autoscaler
     manifest, target = autoscaler.manifest, "/".join(autoscaler.target)
     who = f"HorizontalPodAutoscaler/{a} ({manifest.source})"
     if autoscaler.ambiguous:
-        return [f"{who}: scales nothing, because another autoscaler also scales {target}"]
-    lines = [f"{who}: its metric {name} is ignored" for name in manifest.other_metrics]
+        return [f"{who} scales nothing, because another autoscaler also scales {target}."]
+    lines = [f"The metric {name} of {who} is ignored." for name in manifest.other_metrics]
     asks = any(metric.average_utilization is not None for metric in manifest.metrics)
     if asks and calculate_pod_requests(_spec(scope, autoscaler)) is None:
-        lines.append(f"{who}: cannot scale by CPU utilization, because a container of {target} requests no CPU")
+        lines.append(f"{who} cannot scale by CPU utilization, because a container of {target} requests no CPU.")
     levels = ", ".join(f"{level}m" for level in autoscaler.demands)
     later = f", and may become {levels}" if levels else " all the time"
     if manifest.metrics and (autoscaler.demand or levels):
-        lines.append(f"{who}: the CPU demand of {target} is {autoscaler.demand}m{later}")
+        lines.append(f"For {who}, the CPU demand of {target} is {autoscaler.demand}m{later}.")
     if autoscaler.long_periods:
-        lines.append(f"{who}: the period of a scaling policy ends after its last change")
+        lines.append(f"For {who}, the period of a scaling policy is counted from the last change.")
     return lines
 
 
@@ -352,23 +359,25 @@ def _storage_assumptions(scope: ClusterScope, applied: Sequence[Manifests]) -> I
     """The assumed places of volumes, and the claims and classes that are assumed to exist."""
     made = {v for claim in scope.claims.values() for v in claim.volumes} & {NODE_DISK, NETWORK_DISK}
     if made == {NODE_DISK}:
-        yield "default StorageClass: it makes volumes on the disk of the pod's node, as kind's does"
+        yield "the default StorageClass provisions volumes on the disk of the pod's node, as kind's does"
     elif made == {NETWORK_DISK}:
-        yield "default StorageClass: it makes network disks, which one node at a time can attach"
+        yield "the default StorageClass provisions network disks, which one node at a time can attach"
     elif made:
         yield SpecificAssumption(
-            "default StorageClass: unknown without --cluster or --nodes, so volumes are local disks of one node, as on "
-            "kind, or network disks, which one node at a time can attach"
+            "The default StorageClass is unknown, so both local disks (as on kind) and network disks are checked. "
+            "To describe your cluster, add --cluster FILE or --nodes FILE."
         )
     given = claims_given(applied, scope.claims)
     yield from (
-        SpecificAssumption(f"PersistentVolumeClaim/{claim} is not in the manifests: taken to exist, with ReadWriteOnce")
+        SpecificAssumption(
+            f"PersistentVolumeClaim/{claim} is not in the manifests, and is assumed to exist with ReadWriteOnce."
+        )
         for claim in scope.claims
         if claim not in given
     )
     classes = {each.metadata.name for manifests in applied for each in manifests.storage_classes}
     yield from (
-        SpecificAssumption(f"StorageClass/{name} is not in the manifests: taken to be like the default one")
+        SpecificAssumption(f"StorageClass/{name} is not in the manifests, and is assumed to be like the default one.")
         for name in dict.fromkeys(claim.storage_class for claim in given.values())
         if name and name not in classes
     )
@@ -379,11 +388,12 @@ def _traffic_assumptions(traffic: TrafficScope) -> Iterator[str]:
     """The delays of each sender, and the readiness gates that are unknown."""
     for sender in dict.fromkeys(group.sender for group in traffic.groups.values()):
         new = f", and to a new one after {sender.registration} s" if sender.registration else ""
-        yield f"{sender.name} sends to a pod for {sender.delay} s after it was ready{new}"
+        yield f"{sender.name} sends requests to a pod for {sender.delay} s after it stops being ready{new}"
     for sender in traffic.load_balancers.values():
         yield f"{sender.name} drops a lost node after {sender.health_check} s, and a drained one in time"
     if traffic.groups:
-        yield f"applications listen for {traffic.keeps_listening} s after SIGTERM, and unknown preStop hooks suffice"
+        listening = f"applications listen for {traffic.keeps_listening} s after SIGTERM"
+        yield f"{listening}, and unknown preStop hooks last long enough"
     for group in traffic.groups.values():
         if group.gate == "unknown":
             yield f"the Namespace of Service/{group.service} is in no manifest, so its pods may have a readiness gate"
@@ -393,5 +403,5 @@ def restarted_kubelets(scope: ClusterScope) -> Iterator[str]:
     """The assumption of a check in which kubelets may be killed."""
     if scope.probes.get("readiness") and not scope.has("ReadinessOutlastsKubelet"):
         yield SpecificAssumption(
-            "pods stay ready when their kubelet restarts; before Kubernetes 1.35, they are unready for a moment"
+            "Pods are assumed to stay ready when their kubelet restarts. Before Kubernetes 1.35, they briefly are not."
         )

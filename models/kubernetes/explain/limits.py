@@ -161,8 +161,9 @@ class ClusterLimits:
             if batch < self.scope.deployed and self.scope.start != "apply":
                 continue
             ref = Ref.to(changed)
-            detail = f"the change of {series(fields)} ({changed.source}). Check each version alone, or use drill --from"
-            limit = Limit(LimitKind.UNMODELLED_INPUT, str(ref), detail)
+            detail = f"the change of {series(fields)} ({changed.source})"
+            advice = "Check each version on its own, or use clusterproof drill --from."
+            limit = Limit(LimitKind.UNMODELLED_INPUT, str(ref), detail, advice=advice)
             if ref.kind == "Service":
                 yield _Reach(limit, service=ref.qualified_name)
             else:
@@ -171,7 +172,7 @@ class ClusterLimits:
     def _quotas(self) -> Iterator[_Reach]:
         for quota, key, pods in quotas_at_risk(self.applied, self.constants):
             field = f"{key} with scopes" if quota.scoped else key
-            detail = f"{field} ({quota.source}), which the manifests may exceed"
+            detail = f"the limit on {field} ({quota.source}), which the manifests may exceed"
             yield _Reach(Limit(LimitKind.UNMODELLED_INPUT, str(Ref.to(quota)), detail), pods)
 
     def _slow_starts(self) -> Iterator[_Reach]:

@@ -13,11 +13,11 @@ from clusterproof.models.kubernetes.api.needs import API_SERVER
 Role = Literal["scheduler", "readiness-gate", "leader-election"]
 
 ASSUMED_TO: dict[Role, str] = {
-    "scheduler": "be placed as by the default scheduler (schedulerName: {name})",
+    "scheduler": "be scheduled by the rules of the default scheduler, although it has schedulerName: {name}",
     "readiness-gate": "pass the readiness gate {name} at once",
-    "leader-election": "keep running without the API server, although a leader exits then ({name}). "
-    'To count that, declare clusterproof/needs: "kubernetes: requests". '
-    'If only the leader is ready, add the line "lock: readiness"',
+    "leader-election": "keep running while the API server is down, although it elects a leader ({name}), and a leader "
+    'exits then. To take that into account, add the annotation clusterproof/needs: "kubernetes: requests". '
+    'If only the leader becomes ready, also add the line "lock: readiness"',
 }
 """For each role, the words after "is assumed to"."""
 

@@ -50,7 +50,7 @@ def test_a_tiny_limit_is_not_left_to_the_drill(tmp_path, capsys) -> None:
     (tmp_path / "all.yaml").write_text(app("web", {"resources": {"limits": {"memory": 512}}}))
 
     assert main(["check", "-f", str(tmp_path / "all.yaml"), "--event=rollout", "--cores=1"]) == 3
-    assert "the model leaves out whether its pods run" in " ".join(capsys.readouterr().out.split())
+    assert "this check does not cover whether its pods run" in " ".join(capsys.readouterr().out.split())
 
 
 def test_the_question_says_which_disks_each_command_assumes() -> None:

@@ -72,7 +72,7 @@ def test_workers_that_nobody_describes_have_the_wanted_labels(command, here, spr
     ran = command("check", "-f", spread, "--workers", "2", *QUICK)
 
     assert ran.code == 0
-    assert "so they have those that pods ask for: pool=web" in " ".join(ran.out.split())
+    assert "are assumed to have the labels that pods need (pool=web)" in " ".join(ran.out.split())
 
 
 APART = """\

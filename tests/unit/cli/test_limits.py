@@ -58,7 +58,7 @@ def test_a_quota_on_claims_that_may_be_exceeded(verdicts, key, tight, enough):
     """Only workloads with claims lose their proofs, and only if the quota is too small."""
     found = verdicts("replicas-converge", [quota({key: tight}), DATABASE, workload()])
 
-    assert found["db"].startswith(f"UNDETERMINED ResourceQuota/team: the model leaves out {key}")
+    assert found["db"].startswith(f"UNDETERMINED For ResourceQuota/team, this check does not cover the limit on {key}")
     assert found["web"] == "PROVED"
     assert verdicts("replicas-converge", [quota({key: enough}), DATABASE]) == {"db": "PROVED"}
 
@@ -82,7 +82,7 @@ def test_a_service_that_changes(verdicts):
     relabelled = [workload(labels={"colour": "green"}), service(selector={"colour": "green"})]
     found = verdicts("service-available", [app(), app("other")], second=relabelled)
 
-    assert found["web"].startswith("UNDETERMINED Service/web: the model leaves out the change of selector")
+    assert found["web"].startswith("UNDETERMINED For Service/web, this check does not cover the change of selector")
     assert found["other"] == "PROVED"
     assert verdicts("service-available", [app()], second=relabelled[1:])["web"].startswith("REFUTED")
     assert verdicts("service-available", [app()], second=[service(marks={"note": "new"})]) == {"web": "PROVED"}
@@ -170,7 +170,7 @@ def test_a_blocked_dependency(verdicts, dependencies):
     found = verdicts("service-available", [*objects, policy()], setting)
 
     assert found["web"].startswith("UNDETERMINED")
-    assert "Deployment/web: the model leaves out NetworkPolicy/closed" in found["web"]
+    assert "For Deployment/web, this check does not cover NetworkPolicy/closed" in found["web"]
     assert found["edge"].startswith("UNDETERMINED")
     assert found["db"] == "PROVED" or dependencies == "on"
     assert set(verdicts("service-available", [*objects, policy({})], setting).values()) == {"PROVED"}
@@ -188,7 +188,9 @@ def test_a_dependency_that_never_answers(verdicts, broken):
     """The needed pods never start, fit no node, or are not selected."""
     found = verdicts("service-available", [*waiting(), *broken], "--set=node_cpu=4")
 
-    assert found["web"].startswith("UNDETERMINED Deployment/web: the model leaves out its dependency on Service/db")
+    assert found["web"].startswith(
+        "UNDETERMINED For Deployment/web, this check does not cover its dependency on Service/db"
+    )
 
 
 def test_a_policy_that_a_second_apply_closes(verdicts):

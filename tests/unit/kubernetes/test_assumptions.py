@@ -39,7 +39,7 @@ def test_what_has_no_effect_is_named(spec, says):
 
 
 @pytest.mark.parametrize(
-    ("kind", "says"), [("ClusterIP", "while the pod of one node answers"), ("NodePort", "is ignored")]
+    ("kind", "says"), [("ClusterIP", "while a pod on any one node answers"), ("NodePort", "is ignored")]
 )
 def test_local_traffic(kind, says):
     """What a check makes of internalTrafficPolicy Local is an assumption."""
@@ -79,7 +79,7 @@ PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
 )
 def test_preferences_without_effect_are_named(spec, said):
     """Without scores, an assumption says that preferences have no effect, and which option changes this."""
-    line = "its preferred nodes are ignored; --set scheduler=highest-score respects them"
+    line = "are ignored. To apply them, add --set scheduler=highest-score."
     by_score = small_system(deployment(1, spec=spec), scheduler="highest-score", properties=()).assumptions
 
     assert (line in assumptions(deployment(1, spec=spec))) is said
@@ -107,7 +107,7 @@ def test_a_liveness_probe_where_nothing_listens_is_named(container, first, later
         second=[config_map(PORT=later)],
     )
 
-    assert ("its livenessProbe is assumed to succeed" in lines) is said
+    assert ("The livenessProbe of Job/pi (web.yaml:2) is assumed to succeed" in lines) is said
 
 
 @pytest.mark.parametrize(
@@ -123,7 +123,7 @@ def test_a_probe_on_an_undeclared_port_is_named(container, said):
     """An assumption names the port of a probe that no container declares, because it may be a mistake."""
     lines = assumptions(deployment(1, container=container))
 
-    assert ("something is assumed to listen on port 81, which its probes ask" in lines) is said
+    assert ("is assumed to listen on port 81, which its probes use" in lines) is said
 
 
 @pytest.mark.slow

@@ -150,7 +150,7 @@ def test_a_template_may_refer_to_a_config_map():
     system = otofu_system(made, start="deployed")
 
     assert [len(c.containers) for c in system.initial_states] == [1]
-    assert "ConfigMap/recipe: in no manifest, and taken to exist" in system.assumptions
+    assert "These objects are in no manifest, and are assumed to exist: ConfigMap/recipe." in system.assumptions
 
 
 @pytest.mark.parametrize("kind", BARE)

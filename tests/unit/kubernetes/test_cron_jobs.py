@@ -122,8 +122,8 @@ def test_a_schedule_that_never_comes_has_no_jobs() -> None:
     never = cron_job().replace("*/5 * * * *", "0 0 31 2 *")
     c, lines = busy_cluster(never), "\n".join(small_system(never, properties=()).assumptions)
 
-    assert "its schedule never comes" in lines
-    assert "runs are checked" not in lines
+    assert "is never due" in lines
+    assert "are checked, beginning" not in lines
     assert (c.cron_jobs[TICK].next, len(c.scope.jobs)) == (Timer(), 0)
 
 
@@ -137,4 +137,4 @@ def test_a_cron_job_is_followed_for_some_times() -> None:
     """A CronJob is checked for a limited number of times, and an assumption says so."""
     lines = "\n".join(small_system(cron_job(), properties=()).assumptions)
 
-    assert "CronJob/tick (web.yaml:2): only 2 runs are checked" in lines
+    assert "Only 2 runs of CronJob/tick (web.yaml:2) are checked, beginning" in lines

@@ -171,10 +171,10 @@ def test_a_quota_without_room_for_a_surge_stops_a_rollout() -> None:
 def test_what_a_quota_does_not_count_is_said() -> None:
     """An assumption says that other resources always have room, and that a quota with scopes is ignored."""
     system = small_system(deployment(), quota("services: 0, pods: 5"))
-    assert any(line.endswith("services is assumed to be within the quota") for line in system.assumptions)
+    assert any("services is assumed to stay within ResourceQuota/" in line for line in system.assumptions)
 
     system = small_system(deployment(), quota("pods: 0", "scopes: [BestEffort]"))
-    assert any("because it counts only some pods" in line for line in system.assumptions)
+    assert any("because its scopes select only some pods" in line for line in system.assumptions)
     assert len(system.initial_states[0].pods) == 1
 
 

@@ -95,4 +95,7 @@ def test_the_report_names_what_is_missing_whatever_is_checked(tmp_path: Path) ->
     (tmp_path / "web.yaml").write_text("\n---\n".join([quota("count/deployments.apps: '0'"), deployment()]))
     subject = resolve(Request(manifests=(str(tmp_path / "web.yaml"),), properties=("node-capacity",)))
 
-    assert "Deployment/web may not exist: admission refuses it when kubectl applies it" in subject.file_warnings
+    assert (
+        "Deployment/web may not exist, because admission control refuses it when kubectl applies it."
+        in subject.file_warnings
+    )

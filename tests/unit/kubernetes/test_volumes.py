@@ -181,8 +181,8 @@ def test_what_nobody_said_about_volumes_is_assumed_once() -> None:
     )
     says = [line for line in system.assumptions if "StorageClass" in line or "Claim" in line]
 
-    assert [line.partition(":")[0] for line in says] == [
-        "default StorageClass",
+    assert [line.partition(",")[0] for line in says] == [
+        "The default StorageClass is unknown",
         "PersistentVolumeClaim/data is not in the manifests",
         "StorageClass/fast is not in the manifests",
     ]

@@ -128,7 +128,7 @@ def test_an_unknown_label_leaves_a_refutation(result_of):
 )
 def test_entries_that_are_taken_for_messages_limit_a_proof(result_of, expression):
     """The verdict says what to write."""
-    assert str(result_of(expression)).endswith("pairs, and not messages. Write network.waiting(s)")
+    assert str(result_of(expression)).endswith("pairs, and not messages. Write network.waiting(s).")
 
 
 def test_an_action_that_counts_queues_limits_every_proof(result_of):

@@ -39,7 +39,7 @@ spec:
 """.replace("}}}}", "}} } }")
 VALUES = {"web": {"replicas": 3}}
 RENDERED = {"apps/prod-shop": 3}
-ASSUMED = "the published chart is the same as the local one: shop 1.0.0 (charts/shop)"
+ASSUMED = "The published chart is the same as the local one: shop 1.0.0 (charts/shop)"
 CHECK = ["--event", "upgrade", "--cores", "1", "--try-fixes", "off"]
 
 

@@ -60,8 +60,8 @@ def dropped_webhooks(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
             why = _why_not_followed(webhook, everything) if seen else None
             asked = () if why else REQUESTS.values()
             if resources := dict.fromkeys(each.resource for each in seen if each not in asked):
-                why = why or "even while its pods are away"
-                assumed = f"admit all writes of {listed(resources, MAX_RESOURCES)}, {why}"
+                why = why or "even while the webhook is down"
+                assumed = f"allow all changes to {listed(resources, MAX_RESOURCES)}, {why}"
                 about = Ref.to(configuration)
                 yield Fact(FactKind.DROPPED_WEBHOOK, about, assumed, configuration.source, is_cluster_wide=True)
                 break
@@ -71,17 +71,17 @@ def _why_not_followed(webhook: Webhook, manifests: api.Manifests) -> str | None:
     """Why the model cannot tell whether a webhook is called and answers; None if it can."""
     service = {name_of(each): each for each in manifests.services}.get(service_of(webhook))
     if webhook.service is None or (service is not None and not service.selector):
-        return "although its server is outside the manifests, and may be away"
+        return "although its server is not in the manifests and may be down"
     if service is None:
-        return f"although no manifest has its Service {service_of(webhook)}"
+        return f"although no manifest defines its Service {service_of(webhook)}"
     if webhook.conditional:
-        return "even while its pods are away, because its matchConditions are not evaluated"
+        return "even while the webhook is down, because its matchConditions are not evaluated"
     if (idle := scaled_to_zero(manifests)) and any(
         full_name(each) in idle for each in selected(service, WorkloadIndex(workloads_of(manifests)))
     ):
         return "although an autoscaler may scale its pods to zero"
     if policy := policy_against_webhook(manifests, service, webhook.port):
-        return f"although {Ref.to(policy)} may keep the API server from its pods"
+        return f"although {Ref.to(policy)} may block the API server from reaching its pods"
     return None
 
 

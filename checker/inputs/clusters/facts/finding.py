@@ -65,7 +65,7 @@ def _quorums(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[F
     latest = [*{full_name(each): each for each in manifests.stateful_sets}.values()]
     for each in latest:
         if readiness_needs_quorum(each, dependencies):
-            yield Fact(FactKind.NEED_OF_PODS, Ref.to(each), "be ready without its quorum", each.source)
+            yield Fact(FactKind.NEED_OF_PODS, Ref.to(each), "become ready without a quorum of its pods", each.source)
         needed, members = quorum_of(each, manifests.pod_disruption_budgets), each.replicas
         if shared := group_of(each) and shared_quorum(each, latest):
             needed, members = shared.needed, sum(replicas_of(voter) or 0 for voter in shared.voters)
@@ -73,14 +73,14 @@ def _quorums(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[F
             continue
         is_declared = bool(shared) or QUORUM in each.metadata.annotations
         needs = "needs" if is_declared else "probably needs"
-        assumed = f"answer while one pod does, although it {needs} a quorum of {needed}"
+        assumed = f"be available with a single ready pod, although it {needs} a quorum of {needed}"
         yield Fact(FactKind.QUORUM, Ref.to(each), assumed, each.source, Stake.SERVICES, is_declared, members - needed)
 
 
 def _leaders(manifests: api.Manifests) -> Iterator[Fact]:
     for each in manifests.services:
         if is_for_a_leader(each):
-            assumed = f"lead to all its pods, although only the leader answers ({LEADER})"
+            assumed = f"be served by any of its pods, although only the leader answers ({LEADER})"
             yield Fact(
                 FactKind.LEADER, Ref.to(each), assumed, each.source, Stake.SERVICES, is_declared=True, spare_pods=0
             )
@@ -92,7 +92,7 @@ def _sizes(manifests: api.Manifests) -> Iterator[Fact]:
         if (scaler := scaled.get(full_name(each))) is None:
             continue
         if full_name(each) in without_minimum:
-            assumed = f"keep a pod, although {scaler.kind}/{scaler.name} may remove them all"
+            assumed = f"keep at least one pod, although {scaler.kind}/{scaler.name} may scale it to zero"
             yield Fact(FactKind.NO_MINIMUM, Ref.to(each), assumed, each.source, Stake.SERVICES | Stake.COUNTS)
         kind = FactKind.SCALED_OBJECT if scaler.kind == "ScaledObject" else FactKind.AUTOSCALER
         least, written = max(scaler.min_replicas, 1), replicas_of(each) or 0
@@ -120,10 +120,10 @@ def _ports(manifests: api.Manifests) -> Iterator[Fact]:
         behind = selected(service, index)
         for workload in behind:
             for each in undeclared_ports([service], workload, behind):
-                assumed = f"be answered on port {each.port}, which {full_name(workload)} does not declare"
+                assumed = f"reach its pods on port {each.port}, which {full_name(workload)} does not declare"
                 yield Fact(FactKind.UNDECLARED_PORT, Ref.to(service), assumed, service.source, Stake.SERVICES)
     for workload, port, _ in ports_beside_variable(manifests):
-        assumed = f"listen on port {port}, although its variable PORT names another"
+        assumed = f"listen on port {port}, although its environment variable PORT names another port"
         yield Fact(FactKind.UNDECLARED_PORT, Ref.to(workload), assumed, workload.source)
 
 
@@ -138,12 +138,20 @@ def _needs(manifests: api.Manifests, dependencies: Dependencies) -> Iterator[Fac
             yield fact_of_need(each)
 
 
+_NEEDED_FOR = {
+    Purpose.REQUESTS: "to answer requests",
+    Purpose.READINESS: "to become ready",
+    Purpose.LIVENESS: "to pass its liveness probe",
+    Purpose.START: "to start",
+}
+
+
 def fact_of_need(need: Dependency) -> Fact:
     """The fact for a certain dependency."""
     kind, stake = FactKind.NEED_OF_PODS, Stake.ALL
     if need.purpose is Purpose.REQUESTS:
         kind, stake = FactKind.NEED_OF_REQUESTS, Stake.SERVICES
-    assumed = f"do without {need.service}, which it needs for its {need.purpose.value}"
+    assumed = f"work without {need.service}, although it needs that Service {_NEEDED_FOR[need.purpose]}"
     return Fact(kind, Ref.named(need.workload), assumed, need.source, stake, is_declared=True)
 
 
@@ -156,12 +164,14 @@ def _registries(manifests: api.Manifests, dependencies: Dependencies) -> Iterato
 
 def _missing_objects(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
     for each in missing_objects(applied):
-        why = f"which needs -n {each.namespace}" if each.namespace else "which its release lacks"
+        why = (
+            f"which is in its namespace only with -n {each.namespace}" if each.namespace else "which its release lacks"
+        )
         yield Fact(FactKind.MISSING_OBJECT, each.user, f"find {each.missing}, {why}", each.source)
 
 
 def _other_owners(applied: Sequence[api.Manifests], kinds: Collection[tuple[str, str]]) -> Iterator[Fact]:
-    assumed = "stay healthy and block no drain, because its pods are not checked"
+    assumed = "stay healthy and not to block a drain. Its pods are not checked"
     for manifests in applied:
         for each, has_pods in other_owners(manifests, kinds):
             if has_pods:
@@ -171,7 +181,7 @@ def _other_owners(applied: Sequence[api.Manifests], kinds: Collection[tuple[str,
 
 
 def _argo_rollouts(manifests: api.Manifests) -> Iterator[Fact]:
-    assumed = "keep its pods as a Deployment does; what the controller of Argo Rollouts does is not checked"
+    assumed = "manage its pods like a Deployment. The controller of Argo Rollouts is not checked"
     return (Fact(FactKind.OTHER_OWNER, Ref.to(each), assumed, each.source) for each in rollouts_in(manifests))
 
 
@@ -180,9 +190,9 @@ def _made_by_operators(manifests: api.Manifests) -> Iterator[Fact]:
     for each in workloads_of(manifests):
         about = Ref.to(each)
         if maker := manifests.made.get((about.kind, each.metadata.namespace, each.metadata.name)):
-            assumed = "have its operator's default settings; what that operator does during an event is not checked"
+            assumed = "have its operator's default settings. What the operator does during an event is not checked"
             if maker.other_pods:
-                assumed += f", nor are the pods of {maker.other_pods.path}"
+                assumed += f". The pods of {maker.other_pods.path} are not checked either"
             yield Fact(FactKind.OTHER_OWNER, about, assumed, each.source)
 
 
@@ -190,13 +200,14 @@ def _of_templates(manifests: api.Manifests) -> Iterator[Fact]:
     for each in workloads_of(manifests):
         about, spec = Ref.to(each), template_of(each).spec
         if sidecars := probed_sidecars(spec):
-            assumed = f"answer once it is ready, although only {sidecars[0].name}, probably a sidecar, has a probe"
+            probed = f"the container {sidecars[0].name}, which is probably a sidecar,"
+            assumed = f"answer once it is ready, although only {probed} has a probe"
             yield Fact(FactKind.SIDECAR_PROBE, about, assumed, each.source, Stake.SERVICES)
         if limit := unusable_limit(spec):
-            assumed = f"run, although its limit of {limit[0]} is {limit[1]} B"
+            assumed = f"run, although its {limit[0]} limit is only {limit[1]} B"
             yield Fact(FactKind.TINY_LIMIT, about, assumed, each.source, is_declared=True)
         if annotation := recreated_by(each):
-            assumed = f"follow its strategy, although each release deletes it ({annotation})"
+            assumed = f"follow its update strategy, although each release deletes it ({annotation})"
             yield Fact(FactKind.HOOK, about, assumed, each.source, Stake.SERVICES)
         for role, name in other_programs(spec):
             if role != "leader-election":  # the commands that stop the API server name it themselves

@@ -36,7 +36,7 @@ def unasked_admission(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
 def _fact(about: Ref, seen: Sequence[AdmissionRequest], source: api.Source | None) -> Fact:
     words = series(text for request, text in webhooks.REQUEST_WORDS.items() if request in seen)
     stake = Stake.DRAINS if set(seen).issubset(OF_DRAINS) else Stake.ALL
-    return Fact(FactKind.UNASKED_ADMISSION, about, f"admit {words}", source, stake, is_cluster_wide=True)
+    return Fact(FactKind.UNASKED_ADMISSION, about, f"allow {words}", source, stake, is_cluster_wide=True)
 
 
 def _requests(applied: Sequence[api.Manifests], around: Surroundings) -> Iterator[Attributes]:
