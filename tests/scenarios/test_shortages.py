@@ -35,8 +35,8 @@ def test_one_finding_with_a_fix_that_works() -> None:
 
     assert (code, screen.count("REFUTED replicas-converge")) == (1, 1)
     assert "fix Add 1 node like main-1 to the pool main. tried With this change" in screen
-    assert "replicas-converge is PROVED for " in screen
-    assert "lower" not in screen
+    assert "replicas-converge is PROVED for mail and web" in screen
+    assert "lower" not in screen.lower()
     assert Path("out.html").read_text().count('"title":"replicas-converge · ') == 1
     [shortage] = data["shortages"]
     assert sorted(shortage["objects"]) == ["Deployment/mail", "Deployment/web"]
@@ -137,7 +137,7 @@ def test_no_node_helps_the_pod_of_a_daemon_set() -> None:
     _, screen, _ = checked([workload("agent", requests(cpu=3), kind="DaemonSet")], nodes(2), "-v")
 
     assert "DaemonSet/agent: Set spec.template.spec.priorityClassName" in screen
-    assert "remove" not in screen
+    assert "remove" not in screen.lower()
 
 
 def test_devices_and_places_run_out() -> None:
@@ -162,7 +162,7 @@ def test_a_surge_pod_gets_the_cheaper_fix(replicas: int, fix: str) -> None:
 
     assert fix in screen.partition(" fix ")[2].partition(" tried ")[0]
     assert "replicas-converge is PROVED for web" in screen
-    assert "lower" not in screen
+    assert "lower" not in screen.lower()
 
 
 def test_a_drain_that_waits_for_room() -> None:
