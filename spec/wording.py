@@ -30,6 +30,16 @@ def listed(names: Iterable[str], limit: int = 4) -> str:
     return f"{between.join(given[: limit - 1])} and {len(given) - limit + 1} more"
 
 
+def some_of(names: Iterable[str], limit: int = 4) -> str:
+    """Like `listed`, as part of a sentence.
+
+    >>> some_of("abc", 3), some_of("abcd", 3)
+    ('a, b and c', 'a, b and 2 more')
+    """
+    given = [*names]
+    return series(given) if 0 < len(given) <= limit else listed(given, limit)
+
+
 def limited(lines: Sequence[str], limit: int, others: str = "more") -> list[str]:
     """At most `limit` lines. If there are more, the last one is the number of the others.
 

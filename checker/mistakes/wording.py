@@ -22,7 +22,7 @@ from clusterproof.checker.mistakes.notes import Note
 from clusterproof.checker.mistakes.rule import Wording
 from clusterproof.checker.render.escape import printable
 from clusterproof.models.kubernetes.api.refs import ADDRESS, Ref
-from clusterproof.wording import counted, duration, listed, series
+from clusterproof.wording import counted, duration, some_of
 
 MAX_NAMES = 3
 
@@ -59,8 +59,7 @@ def amount(size: int) -> str:
 
 def some_names(names: Iterable[str]) -> str:
     """The first few different names, and the number of the others."""
-    found = [*dict.fromkeys(names)]
-    return series(found) if 0 < len(found) <= MAX_NAMES else listed(found, MAX_NAMES)
+    return some_of(dict.fromkeys(names), MAX_NAMES)
 
 
 _FIELD = re.compile(r"\{(\w+)(?::([^{}]*))?\}")

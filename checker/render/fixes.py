@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import listed, series
+from clusterproof.wording import listed, series, some_of
 
 FIX, TRIED, UNTRIED, NO_FIX = "fix", "tried", "untried", "no fix"
 NONE_WORKS = "No working fix was found. This is what was tried:"
@@ -46,8 +46,7 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     """What a trial has shown about a property of some objects. It may still fail for others."""
     count = sum(len(SuggestedChange.of(each).fixes) or 1 for each in trial.changes)
     change = "this change" if count == 1 else "these changes"
-    objects = [*dict.fromkeys(objects)]
-    whose = f" for {listed(objects, MAX_NAMES) if objects[MAX_NAMES:] else series(objects)}" if objects else ""
+    whose = f" for {some_of(dict.fromkeys(objects), MAX_NAMES)}" if objects else ""
     if trial.events:
         whose += f" after {series(trial.events)}"
     refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""

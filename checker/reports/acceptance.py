@@ -29,7 +29,7 @@ ANY = "any"
 OVERLAP = "overlap"
 """The name of the findings of `explore --overlaps`, which are accepted like those of an event."""
 FOR_GOOD = "for good"
-_MAY_HIDE = "only the first cause is found, so another one may hide behind it"
+_MAY_HIDE = "only the first cause is reported, so there may be others"
 """A search ends at one counterexample for each property, object and event, and a drill names one cause."""
 
 
@@ -197,7 +197,10 @@ def _with_codes_accepted(finding: Answer, accepted: Sequence[Accepted]) -> Answe
     """A finding is accepted only if all its causes are."""
     codes = dict.fromkeys(each.name for each in accepted)
     if others := [each for each in finding.codes if each not in codes]:
-        return evolve(finding, note=f"not accepted: besides {series(codes)}, it has {series(others)}")
+        return evolve(
+            finding,
+            note=f"not accepted: you accept {series(codes)}, but the finding is also caused by {series(others)}",
+        )
     return evolve(finding, state="accepted", note=f"{accepted[0]} (as {series(codes)}; {_MAY_HIDE})")
 
 

@@ -24,10 +24,10 @@ from clusterproof.wording import series
 MAX_COMMANDS = 4
 MORE_WORKERS = 4
 MORE_FAULTS = (
-    ("crash-node", "also lose a worker"),
-    ("reboot-node", "also reboot a worker"),
-    ("partition-node", "also cut a worker off the network"),
-    ("kill-process", "also kill single processes"),
+    ("crash-node", "also check the loss of a node"),
+    ("reboot-node", "also check the reboot of a node"),
+    ("partition-node", "also check a node that loses its network"),
+    ("kill-process", "also check the crash of single processes"),
 )
 
 
@@ -49,8 +49,10 @@ def _with_events(outcome: ReportData) -> Iterator[tuple[str, str]]:
     subject = outcome.subject
     if subject.is_cluster and not subject.request.names_a_question and not outcome.asked.ranges:
         with_events = attrs.evolve(outcome.asked, events=(ALL_EVENTS,))
-        goal = "prove recovery from" if outcome.command == "check" else "combine"  # each was simulated alone
-        yield command_of(with_events, outcome.command), f"{goal} rollouts, drains and lost workers"
+        goal = (
+            "prove recovery from" if outcome.command == "check" else "try random combinations of"
+        )  # each was simulated alone
+        yield command_of(with_events, outcome.command), f"{goal} rollouts, drains and lost nodes"
 
 
 def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
@@ -59,7 +61,7 @@ def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
     if not any(one.verdict is Verdict.REFUTED for one in result.properties):
         yield command_of(attrs.evolve(asked, bounds={}), "explore", "--profile", "nightly"), "search for 15 minutes"
         if not (result.coverage and len(result.coverage.scopes) > 1):
-            yield command_of(asked, "check"), "search exhaustively, which can prove properties"
+            yield command_of(asked, "check"), "attempt a proof with an exhaustive search"
         if not subject.request.events:
             yield command_of(asked, "explore", "--show", "3"), "show three of the random runs"
     if subject.is_cluster:
@@ -96,7 +98,7 @@ def _with_more_workers(outcome: ReportData) -> Iterator[tuple[str, str]]:
 
     workers = max(MORE_WORKERS, *workers_and_zones(outcome.subject.applied[0]))
     larger = {**asked.settings, "control_plane": "managed", "workers": str(workers)}
-    yield command_of(attrs.evolve(asked, settings=larger), outcome.command), f"assume {workers} workers"
+    yield command_of(attrs.evolve(asked, settings=larger), outcome.command), f"assume {workers} worker nodes"
 
 
 def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]:
@@ -106,7 +108,7 @@ def _with_a_drill(subject: Subject, asked: Request) -> Iterator[tuple[str, str]]
         size |= {"control_plane": "managed"} if size else {}
         target = asked.target if asked.check_file else asked.target or subject.request.target
         drilled = attrs.evolve(asked, target=target, faults={}, actions=(), properties=(), bounds={}, settings=size)
-        yield command_of(drilled, "drill"), "see in seconds which Services go down, and when"
+        yield command_of(drilled, "drill"), "simulate which Services go down, and for how long"
 
 
 def _with_one_workload(outcome: ReportData) -> Iterator[tuple[str, str]]:
@@ -123,7 +125,7 @@ def why_so_many(outcome: ReportData) -> list[str]:
     if largest is None or all(one.verdict is not Verdict.UNDETERMINED for one in result.properties):
         return []
     if outcome.subject.is_cluster:  # the fields of the model would tell its users nothing
-        return ["each fault, replica and worker multiplies the states; with fewer, the search ends sooner"]
+        return ["Each fault, replica and node multiplies the number of states, so fewer make the search faster."]
     fields = series([str(each) for each in largest.varied], "and")
     return [printable(f"the states differ most in {fields}; with fewer ids or lower limits, the search ends sooner")]
 
@@ -146,13 +148,13 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
         yield from _with_a_drill(subject, asked)
     if _stopped_at_first(outcome):
-        yield command_of(asked), "check the rest, without --stop-at-first"
+        yield command_of(asked), "check the other properties"
     elif StoppedBy.SECONDS in stops:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": 3600.0})
         yield command_of(longer), "search for up to an hour"
     elif StoppedBy.REFUTATION in stops and undecided:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": DEFAULT_SECONDS})
-        yield command_of(longer), "search ten minutes for the other answers"
+        yield command_of(longer), "search for the other answers for ten minutes"
     elif at_the_start not in {None, StoppedBy.OTHER} or stops & {
         StoppedBy.STATES,
         StoppedBy.DEPTH,
@@ -169,7 +171,7 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
         yield command_of(attrs.evolve(asked, bounds={}), "explore"), "search for counterexamples at random"
     elif subject.request.events and not refuted:
         yield from _with_a_drill(subject, asked)
-        yield command_of(attrs.evolve(asked, bounds={}), "explore"), "combine several events at random"
+        yield command_of(attrs.evolve(asked, bounds={}), "explore"), "try random combinations of events"
     elif not refuted:
         for name, reason in MORE_FAULTS:
             if name not in asked.faults:

@@ -8,9 +8,10 @@ from clusterproof.checker.reports.answers import alerts
 from clusterproof.checker.reports.comment import Item, Summary, conclusion, item_of, warning_items
 from clusterproof.checker.reports.gaps import Gap
 from clusterproof.checker.reports.report_data import ReportData
+from clusterproof.checker.reports.words import ADD_RECOVERY
 from clusterproof.checker.results.cell import NOT_ASKED, UNCHANGED
 from clusterproof.groups import grouped
-from clusterproof.wording import counted, listed
+from clusterproof.wording import counted, listed, some_of
 
 
 def change_summary(outcome: ReportData, since: str, gaps: Sequence[Gap]) -> Summary:
@@ -29,17 +30,17 @@ def _extent(outcome: ReportData) -> Iterator[str]:
     searched = dict.fromkeys(each.workload for each in cells if each.word not in (UNCHANGED, NOT_ASKED))
     yield from omitted_recovery(outcome)
     if searched:
-        yield f"Searched: {listed(searched)}."
+        yield f"The check searched {some_of(searched)}."
     if unchanged := {each.workload for each in cells if each.is_unchanged} - searched.keys():
-        yield f"Unchanged, and so not searched: {counted(len(unchanged), 'workload')}."
+        yield f"The check skipped {counted(len(unchanged), 'unchanged workload')}."
     if name := chosen_environment(outcome):
-        yield f"This is only about the environment {name}."
+        yield f"Only the environment {name} was checked."
 
 
 def omitted_recovery(outcome: ReportData) -> Iterator[str]:
     """The sentence for a check whose properties replace recovery."""
     if outcome.subject.omits_recovery:
-        yield f'This covers only {listed(outcome.subject.named)}; add "recovery" to the properties.'
+        yield f"The check covers only {some_of(outcome.subject.named)}. {ADD_RECOVERY}"
 
 
 def chosen_environment(outcome: ReportData) -> str:

@@ -77,7 +77,7 @@ class Summary:
         """The lines for a terminal. is_whole: with all items."""
 
         def wrapped(text: str) -> list[str]:
-            return terminal.row("", printable(text), 0) if text else []
+            return terminal.row("", printable(terminal.names.sentence(text)), 0) if text else []
 
         def lines(blocks: int, count: int) -> list[str]:
             rows = (

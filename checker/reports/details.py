@@ -14,7 +14,7 @@ from clusterproof.checker.reports.event_table import event_table, unrecovered_se
 from clusterproof.checker.reports.findings import repeated_traces
 from clusterproof.checker.reports.first_screen import extent
 from clusterproof.checker.reports.mistakes import mistake_sections
-from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, rests_on, with_caveats
+from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, reductions_by_basis, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import in_files
@@ -147,7 +147,7 @@ def _counts(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         yield "", [f"states that differ only in the names of {result.symmetry} were merged{without}"]
     if result.chance_missed:
         yield "", [f"states were compared by fingerprint: one was missed with probability {result.chance_missed:.0e}"]
-    yield "rests on", rests_on(result)
+    yield "based on", reductions_by_basis(result)
     yield from (("audit", [text]) for text in audit_lines(result))
     yield "verified", [result.verified]
 

@@ -23,10 +23,13 @@ from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 
 _WITHOUT_TABLE = (
-    "The baseline has no table, so its findings count under every event and may hide new ones; "
-    "write it again with --json."
+    "The baseline does not name the event of each finding, so its findings apply to every event and may hide new ones. "
+    "Write the baseline again with --json."
 )
-_WITHOUT_MISTAKES = "The baseline does not say which mistakes are old, so they only warn; write it again with --json."
+_WITHOUT_MISTAKES = (
+    "The baseline does not record mistakes in the manifests, so all mistakes are only warnings. "
+    "Write the baseline again with --json."
+)
 
 
 @frozen(kw_only=True)

@@ -39,7 +39,7 @@ MAX_INITIAL = 2
 MAX_START_LETTERS = 240
 MAX_REASONS = 4
 MAX_CHANGES = 3
-MORE_LINES = "more lines, with -v"
+MORE_LINES = "more lines, shown with -v"
 
 
 @frozen
@@ -240,7 +240,7 @@ def _long_sections(found: Sequence[Finding], terminal: Terminal, applied: Sequen
         if number and len(lines) + 1 > space:
             rest = (with_object(one.property_name, listed(one.objects, 2)) for one in found[number:])
             names = listed(dict.fromkeys(rest), MAX_OBJECTS)
-            yield terminal.row("REFUTED", f"{len(found) - number} more, with -v: {printable(names)}", COLUMN)
+            yield terminal.row("REFUTED", f"{len(found) - number} more, shown with -v: {printable(names)}", COLUMN)
             return
         space -= len(lines) + 1
         yield lines
@@ -268,7 +268,7 @@ def _steps(trace: Trace, space: int) -> list[str]:
             lines.append(text + change if len(text + change) <= space else text)
         elif number - 1 in kept or number == 1:
             skipped = min([k for k in kept if k > number], default=len(trace.steps) + 1) - number
-            lines.append(f"    ... {counted(skipped, 'more step')}, with -v")
+            lines.append(f"    ... {counted(skipped, 'more step')}, shown with -v")
     return [*lines, *filter(None, [ending(trace)])]
 
 

@@ -18,23 +18,23 @@ from clusterproof.checker.reports.findings import COLUMN, finding_sections, find
 from clusterproof.checker.reports.mistakes import mistake_sections
 from clusterproof.checker.reports.proof_basis import (
     audit_lines,
+    basis_in_plain_words,
     between_timers,
     merged_limits,
     notes_on_names,
-    rests_on_in_plain_words,
 )
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.cell import NOT_ASKED, SIMULATED, UNCHANGED
 from clusterproof.checker.results.coverage import PROVES_NOTHING
-from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
+from clusterproof.checker.results.reasons import Growth, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import PropertyResult, but
-from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, BoundReached
+from clusterproof.checker.results.stop_reason import ALL_DECIDED, FIRST_REFUTATION, BoundReached, StoppedBy, stopped_by
 from clusterproof.checker.results.trace import ERROR_KIND
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit
-from clusterproof.wording import counted, limited, listed, with_object
+from clusterproof.wording import counted, limited, listed, series, with_object
 
 MAX_GROUPS = 3
 MAX_NAMES = 5
@@ -42,6 +42,9 @@ MAX_ASSUMED = 3
 MAX_FREQUENCIES = 10
 MAX_ROWS = 15
 MAX_NEXT_STEPS = 2
+
+_BOUNDS = {StoppedBy.STATES: "states", StoppedBy.DEPTH: "depth", StoppedBy.SECONDS: "seconds"}
+"""The names that `--bound` takes."""
 
 
 def first_screen(outcome: ReportData) -> str:
@@ -133,11 +136,23 @@ def _undetermined(outcome: ReportData) -> Iterator[list[str]]:
             text = f"{listed(names, MAX_NAMES)}: --stop-at-first ended the search"
             yield outcome.terminal.row("not checked", printable(text), COLUMN + 2)
             continue
-        stopped = "the search stopped at " if isinstance(next(iter(parts_of(reason)), ""), BoundReached) else ""
-        yield _with_reason(outcome, Verdict.UNDETERMINED, listed(names, MAX_NAMES), f"{stopped}{reason}")
+        text = _why_undetermined(reason, is_cluster=outcome.subject.is_cluster)
+        yield _with_reason(outcome, Verdict.UNDETERMINED, listed(names, MAX_NAMES), text)
     if rest := [name for _, names in groups[MAX_GROUPS:] for name in names]:
-        text = f"{len(rest)} more, with -v: {listed(rest, MAX_NAMES)}"
+        text = f"{len(rest)} more, shown with -v: {listed(rest, MAX_NAMES)}"
         yield [*headline(outcome.terminal, Verdict.UNDETERMINED, text, [])]
+
+
+def _why_undetermined(reason: str, *, is_cluster: bool) -> str:
+    """The reason. If a bound has stopped the search of a cluster, a further sentence says which bound to raise."""
+    parts = parts_of(reason)
+    first = next(iter(parts), "")
+    bound = _BOUNDS.get(stopped_by(first) or StoppedBy.OTHER)
+    if not (is_cluster and bound) or any(isinstance(each, Growth) for each in parts):
+        return f"the search stopped at {reason}" if isinstance(first, BoundReached) else reason
+    line, *hints = reason.split("\n")
+    stopped = "The search stopped at" if isinstance(first, BoundReached) else "The search stopped early:"
+    return "\n".join([f"{stopped} {line.removesuffix('.')}. To search further, raise --bound {bound}=N.", *hints])
 
 
 def _with_reason(outcome: ReportData, verdict: Verdict, names: str, reason: str) -> list[str]:
@@ -151,11 +166,13 @@ def _above_table(outcome: ReportData) -> Iterator[str]:
     if {one.verdict for one in answered} == {Verdict.PROVED}:
         # A property about nodes may be proved in some cells, and only simulated in others.
         names = [*outcome.verdicts_by_property] or [*dict.fromkeys(one.name for one in answered)]
-        text = f"{properties(len(names))}{', within the limits below' if outcome.has_limits else ''}"
+        text = properties(len(names))
         if any(each.is_unchanged for each in outcome.result.cells):
-            text = f"for the changed workloads, {text}"
+            text += " for the changed workloads"
         if outcome.simulated_count:
-            text = f"except where a cell reads {SIMULATED}, {text}"
+            text += f', except where the table shows "{SIMULATED}"'
+        if outcome.has_limits:
+            text += ", with the limitations below"
         yield from headline(outcome.terminal, Verdict.PROVED, f"{text}: {', '.join(names)}", [])
 
 
@@ -166,9 +183,9 @@ def _others(outcome: ReportData) -> Iterator[str]:
     failed = [name for name, found in verdicts.items() if found & {Verdict.REFUTED, Verdict.ERROR}]
     if outcome.result.coverage is not None:
         unbroken = properties(len(verdicts) - len(failed), "other" if failed else "")
-        text = f"{unbroken}: the random search found no counterexample, which proves nothing."
+        text = f"The random search found no counterexample to {unbroken}. This is not a proof."
         if outcome.cut.endswith(FIRST_REFUTATION):
-            text = f"{unbroken}: not checked, because --stop-at-first ended the search."
+            text = f"--stop-at-first ended the search before it had checked {unbroken}."
         yield from outcome.terminal.row("", text, 0) if len(verdicts) > len(failed) else ()
     elif not verdicts:
         yield from _nothing_checked(outcome)
@@ -203,7 +220,7 @@ def _names(proved: Sequence[str], outcome: ReportData) -> str:
 
     names = [name for name in proved if name not in LAWS]
     if 0 < len(names) < len(proved):
-        return f"{', '.join(names)}, and {len(proved) - len(names)} that Kubernetes always keeps"
+        return f"{', '.join(names)}, and {len(proved) - len(names)} that no manifest can break"
     return ", ".join(proved)
 
 
@@ -230,7 +247,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
     for heading, text in frequency_rows(result.coverage, MAX_FREQUENCIES) if result.coverage else ():
         yield heading, [text]
-    yield "rests on", rests_on_in_plain_words(result, is_cluster=subject.is_cluster)
+    yield "based on", basis_in_plain_words(result, is_cluster=subject.is_cluster)
     yield "audit", audit_lines(result, brief=True)
     skipped = skipped_without_warning(subject.system, result.properties)
     named = dict.fromkeys(with_object(*one.key) for one in skipped)
@@ -259,9 +276,9 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     more = sum(line not in specific for line in assumed) + len(result.caveats.keys() - result.shown_caveats)
     hidden = [counted(more, "assumption")] if more else []
     hidden += [f"{counted(len(subject.warnings), 'field')} that the model ignores"] if subject.warnings else []
-    yield "details", [", ".join(["-v shows every verdict", *hidden])]
+    yield "details", [f"Add -v to see {series(['every verdict', *hidden])}."]
     if outcome.command == "explore" and subject.is_cluster and not (subject.request.overlaps or result.cells):
-        yield "", ["--overlaps tries rollouts, drains and faults, two at a time"]
+        yield "", ["Add --overlaps to try rollouts, drains and faults two at a time."]
     yield "accepted", accepted_lines(outcome.answers)
     yield "verified", [result.verified]
     yield "wrote", [f"{counted(len(evidence.files), 'file')} to {evidence.files[0].parent}"] if evidence.files else []
@@ -284,7 +301,7 @@ def _without_details(lines: Sequence[str], outcome: ReportData) -> Sequence[str]
 
 
 def _first_lines(lines: Sequence[str]) -> list[str]:
-    return limited(lines, MAX_ASSUMED + 1, "more, with -v")
+    return limited(lines, MAX_ASSUMED + 1, "more, shown with -v")
 
 
 def extent(outcome: ReportData) -> str:
@@ -294,23 +311,22 @@ def extent(outcome: ReportData) -> str:
         return f"{counted(result.transitions, 'simulated step')} at the real size, until every property was refuted"
     if result.coverage is not None and outcome.subject.request.events:
         runs, steps = counted(result.coverage.walks, "scenario"), counted(result.coverage.steps, "step")
-        return f"{runs}, {steps} in {result.seconds:.1f} s; --seed {result.coverage.seed} repeats them"
+        return f"{runs}, {steps} in {result.seconds:.1f} s (to repeat them, add --seed {result.coverage.seed})"
     if result.coverage is not None:
         walks, seen = counted(result.coverage.walks, "random run"), counted(result.coverage.seen, "state")
         return f"{walks}, {seen} in {result.seconds:.1f} s"
     if result.cells and not result.explorations and result.verdict is Verdict.REFUTED:
-        return "only simulated runs, which have refuted all that was asked"
+        return "nothing, because simulations had already refuted everything that was to be checked"
     beyond = f", {result.beyond:,} of them just beyond the constraint," if result.beyond else ""
     found = f"{counted(result.states, 'state')}{beyond} in {result.seconds:.1f} s"
     if outcome.cut == ALL_DECIDED:
         return f"{found}, until every property was decided"
     if outcome.cut:
-        return f"{found}, not all: {outcome.cut}"
-    cover = "covers" if result.states == 1 else "cover"
-    return f"{found}, which {cover} every order of steps" if result.reduced else f"all {found}"
+        return f"{found} (incomplete: {outcome.cut})"
+    return f"{found}, covering every possible order of steps" if result.reduced else f"all {found}"
 
 
 def _next(outcome: ReportData) -> Iterator[str]:
     """The next commands. Each stays on one line, so that it can be copied."""
     for number, (command, reason) in enumerate(next_steps(outcome, MAX_NEXT_STEPS)):
-        yield f"  {'' if number else 'next':<{COLUMN - 2}}{reason}: {printable(command)}"
+        yield f"  {'' if number else 'next':<{COLUMN - 2}}To {reason}: {printable(command)}"

@@ -24,7 +24,7 @@ from clusterproof.checker.reports.change_diffs import snippet_of, with_diffs
 from clusterproof.checker.reports.event_table import meaning, qualifications, table_rows
 from clusterproof.checker.reports.findings import Finding, findings, repeated_traces
 from clusterproof.checker.reports.first_screen import extent, properties
-from clusterproof.checker.reports.proof_basis import audit_lines, rests_on, with_caveats
+from clusterproof.checker.reports.proof_basis import audit_lines, reductions_by_basis, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.room_answer import CanLose, room_answer
@@ -154,7 +154,7 @@ def _headline_of_cells(outcome: ReportData) -> str:
         found = (each for each in outcome.answers if each.state == state)
         if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
             return f"{words}: {listed(names, MAX_OBJECTS)}."
-    limits = ", within the limits below the table" if outcome.has_limits else ""
+    limits = ", with the limitations below the table" if outcome.has_limits else ""
     reason = f"{outcome.exit_reason[0].upper()}{outcome.exit_reason[1:]}{limits}"
     return f"{'; '.join([reason, *outcome.exit_counts])}."
 
@@ -194,10 +194,10 @@ def _headline(outcome: ReportData) -> str:
     if count[Verdict.ERROR]:
         return f"{count[Verdict.ERROR]} of {properties(len(verdicts))} ended in an error."
     if outcome.result.coverage is not None:
-        return "The random search found no counterexample, which proves nothing."
+        return "The random search found no counterexample. This is not a proof."
     if count[Verdict.UNDETERMINED]:
         return f"Nothing was refuted, and {count[Verdict.UNDETERMINED]} of {properties(len(verdicts))} have no answer."
-    extent = "within the limits that the table names" if outcome.result.caveats else "whatever happens in this scope"
+    extent = "with the limitations that the table names" if outcome.result.caveats else "whatever happens in this scope"
     return f"{properties(len(verdicts))} hold{'s' * (len(verdicts) == 1)}, {extent}."
 
 
@@ -264,7 +264,7 @@ def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Unchecked", subject.excused
     yield "Part", (subject.part.description,) if subject.part else ()
     yield "Searched", (extent(outcome), *in_files(result.disk_bytes))
-    yield "Rests on", tuple(rests_on(result))
+    yield "Based on", tuple(reductions_by_basis(result))
     yield "Audit", tuple(audit_lines(result))
     yield "Assumed", tuple(line for line in result.assumptions if not isinstance(line, BudgetAssumption))
     yield "Warnings", (*outcome.without_recovery, *outcome.warnings)

@@ -115,4 +115,4 @@ def mistake_sections(
     yield from ([*each.lines(terminal)] for each in found[:limit])
     if rest := found[limit:]:
         names = listed(dict.fromkeys(f"{each.mistake.code}[{each.mistake.objects[0]}]" for each in rest), MAX_NAMES)
-        yield terminal.row(rest[0].word, printable(f"{len(rest)} more, with -v: {names}"), COLUMN)
+        yield terminal.row(rest[0].word, printable(f"{len(rest)} more, shown with -v: {names}"), COLUMN)

@@ -23,11 +23,11 @@ BASES = {
 }
 """The words for each basis, the weakest first."""
 
-NOTES = {"service-available": "holds while one pod answers, even if a part of the requests fails"}
+NOTES = {"service-available": "holds as long as one pod answers, even if some requests fail."}
 """Built-in properties of clusters that say less than their names suggest."""
 
 
-def rests_on(result: CheckResult) -> Iterator[str]:
+def reductions_by_basis(result: CheckResult) -> Iterator[str]:
     """One line with the reductions that the proofs used, by their basis; none if nothing is proved."""
     used = in_order(result.reductions)
     names = {words: [each.title for each in used if each.basis is basis] for basis, words in BASES.items()}
@@ -37,19 +37,18 @@ def rests_on(result: CheckResult) -> Iterator[str]:
         yield "no reduction"
 
 
-def rests_on_in_plain_words(result: CheckResult, *, is_cluster: bool) -> Iterator[str]:
+def basis_in_plain_words(result: CheckResult, *, is_cluster: bool) -> Iterator[str]:
     """The same without the names of reductions, and with the audit if it has ended well."""
     if result.coverage is not None or all(one.verdict is not Verdict.PROVED for one in result.properties):
         return
     parts = ["a model of Kubernetes" if is_cluster else "the specification"]
     if any(each.basis is Basis.PROMISE for each in result.reductions):
         parts.append("your promise of symmetry")
-    if result.reductions:
-        parts.append("shortcuts in the search")
-    text = series(parts)
-    if result.audit is not None and _has_ended_well(result.audit):
-        text += f"; {counted(result.audit.runs, 'random run')} without them agreed"
-    yield text
+    if result.reductions and result.audit is not None and _has_ended_well(result.audit):
+        parts.append(f"a reduced search, which {counted(result.audit.runs, 'unreduced random run')} confirmed")
+    elif result.reductions:
+        parts.append("a reduced search")
+    yield series(parts)
 
 
 def _has_ended_well(audit: Audit) -> bool:

@@ -101,7 +101,7 @@ class ReportData:
             return []  # they may only happen later, or in another part
         struck = [name.rpartition(".")[2].replace("_", "-") for name in result.never_struck]
         fired = [name for name in result.never_fired if name not in self.subject.machinery]
-        return [f"the fault {name} never happened" for name in struck] + [f"{name} never happened" for name in fired]
+        return [f"The fault {name} never happened." for name in struck] + [f"{name} never happened." for name in fired]
 
     @property
     def without_object(self) -> list[str]:
@@ -162,7 +162,7 @@ class ReportData:
 
     def exit_line(self) -> str:
         """The exit code with its reason, and the counts of what that reason does not cover."""
-        limits = ", within the limits above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
+        limits = ", with the limitations above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
         return "; ".join([f"exit code {self.exit_code}: {self.exit_reason}{limits}", *self.exit_counts])
 
     @property
@@ -175,7 +175,7 @@ class ReportData:
     def simulated_count(self) -> str:
         """The clause that counts the cells which read `simulated`; empty if there are none."""
         count = sum(each.word == SIMULATED for each in self.result.cells)
-        return f"{counted(count, 'cell')} {'was' if count == 1 else 'were'} only simulated" if count else ""
+        return f"{counted(count, 'result')} {'was' if count == 1 else 'were'} only simulated" if count else ""
 
     @property
     def why_no_answer(self) -> str:
@@ -210,13 +210,13 @@ class ReportData:
             also = f"{reason}, and " if self.judgement.unexpected else ""
             reason = f"{also}the manifests have a MISTAKE"
         elif self.exit_code == 2 and self.errors:
-            reason = "the verdicts are about only a part of the manifests"
+            reason = "the results do not cover all of the manifests"
         elif self.exit_code == 2 and self.result.coverage and not self.result.coverage.walks:
-            reason = "the time was over before the first random run"
+            reason = "the time ran out before the first random run"
         elif self.exit_code == 2 and self.evidence.has_failed:
             reason = "a file could not be written"
         if self.exit_code == 3 and worst in (Verdict.PROVED, None) and self.strict:
-            what = "warnings" if self.warnings or self.mistake_warnings else "limits"
+            what = "warnings" if self.warnings or self.mistake_warnings else "limitations"
             reason = f"there are {what}, and --strict was given"
         elif self.exit_code == 0 and worst is Verdict.UNDETERMINED and not self.result.coverage:
             reason = "UNDETERMINED is allowed"

@@ -25,7 +25,7 @@ def errors_of(subject: Subject) -> list[Omission]:
 def unread_lines(subject: Subject, *, is_whole: bool) -> Iterator[str]:
     """A line for each, which is not wrapped, so that editors and terminals link its place."""
     texts = [shown(sentence(each)) for each in errors_of(subject)]
-    for text in texts if is_whole else limited(texts, MAX_LINES, "more, with -v"):
+    for text in texts if is_whole else limited(texts, MAX_LINES, "more, shown with -v"):
         yield f"NOT READ  {text}"
 
 

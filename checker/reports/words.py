@@ -16,9 +16,9 @@ from clusterproof.paths import relative_path
 MANAGED = frozenset({"workers", "zones"})
 """Settings with an option of their own, which describes a managed cluster unless a file has the nodes."""
 
+ADD_RECOVERY = 'To check that the pods come back, add "recovery" to the properties.'
 WITHOUT_RECOVERY = (
-    "the named properties replace the question whether pods come back, so a rollout or a drain that hangs may pass; "
-    'add "recovery" to them'
+    f"Only the properties that you named are checked, so a rollout or a drain that hangs may pass. {ADD_RECOVERY}"
 )
 
 COMMANDS_WITH_DRAIN = ("check", "explore")

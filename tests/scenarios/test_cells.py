@@ -294,7 +294,7 @@ def test_named_properties_do_not_replace_recovery_silently(run):
     Path("own.yaml").write_text("events: [upgrade]\nproperties: [no-double-binding]")
     found = run("check own.yaml --strict")
     assert found["exit_code"] == 0
-    assert "PROVED means only that with one event, no-double-binding holds" in found["text"]
+    assert "PROVED means only that no-double-binding holds if one event happens" in found["text"]
     assert 'add "recovery"' in found["text"]
 
     with warnings.catch_warnings(record=True, action="error") as caught:
@@ -332,3 +332,45 @@ def test_a_webhook_without_its_service_is_named_if_it_can_block_pods(run, policy
     """That it answers is an assumption which users can check; one that fails open needs -v."""
     found = run("check --event rollout", workload(), webhook("missing", failurePolicy=policy))
     assert ("policy.example.com" in found["text"]) is is_shown
+
+
+def test_only_sentences_have_short_names(run):
+    """The heading, the row, the label of the fix and the JSON keep the namespace, and so does an ambiguous name."""
+
+    def within(namespace, objects):
+        return [{**each, "metadata": {**each["metadata"], "namespace": namespace}} for each in objects]
+
+    alone = run("check --event upgrade --try-fixes off", *within("shop", blocked()))
+    twice = run("check --event upgrade --try-fixes off", *within("shop", blocked()), *within("blog", blocked()))
+
+    assert "REFUTED drain-is-not-blocked Deployment/shop/web " in alone["text"]
+    assert "Deployment/shop/web REFUTED" in alone["text"]
+    assert "fix PodDisruptionBudget/shop/web: " in alone["text"]
+    assert "PodDisruptionBudget web " in alone["text"]
+    assert "PodDisruptionBudget/shop/web " in alone["findings"][0]["text"]
+    assert "PodDisruptionBudget web" not in twice["text"]
+
+
+def test_verbose_output_gives_abbreviated_names_in_full(run):
+    """A name that the table abbreviates is explained below the table."""
+    name = "observability-for-the-whole-platform-of-the-company-grafana"
+
+    found = run("check --event all -v", workload(name))
+
+    assert f"-grafana is Deployment/{name}" in found["text"]
+
+
+def test_an_undetermined_cell_names_the_bound_to_raise(run):
+    """The reason says what to do, whatever room the next commands leave."""
+    found = run("check --event upgrade --bound states=2", workload())
+
+    assert "To search further, raise --bound states=N." in found["text"]
+
+
+def test_known_cells_are_explained(run):
+    """Only a table with a known finding says what that means."""
+    first = run("check --event upgrade --try-fixes off", *blocked())
+    Path("old.json").write_text(json.dumps(first))
+    second = run("check --event upgrade --try-fixes off --baseline old.json")
+
+    assert ["known A known finding is in the baseline" in each["text"] for each in (first, second)] == [False, True]

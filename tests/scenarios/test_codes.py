@@ -150,7 +150,7 @@ def test_a_finding_with_two_causes_needs_both_codes(run):
     code, screen = run(manifests, *words)
 
     assert code == 1
-    assert "not accepted: besides pod-refused, it has unschedulable" in screen
+    assert "not accepted: you accept pod-refused, but the finding is also caused by unschedulable" in screen
     assert run(manifests, *words, "--accept=web:unschedulable")[0] == 0
 
 
@@ -159,7 +159,7 @@ def test_the_report_says_that_an_accepted_cause_may_hide_another(run):
     code, screen = run(as_text(ON_A_DISK, quota({"pods": "1"})), "--event=rollout", "--accept=web:pod-refused")
 
     assert code == 0
-    assert "(as pod-refused; only the first cause is found, so another one may hide behind it)" in screen
+    assert "(as pod-refused; only the first cause is reported, so there may be others)" in screen
 
 
 @pytest.mark.parametrize(

@@ -176,7 +176,7 @@ def test_a_search_names_its_share_of_the_time(run, monkeypatch, objects, limit):
     monkeypatch.setattr(OneCheck, "result", late)
     found = run("check --event rollout --event upgrade", *objects)
 
-    assert f"the search stopped at its share of {limit}" in found["screen"]
+    assert f"The search stopped at its share of {limit}" in found["screen"]
     assert found["cells"][-1]["reason"] == f"its share of {limit}"
 
 
@@ -387,7 +387,7 @@ def test_a_finding_without_room_names_its_objects(run, monkeypatch):
     monkeypatch.setattr("clusterproof.checker.reports.findings.MAX_LINES", 0)
     found = run("check --event rollout --workers 1", workload("a", pod=apart("a")), edge(1))
 
-    assert re.search(r"1 more, with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found["screen"])
+    assert re.search(r"1 more, shown with -v: replicas-converge \[(Deployment/a|DaemonSet/web)\]", found["screen"])
 
 
 def test_an_interrupted_simulation_is_named(run, monkeypatch):

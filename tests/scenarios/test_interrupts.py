@@ -145,7 +145,7 @@ def test_a_dropped_stage_is_named(check, press, capsys):
     press("recovery.proving.joined_cells")
 
     assert check("--event upgrade --try-fixes off", *BLOCKED)["interrupted"]
-    assert "Ctrl-C has cut the check short" in capsys.readouterr().out
+    assert "Ctrl-C ended the check early" in capsys.readouterr().out
 
 
 def test_a_crowded_cluster_keeps_its_finding(check, press, monkeypatch):

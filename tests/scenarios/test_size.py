@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import NamedTuple
 
@@ -75,8 +76,8 @@ def test_a_large_search_passes_without_a_proof(check):
 
     assert run.code == run.data["exit_code"] == 0
     assert [run.cell("web", "rollout"), run.cell("cart", "rollout")] == ["simulated", "PROVED"]
-    assert run.screen.startswith("PROVED except where a cell reads simulated")
-    assert run.screen.endswith("exit code 0: no counterexample was found; 1 cell was only simulated")
+    assert re.match(r'PROVED \d+ propert\w+, except where the table shows "simulated"', run.screen)
+    assert run.screen.endswith("exit code 0: no counterexample was found; 1 result was only simulated")
     assert [each["object"] for each in run.data["properties"]] == ["Deployment/cart"]
     assert [each["object"] for each in run.data["not_checked"]] == ["Deployment/web"]
 
@@ -181,7 +182,9 @@ def test_the_first_line_names_a_property_that_only_some_cells_prove(check):
     """A drain is about nodes, so the property has no verdict of its own."""
     run = check("--event upgrade --property drain-is-not-blocked", workload(replicas=8), SMALL, budget())
 
-    assert "reads simulated, 1 property, within the limits below: drain-is-not-blocked" in run.screen
+    assert (
+        '1 property, except where the table shows "simulated", with the limitations below: drain-is-not' in run.screen
+    )
 
 
 @pytest.mark.slow
@@ -227,7 +230,7 @@ def test_a_changed_cron_job_is_not_searched(check):
     run = check("-f app.yaml --event all --from before.yaml", SMALL, cron_job(job(backoffLimit=2), "0 6 * * *"))
 
     assert (run.code, run.data["states"]) == (0, 0)
-    assert "Searched: CronJob" not in run.screen
+    assert "The check searched" not in run.screen
 
 
 def volume(name="files", mode="ReadWriteMany", **spec):

@@ -49,7 +49,7 @@ from clusterproof.properties.control_plane_loss import SURVIVE, excused_workload
 from clusterproof.properties.own import lacks_about, workload_of
 from clusterproof.properties.shares import is_about_services, keeps_to_its_share, never_waits_for_resources
 from clusterproof.system import Bounds, System
-from clusterproof.wording import dashed, listed
+from clusterproof.wording import dashed, some_of
 
 if TYPE_CHECKING:
     from clusterproof.claims import Property
@@ -124,7 +124,7 @@ def _together_lines(groups: Sequence[ObjectGroup]) -> Iterator[str]:
     for group in groups:
         workloads = sorted(name for name in group.objects if is_workload(name))
         if len(workloads) > 1 and group.joined_by and not group.only_services:
-            yield f"{listed(workloads, MAX_NAMES)}, because {group.joined_by}"
+            yield f"{some_of(workloads, MAX_NAMES)} are checked together, because {group.joined_by}."
 
 
 def chosen_properties(request: Request) -> list[Property[Any]]:

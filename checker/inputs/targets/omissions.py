@@ -68,8 +68,8 @@ def headline(deployed: Iterable[Deployed]) -> str:
     if parts[1:] and not found.declaration:  # the first alone is not the main part
         reasons = Counter(each.reason for each in parts)
         typical = max(parts, key=lambda each: reasons[each.reason])
-        return f"{what} could not be read: {len(parts)} parts (--list-units), such as {sentence(typical)}."
-    return f"{what} could not be read: {sentence(first)}{f' ({len(more)} more: --list-units)' * bool(more)}."
+        return f"{what} could not be read: {len(parts)} parts (drill --list-units), such as {sentence(typical)}."
+    return f"{what} could not be read: {sentence(first)}{f' ({len(more)} more: drill --list-units)' * bool(more)}."
 
 
 def unit_rows(deployed: Deployed) -> list[dict[str, str]]:
@@ -108,7 +108,7 @@ def refusal(text: str, deployed: Sequence[Deployed]) -> UsageError:
     guessed = next((each.guessed_in for each in deployed if each.guessed_in), None)
     if guessed is not None or len(rows) > 1:
         lines = [f"  {row['kind']} {row['name']}: {textwrap.shorten(row['status'], 110)}" for row in rows[:MAX_LISTED]]
-        lines += [f"  and {len(rows) - MAX_LISTED} more (--list-units)"] * (len(rows) > MAX_LISTED)
+        lines += [f"  and {len(rows) - MAX_LISTED} more (drill --list-units)"] * (len(rows) > MAX_LISTED)
         for line in ("Found:", *lines) if lines else ("Found no manifests, charts or kustomizations.",):
             error.add_note(shown(line))
     if left := [unit.name for each in deployed if each.guessed_in for unit in each.skipped if unit.path]:
@@ -132,7 +132,7 @@ def choices(deployed: Deployed) -> Iterator[str]:
     read: list[str] = []  # one text, because a full screen shows only the first
     if deployed.guessed_in is not None:
         how = f"`{_init(deployed.guessed_in)}` lets you declare it"
-        read.append(f"Guessed what is deployed ({how}): {_guess(deployed)} (--list-units).")
+        read.append(f"Guessed what is deployed ({how}): {_guess(deployed)} (drill --list-units).")
     running = (e for e in deployed.units if any(one.keys("spec", "selector") for one in e.resources))  # no app of apps
     if len(apart := {e.destination: e.unit.name for e in running if e.unit.applied_by == "argocd"}.values()) > 1:
         read.append(f"Applications with different destinations ({listed(apart)}) are drilled as one cluster.")

@@ -86,7 +86,7 @@ def _exit_code(answers: Sequence[Answer], gaps: Sequence[Gap], evidence: Evidenc
 
 def _last_rows(answers: Sequence[Answer], gaps: Sequence[Gap], how: Presentation) -> Iterator[Row]:
     texts = [gap.text for gap in sorted(gaps, key=lambda gap: not gap.fails)]
-    yield "left out", texts if how.verbose else limited(texts, MAX_GAPS, "more, with -v")
+    yield "left out", texts if how.verbose else limited(texts, MAX_GAPS, "more, shown with -v")
     yield "accepted", [*accepted_lines(answers)]
     files = how.evidence.files
     if files:

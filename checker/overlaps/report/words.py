@@ -178,7 +178,7 @@ def named_rows(result: OverlapResult, limit: int) -> Iterator[Row]:
     )
     yield "survived", [listed(_survivors(result), limit)]
     limits = dict.fromkeys(str(each) for own in result.plan.limits.values() for each in own)
-    yield "but", [*limited([*limits], len(limits) if limit >= len(subjects) else limit, "more, with -v")]
+    yield "but", [*limited([*limits], len(limits) if limit >= len(subjects) else limit, "more, shown with -v")]
 
 
 def _survivors(result: OverlapResult) -> Iterator[str]:

@@ -112,7 +112,7 @@ def test_a_first_look_is_not_all() -> None:
     opened = PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason)
     lines = screen(opened, cut=states_bound(9), first_look=True)
 
-    assert f"  searched  9 states in 0.0 s, not all: {reason}" in lines
+    assert f"  searched  9 states in 0.0 s (incomplete: {reason})" in lines
 
 
 def test_one_cause_is_told_once() -> None:
@@ -180,14 +180,14 @@ def test_assumptions_are_chosen_by_their_kind() -> None:
     lines = screen(PropertyResult(name="calm", verdict=Verdict.PROVED), assumptions=assumptions)
 
     assert "  assumed   disks are local" in lines
-    assert "  details   -v shows every verdict, 1 assumption" in lines
+    assert "  details   Add -v to see every verdict and 1 assumption." in lines
 
 
 def test_every_undetermined_property_is_counted() -> None:
     """Properties whose reasons do not fit on the first screen are still named."""
     lines = screen(*(PropertyResult(name=name, verdict=Verdict.UNDETERMINED, reason=f"no {name}") for name in "abcde"))
 
-    assert "UNDETERMINED  2 more, with -v: d, e" in lines
+    assert "UNDETERMINED  2 more, shown with -v: d, e" in lines
 
 
 def test_an_error_keeps_its_reason() -> None:

@@ -71,7 +71,7 @@ def test_a_check_without_an_answer_proposes_a_drill(command: Any) -> None:
     """Where a complete search takes too long, the report names the drill of the same cluster, with its size."""
     ran = command("check", "--workers", "3", "--slicing", "off", "--bound", "states=50")
 
-    assert "see in seconds which Services go down, and when: clusterproof drill hello-server --workers 3" in ran.out
+    assert "simulate which Services go down, and for how long: clusterproof drill hello-server --workers 3" in ran.out
 
 
 @pytest.mark.slow

@@ -18,11 +18,11 @@ def test_the_report_names_reductions_audit_and_limits(command, here):
     words = "check", "-f", "app.yaml", *NO_FAULTS, "--cores", "1"
     screen, said = (" ".join(command(*words, *more).out.split()) for more in ([], ["-v"]))
 
-    assert "rests on a model of Kubernetes and shortcuts in the search; " in screen
+    assert "based on a model of Kubernetes and a reduced search, which " in screen
     assert [word for word in ("reduction", "symmetry", "audit", "no-double-binding") if word in screen] == []
     assert "arguments (deployment order, placement symmetry, compositional verification) audit" in said
     assert "random runs without reductions broke no proof" in said
-    assert "service-available holds while one pod answers" in screen
+    assert "service-available holds as long as one pod answers" in screen
     assert "searched all" not in screen
 
 

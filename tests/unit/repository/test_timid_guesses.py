@@ -387,4 +387,4 @@ def test_a_small_part_is_not_called_the_main_part(drill):
 
     text = " ".join(drill("-f", ".", event="container-crash")[1].split())
 
-    assert "could not be read: 3 parts (--list-units), such as apps/db.yaml:2: Application db" in text
+    assert "could not be read: 3 parts (drill --list-units), such as apps/db.yaml:2: Application db" in text

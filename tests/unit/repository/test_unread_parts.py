@@ -67,7 +67,7 @@ def test_a_failing_check_and_its_page_count_them_too(last_line):
     write({"app/budget.yaml": BUDGET})
     assert last_line(*CHECK) == (1, "exit code 1: something is REFUTED; 1 part was not read")
     write({"app/budget.yaml": BUDGET.replace("maxUnavailable: 0", "maxUnavailable: []")})
-    expected = "exit code 2: the verdicts are about only a part of the manifests; 2 parts were not read"
+    expected = "exit code 2: the results do not cover all of the manifests; 2 parts were not read"
     assert last_line(*CHECK) == (2, expected)
 
 
@@ -107,5 +107,5 @@ def test_a_second_copy_of_an_object_is_counted(last_line):
 
     assert last_line(*CHECK) == (
         2,
-        "exit code 2: the verdicts are about only a part of the manifests; 1 part was not read",
+        "exit code 2: the results do not cover all of the manifests; 1 part was not read",
     )
