@@ -45,7 +45,8 @@ def table_layout(
         headings = [[name[:at] for name, at in splits], [name[at:] for name, at in splits]]
     room = room_with(headings)
     shown = [_abbreviation(each, names, room) if len(each) > room else each for each in names]
-    labels = [*("" for _ in headings[1:]), corner, *shown]
+    blanks = ["" for _ in headings[1:]]
+    labels = [*blanks, corner, *shown] if len(corner) <= room else [corner, *blanks, *shown]
     first = max(min(max(map(len, labels)), room), 0)
     return TableLayout(
         lines=[*_lines(labels, [*headings, *cells], [first, *widths_with(headings)], terminal)],

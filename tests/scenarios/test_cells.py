@@ -340,8 +340,8 @@ def test_only_sentences_have_short_names(run):
     def within(namespace, objects):
         return [{**each, "metadata": {**each["metadata"], "namespace": namespace}} for each in objects]
 
-    alone = run("check --event upgrade --try-fixes off", *within("shop", blocked()))
-    twice = run("check --event upgrade --try-fixes off", *within("shop", blocked()), *within("blog", blocked()))
+    alone = run("check --event upgrade", *within("shop", blocked()))
+    twice = run("check --event upgrade", *within("shop", blocked()), *within("blog", blocked()))
 
     assert "REFUTED drain-is-not-blocked Deployment/shop/web " in alone["text"]
     assert "Deployment/shop/web REFUTED" in alone["text"]
@@ -369,8 +369,8 @@ def test_an_undetermined_cell_names_the_bound_to_raise(run):
 
 def test_known_cells_are_explained(run):
     """Only a table with a known finding says what that means."""
-    first = run("check --event upgrade --try-fixes off", *blocked())
-    Path("old.json").write_text(json.dumps(first))
-    second = run("check --event upgrade --try-fixes off --baseline old.json")
+    first = run("check --event upgrade", *blocked())
+    Path("out.json").rename("old.json")
+    second = run("check --event upgrade --baseline old.json")
 
     assert ["known A known finding is in the baseline" in each["text"] for each in (first, second)] == [False, True]

@@ -9,7 +9,7 @@ EVENTS = ["rollout", "container-crash", "upgrade", "worker-lost", "control-plane
 CELLS = ["PROVED, but", "PROVED, but", "PROVED, but", "may wait", "PROVED, but"]
 CHART = "observability-for-the-platform"
 LONG_NAMES = {
-    "one namespace": [f"StatefulSet/{CHART}/alerts-{CHART}-alerts", f"Deployment/{CHART}/{CHART}-state-metrics"],
+    "one namespace": [f"StatefulSet/monitoring/alerts-{CHART}-alerts", f"Deployment/monitoring/{CHART}-state-metrics"],
     "equal ends": [f"Deployment/{CHART}-{each}-config-reloader" for each in ("a", "b")],
     "equal names": [f"Deployment/platform-{each}/{CHART}" for each in ("blue", "green")],
     "a prefix": [f"Deployment/{CHART}-api", f"Deployment/{CHART}-api-api"],
