@@ -148,7 +148,7 @@ def _steps(outcome: ReportData) -> Iterator[tuple[str, str]]:
     if subject.is_cluster and undecided and stops != {StoppedBy.REFUTATION}:  # else an outage is known already
         yield from _with_a_drill(subject, asked)
     if _stopped_at_first(outcome):
-        yield command_of(asked), "check the other properties"
+        yield command_of(asked), "check the rest, without --stop-at-first"
     elif StoppedBy.SECONDS in stops:
         longer = attrs.evolve(asked, bounds={**asked.bounds, "seconds": 3600.0})
         yield command_of(longer), "search for up to an hour"

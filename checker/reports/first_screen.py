@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.assumption_kinds import DetailLine, SourceAssumption, SpecificAssumption
 from clusterproof.checker.check.obligations import skipped_without_warning
@@ -43,7 +43,11 @@ MAX_FREQUENCIES = 10
 MAX_ROWS = 15
 MAX_NEXT_STEPS = 2
 
-_BOUNDS = {StoppedBy.STATES: "states", StoppedBy.DEPTH: "depth", StoppedBy.SECONDS: "seconds"}
+_BOUNDS: Mapping[StoppedBy | None, str] = {
+    StoppedBy.STATES: "states",
+    StoppedBy.DEPTH: "depth",
+    StoppedBy.SECONDS: "seconds",
+}
 """The names that `--bound` takes."""
 
 
@@ -147,12 +151,14 @@ def _why_undetermined(reason: str, *, is_cluster: bool) -> str:
     """The reason. If a bound has stopped the search of a cluster, a further sentence says which bound to raise."""
     parts = parts_of(reason)
     first = next(iter(parts), "")
-    bound = _BOUNDS.get(stopped_by(first) or StoppedBy.OTHER)
-    if not (is_cluster and bound) or any(isinstance(each, Growth) for each in parts):
-        return f"the search stopped at {reason}" if isinstance(first, BoundReached) else reason
+    is_at_bound, bound = isinstance(first, BoundReached), _BOUNDS.get(stopped_by(first))
+    if not is_cluster or not (is_at_bound or bound):
+        return f"the search stopped at {reason}" if is_at_bound else reason
     line, *hints = reason.split("\n")
-    stopped = "The search stopped at" if isinstance(first, BoundReached) else "The search stopped early:"
-    return "\n".join([f"{stopped} {line.removesuffix('.')}. To search further, raise --bound {bound}=N.", *hints])
+    text = f"The search stopped {'at' if is_at_bound else 'early:'} {line.removesuffix('.')}."
+    if bound and not any(isinstance(each, Growth) for each in parts):
+        hints.append(f"To search further, set a higher --bound {bound}=N.")
+    return "\n".join([text, *hints])
 
 
 def _with_reason(outcome: ReportData, verdict: Verdict, names: str, reason: str) -> list[str]:

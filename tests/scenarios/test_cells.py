@@ -364,7 +364,7 @@ def test_an_undetermined_cell_names_the_bound_to_raise(run):
     """The reason says what to do, whatever room the next commands leave."""
     found = run("check --event upgrade --bound states=2", workload())
 
-    assert "To search further, raise --bound states=N." in found["text"]
+    assert "To search further, set a higher --bound states=N." in found["text"]
 
 
 def test_known_cells_are_explained(run):

@@ -275,7 +275,7 @@ def test_excused_workloads_are_named(run):
     found = run("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
 
     assert cells(found) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
-    assert "may wait Deployment/web: until the worker returns, because a volume is still in use" in found["screen"]
+    assert "may wait web may not recover until the lost node returns, because a volume is still" in found["screen"]
     assert "checked for alone, because nothing replaces" in found["screen"]
 
 

@@ -289,7 +289,7 @@ def test_against_an_older_baseline_they_only_warn(run: Any) -> None:
 
     assert (found.code, again.code) == (0, 0)
     assert "WARNING wrong-selector" in found.screen
-    assert ("write it again" in found.screen, "write it again" in again.screen) == (True, False)
+    assert ("Write the baseline again" in found.screen, "Write the baseline again" in again.screen) == (True, False)
 
 
 @pytest.mark.parametrize("search", [check, explore])

@@ -35,7 +35,7 @@ def test_one_finding_with_a_fix_that_works() -> None:
 
     assert (code, screen.count("REFUTED replicas-converge")) == (1, 1)
     assert "fix Add 1 node like main-1 to the pool main. tried With this change" in screen
-    assert "replicas-converge is PROVED for mail and web" in screen
+    assert "replicas-converge is PROVED for web and mail" in screen
     assert "lower" not in screen.lower()
     assert Path("out.html").read_text().count('"title":"replicas-converge · ') == 1
     [shortage] = data["shortages"]

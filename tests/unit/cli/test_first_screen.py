@@ -170,8 +170,9 @@ def test_what_has_no_answer_says_what_to_do() -> None:
     open_ones = [PropertyResult(name="calm", verdict=Verdict.UNDETERMINED, reason=reason) for reason in reasons]
     lines = screen(*open_ones, cut=seconds_bound(5))
 
-    assert lines[:2] == ["UNDETERMINED  calm", "  reason    the search stopped at the bound of 5 seconds"]
-    assert "            search for up to an hour: clusterproof check --bound seconds=3600" in lines
+    assert lines[:2] == ["UNDETERMINED  calm", "  reason    The search stopped at the bound of 5 seconds."]
+    assert lines[2] == "            To search further, set a higher --bound seconds=N."
+    assert "            To search for up to an hour: clusterproof check --bound seconds=3600" in lines
 
 
 def test_assumptions_are_chosen_by_their_kind() -> None:
@@ -204,7 +205,7 @@ def test_what_a_refutation_left_open_says_what_to_do() -> None:
     lines = screen(*refuted("answers", "web"), open_one, cut=reason)
 
     assert "  reason    stopped 60 seconds after the first refutation" in lines
-    assert "search ten minutes for the other answers: clusterproof check --bound seconds=600" in "\n".join(lines)
+    assert "search for the other answers for ten minutes: clusterproof check --bound seconds=600" in "\n".join(lines)
 
 
 def test_more_time_is_no_advice_where_a_field_grows() -> None:

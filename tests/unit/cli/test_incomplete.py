@@ -80,7 +80,7 @@ def test_no_time_for_a_random_run_is_the_reason(command: Any) -> None:
     ran = command("explore", "hello-server", "--bound", "seconds=0.001")
 
     assert ran.code == 2
-    assert ran.out.endswith("exit code 2: the time was over before the first random run\n")
+    assert ran.out.endswith("exit code 2: the time ran out before the first random run\n")
 
 
 @pytest.mark.slow

@@ -163,7 +163,7 @@ def test_the_rest_is_not_checked_after_the_first_refutation(command) -> None:
 
     assert "not checked   few-edits, same-again: --stop-at-first ended the search" in checked
     assert "check the rest, without --stop-at-first: clusterproof check own.py:system\n" in checked
-    assert "1 other property: not checked, because --stop-at-first" in explored
+    assert "--stop-at-first ended the search before it had checked 1 other property." in explored
 
 
 STAYS = """
