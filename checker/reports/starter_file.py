@@ -20,33 +20,47 @@ MAX_QUOTE = 600
 WIDTH = 116
 
 _HEAD = """\
-# What this repository deploys. Every command reads this file, and then guesses nothing.
-# `clusterproof init` guessed its content, so correct it. Paths are relative to this file, and may contain *.
+# This file lists what the repository deploys. Every clusterproof command reads it instead of guessing.
+# `clusterproof init` guessed the content, so review it. Paths are relative to this file, and may contain *.
 #
-# A source is one of these:
-#   - path: k8s/                        # manifests, with subfolders; Flux and Argo CD objects are followed
+# A source has one of these forms:
+#   - path: k8s/                        # the manifests in and below it, and what Flux and Argo CD objects deploy
 #   - kustomization: overlays/prod
-#   - chart: charts/web                 # remote: its name, with `repository:` and `version:`; needs --fetch
+#   - chart: charts/web                 # a remote chart needs its name, `repository`, `version`, and --fetch
 #     release: web
 #     namespace: shop
 #     values: [config/prod.yaml]
 #     set: {image.tag: v1}
-#   - command: helmfile -e prod template  # prints manifests; runs only with --run-commands
+#   - command: helmfile -e prod template  # a command that prints manifests; it runs only with --run-commands
 """
 
 _ANSWERS = """\
-# Your answers. They can also stand in an environment.
-# exclude: [k8s/debug.yaml, Job/migrate]  # files and objects of the sources that are not deployed
-events: all                             # check, explore and pytest ask whether everything recovers from each event
-large_searches: simulate                # a search that is too large is only simulated; with `search` it goes on
+# The following settings can also be given for a single environment.
+
+# Files and objects in the sources that you do not deploy.
+# exclude: [k8s/debug.yaml, Job/migrate]
+
+# The events after which `check`, `explore` and pytest verify that every workload recovers.
+events: all
+
+# If a full search is too large, only simulate the event. The value `search` continues the search.
+large_searches: simulate
+
 drill:
-  fail_on: breakage                     # an outage that needs a fault is only reported; with `outages` it fails, too
-  # twice: [Deployment/web]             # may get a second pod
-  # once: [Deployment/scheduler]        # must never run twice
-  # storage_classes: {default: zonal}   # for classes in no source: local, zonal, regional, network or shared
-# needs:                                # what needs what; `clusterproof needs` prints its guesses
+  # Report an outage that needs a fault, but do not fail the run for it. The value `outages` fails the run.
+  fail_on: breakage
+  # Workloads that can safely run a second pod, and workloads that must never run two pods at once.
+  # twice: [Deployment/web]
+  # once: [Deployment/scheduler]
+  # The kind of volume of each StorageClass that no source defines: local, zonal, regional, network or shared.
+  # storage_classes: {default: zonal}
+
+# The Services on which each workload depends. `clusterproof needs` prints suggestions.
+# needs:
 #   Deployment/web: {Service/db: requests}
-# accept:                               # outages that do not fail the run
+
+# Outages that you accept. They do not fail the run.
+# accept:
 #   - "cache: worker-lost<=10m because the shop works without it"
 """
 
@@ -60,7 +74,7 @@ def check_file_text(trials: Sequence[Trial], scope: Mapping[str, int]) -> str:
     else:
         lines = [*_sources(first.entries), *_exclusions(first)]
     nodes = [
-        "# Your nodes, best from `kubectl get nodes -o yaml > nodes.yaml`. Without them, a small cluster is assumed.",
+        "# A file with your nodes, from `kubectl get nodes -o yaml`. Without it, a small cluster is assumed.",
         "# nodes: nodes.yaml",
         _yaml("scope", dict(scope)) if scope else "# scope: {workers: 6, zones: 3}",
     ]
@@ -75,17 +89,17 @@ def _environments(proposals: Sequence[Proposal], empty: Sequence[Proposal]) -> I
     shared = [each for each in active[0] if len(proposals) > 1 and all(each in fields for fields in active)]
     if shared:
         yield from _sources([each for each in first.active if each.fields in shared])
-    yield "# A guess from the names of folders and files. Delete those that are not environments."
-    yield "environments:  # the first is the default; choose another with --environment NAME"
+    yield "# These environments were guessed from the names of folders and files. Delete any that is wrong."
+    yield "environments:  # The first is the default. To choose another, use --environment NAME."
     for each in proposals:
         yield from (f"  {line}" for line in _environment(each, shared, is_first=each is first))
     for each in empty:
-        yield "  # Left out: nothing in this environment can be checked."
+        yield "  # This environment is commented out, because nothing in it can be checked."
         yield from (f"  # {line}" for line in _environment(each, shared, is_first=False))
     written = [each.environment for each in (*proposals, *empty)]
     if others := [name for name in first.environments if name not in written]:
-        yield from _comment(f"There are also: {', '.join(others)}", "  ")
-        yield "  # `clusterproof init --print --environment NAME` shows their sources."
+        yield from _comment(f"Further possible environments: {', '.join(others)}.", "  ")
+        yield "  # To see their sources, run `clusterproof init --print --environment NAME`."
 
 
 def _environment(proposal: Proposal, shared: Sequence[Mapping[str, object]], *, is_first: bool) -> Iterator[str]:
@@ -103,7 +117,7 @@ def _recipes(proposal: Proposal) -> Iterator[str]:
     rest = [*{each.text: each for each in reversed(proposal.recipes) if each.text not in beside}.values()]
     rest.sort(key=proposal.recipes.index)
     if rest:
-        yield "# The repository deploys with these lines. Make sure that the sources say the same:"
+        yield "# These lines in the repository deploy something. Make sure that the sources below match them:"
         yield from (line for each in rest[:MAX_RECIPES] for line in _quote(each, ""))
     if len(rest) > MAX_RECIPES:
         yield f"#   and {len(rest) - MAX_RECIPES} more"
@@ -121,7 +135,7 @@ def _sources(entries: Sequence[Entry]) -> Iterator[str]:
         yield from (f"  # {line}" for line in _item(entry))
     doubtful, last = [each for each in entries if each.doubt], ""
     for entry in doubtful[:MAX_COMMENTED]:
-        yield from _comment(f"Left out: {entry.doubt}", "  ") if entry.doubt != last else ()
+        yield from _comment(f"Left out, because {entry.doubt}.", "  ") if entry.doubt != last else ()
         yield from (f"  # {line}" for line in _item(entry))
         last = entry.doubt
     if len(doubtful) > MAX_COMMENTED:
@@ -132,7 +146,7 @@ def _exclusions(proposal: Proposal) -> Iterator[str]:
     if proposal.patterns:
         yield "exclude:"
     if proposal.excluded:
-        yield "  # They seem to belong to other environments, or to repeat other sources."
+        yield "  # These paths seem to belong to other environments, or to duplicate other sources."
     yield from map(_pattern, proposal.excluded)
     for file, problem in proposal.unreadable_files.items():
         yield from _problem(problem)

@@ -32,23 +32,25 @@ def source_lines(file: Path, trial: Trial, alone: Mapping[Entry, Sequence[Render
         if entry.to_do:
             yield f"    TODO: {entry.to_do}"
     if alone:
-        yield "Commented out as a guess (the file says why):"
+        yield "These sources might not be deployed, so they are commented out (the file says why):"
     for entry, own in alone.items():
-        yield f"  {_title(entry)}  {'cannot be read as it is' if own is None else _contents(own)}"
+        yield f"  {_title(entry)}  {'cannot be read' if own is None else _contents(own)}"
     if rest := sum(bool(each.doubt) for each in proposal.entries) - len(alone):
         yield f"  and {rest} more"
     if problems := _problem_lines(proposal):
-        yield "Left out, because it cannot be read:"
+        yield "These sources and files cannot be read, so they are left out:"
         yield from problems
     if mistakes := _mistake_lines(trial.invalid):
-        yield "Kept although it is invalid, because it may well be deployed:"
+        yield "These objects are invalid. They are kept, because they might be deployed:"
         yield from mistakes
 
 
 def _stand_in_lines(units: Sequence[Rendered]) -> Iterator[str]:
     """The published charts for which local ones were rendered. Only the user knows whether they are the same."""
-    if pairs := dict.fromkeys(f"{each.published} is {each.shown}" for unit in units for each in unit.stand_ins):
-        yield f"Assumed: the published chart {listed(pairs, MAX_NAMES)}. If not, `exclude` that folder."
+    if pairs := dict.fromkeys(
+        f"{each.published} is the same as {each.shown}" for unit in units for each in unit.stand_ins
+    ):
+        yield f"Assumed: The published chart {listed(pairs, MAX_NAMES)}. If it is not, add that folder to `exclude`."
 
 
 def obstacle_lines(trial: Trial) -> list[str]:
@@ -69,18 +71,18 @@ def coverage_lines(trials: Sequence[Trial], omitted: Sequence[Omission]) -> Iter
         yield "Not checked:"
         yield from (f"  {line}" for line in lines)
     if trials[1:]:
-        yield "Other environments (--environment NAME):"
+        yield "To check another environment, add --environment NAME:"
         yield from (f"  {each.proposal.environment or 'default'}: {_environment(each)}" for each in trials[1:])
 
 
 def _postponed_lines(postponed: Sequence[Omission], trial: Trial) -> Iterator[str]:
     if remote := sum(each.reason is Reason.REMOTE for each in postponed):
-        yield f"--fetch adds those of {counted(remote, 'remote part')}, which init has not downloaded or tried."
+        yield f"To include the workloads of {counted(remote, 'remote part')}, which init has not tried, add --fetch."
         is_needed = any(each.reason is Reason.REMOTE for each in trial.inputs.errors) or not trial.workloads
         if is_needed:
-            yield "Without --fetch, as for the pull request of a fork, the commands fail for lack of a whole source."
+            yield "Without --fetch (as in a pull request from a fork), a whole source is missing, so the commands fail."
     if missing := [each for each in postponed if each.reason is Reason.NO_PROGRAM]:
-        yield f"More after you install a program. Not tried: {summary(missing)}."
+        yield f"Install the missing program to check more. init has not tried {summary(missing)}."
 
 
 def _unchecked_lines(trial: Trial, unread: Sequence[Omission]) -> Iterator[str]:
@@ -88,27 +90,30 @@ def _unchecked_lines(trial: Trial, unread: Sequence[Omission]) -> Iterator[str]:
     proposal, manifests = trial.proposal, trial.manifests
     if trial.invalid:
         count = counted(len(trial.invalid), "invalid object")
-        yield f"{count}: correct or `exclude` each. Until then `check` fails, and the workflow only for new ones."
+        yield f"{count}. Correct each, or add it to `exclude`. Until then, `check` fails."
+        yield "  The workflow fails only for newly invalid objects."
     commands = [each for each in proposal.entries if each.problem and each.source.kind == COMMAND]
     if broken := sum(bool(each.problem) for each in proposal.entries) - len(commands):
-        yield f"{counted(broken, 'source')} that cannot be read: correct each, then remove its comment signs."
+        yield f"{counted(broken, 'source')} that cannot be read. Correct each, and then uncomment it."
     if files := len(proposal.unreadable_files):
-        yield f"{counted(files, 'file')} that cannot be read: correct each that is deployed, and take it off `exclude`."
+        yield f"{counted(files, 'file')} that cannot be read. If you deploy one, fix it and take it off `exclude`."
     if commands:
-        yield f"{counted(len(commands), 'command')}: remove its comment sign, and add --run-commands."
+        yield f"{counted(len(commands), 'command')}. Uncomment each, and add --run-commands."
         yield "  The workflow then needs `run-commands`, and a step that installs the command's programs."
     if doubts := sum(bool(each.doubt) for each in proposal.entries):
-        yield f"{counted(doubts, 'source')} commented out as a guess: switch on each that is deployed."
+        yield f"{counted(doubts, 'source')} that might not be deployed. Uncomment each that you deploy."
     if unread:
-        yield f"{summary(unread)}: `check -v` says more."
+        yield f"{summary(unread)}. For details, run `clusterproof check -v`."
     if jobs := len(manifests.jobs) + len(manifests.cron_jobs):
-        yield f"{jobs} {'Job or CronJob' if jobs == 1 else 'Jobs or CronJobs'}: a Job need not run again."
+        yield f"{jobs} {'Job or CronJob' if jobs == 1 else 'Jobs or CronJobs'}, as a Job does not have to run again."
 
 
 def _environment(trial: Trial) -> str:
     """What will be checked in an environment that is not the default."""
     proposal = trial.proposal
-    parts = [counted(trial.workloads, "workload") if trial.is_usable else "commented out, as nothing can be checked"]
+    parts = [
+        counted(trial.workloads, "workload") if trial.is_usable else "commented out, because nothing can be checked"
+    ]
     if remote := sum(each.reason is Reason.REMOTE for each in trial.manifests.omitted):
         parts.append(counted(remote, "remote part"))
     if problems := sum(bool(each.problem) for each in proposal.entries) + len(proposal.unreadable_files):
@@ -124,7 +129,7 @@ def _problem_lines(proposal: Proposal) -> list[str]:
     lines = [f"{title}  {textwrap.shorten(why, MAX_REASON, placeholder=' ...')}" for title, why in problems]
     lines = limited(lines, MAX_PROBLEMS)
     if any(each.problem and each.source.kind == CHART for each in proposal.entries):
-        lines.append("A chart gets its values from `values` or `set`. For a password, a made-up one is enough.")
+        lines.append("To give a chart its values, use the keys `values` and `set`. A dummy password is enough.")
     return [f"  {each}" for each in lines]
 
 

@@ -13,7 +13,7 @@ permissions:
   contents: read
   pull-requests: write # only to post the comment
 jobs:
-  drill:
+  clusterproof:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
@@ -23,14 +23,14 @@ jobs:
         with:
           args: drill -f .
           compare: true
-          fail-on: breakage # wins over clusterproof.yaml
+          fail-on: breakage # overrides clusterproof.yaml
       - uses: OWNER/clusterproof@main
         id: check
         if: ${{ !cancelled() }}
         with:
           args: check -f . --event all
           compare: true
-      # It also runs after a timeout. A fork may not post; the summary of the job has the findings, too.
+      # This step posts the comment, even after a timeout. A fork cannot post, so see the job's summary there.
       - if: ${{ always() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
@@ -54,13 +54,13 @@ _IS_TRUSTED = "!github.event.pull_request || github.event.pull_request.head.repo
 """False only for the pull request of a fork. A push and a merge queue have no pull request."""
 
 _CONSENT = f"""\
-          # Commands run whatever a pull request says, so this allows them only for your own branches.
+          # A pull request could change a command, so the next line allows commands only for your own branches.
           # run-commands: ${{{{ {_IS_TRUSTED} }}}}
 """
 
 _FETCH = f"""\
     env:
-      # Remote parts are downloaded, except for the pull request of a fork, which could name any address.
+      # Remote sources are downloaded, except for a pull request from a fork, which could name any address.
       FETCH: ${{{{ ({_IS_TRUSTED}) && '--fetch' || '' }}}}
 """
 """It becomes a part of `args`, where the action looks for --fetch before it restores the cache of charts."""

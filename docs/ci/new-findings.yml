@@ -7,7 +7,7 @@ permissions:
   contents: read
   pull-requests: write # only to post the comment
 jobs:
-  drill:
+  clusterproof:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
@@ -17,14 +17,14 @@ jobs:
         with:
           args: drill -f .
           compare: true
-          fail-on: breakage # wins over clusterproof.yaml
+          fail-on: breakage # overrides clusterproof.yaml
       - uses: OWNER/clusterproof@main
         id: check
         if: ${{ !cancelled() }}
         with:
           args: check -f . --event all
           compare: true
-      # It also runs after a timeout. A fork may not post; the summary of the job has the findings, too.
+      # This step posts the comment, even after a timeout. A fork cannot post, so see the job's summary there.
       - if: ${{ always() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}

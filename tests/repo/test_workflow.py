@@ -255,7 +255,7 @@ def test_remote_parts_and_commands_give_a_valid_workflow(tmp_path: Path) -> None
     path = tmp_path / "clusterproof.yml"
     text = workflow_text("-f 'my k8s'", has_commands=True, has_events=True, has_remotes=True)
     path.write_text(text.replace("# run-commands", "run-commands"))
-    fetch = yaml.safe_load(text)["jobs"]["drill"]["env"]["FETCH"]
+    fetch = yaml.safe_load(text)["jobs"]["clusterproof"]["env"]["FETCH"]
 
     assert shell(f"actionlint {path}", tmp_path).returncode == 0
     for step in steps(path)[1:3]:

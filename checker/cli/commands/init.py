@@ -45,7 +45,9 @@ def run(options: argparse.Namespace) -> int:
         raise UsageError(f"{folder} is not a folder; write the folder of your repository")
     existing = next((folder / each for each in OWN_FILES if os.path.lexists(folder / each)), None)
     if existing and not (options.print or options.workflow):
-        raise UsageError(f"{existing} exists, and init overwrites nothing; --print shows what it would write")
+        raise UsageError(
+            f"{existing} already exists, and init never overwrites a file; to see a new draft, add --print"
+        )
     settings = Settings(programs=True, fetch=options.fetch, progress=lambda unit: stage(f"rendering {unit}"))
     with settings.memo.in_use():
         if existing and not options.print:
@@ -66,7 +68,9 @@ def _propose(folder: Path, options: argparse.Namespace, settings: Settings) -> N
         raise _nothing_to_write(trials, folder)
     scope = _asked_scope() if is_terminal else {}
     has_workflow = os.path.lexists(_root(folder) / WORKFLOW)
-    wants_workflow = options.workflow or (is_terminal and not has_workflow and _is_yes("Add a workflow for GitHub?"))
+    wants_workflow = options.workflow or (
+        is_terminal and not has_workflow and _is_yes("Add a GitHub Actions workflow?")
+    )
     _create(folder / OWN_FILES[0], check_file_text(trials, scope))
     with _showing_progress():
         doubtful = [each for each in trials[0].proposal.entries if each.doubt][:MAX_COMMENTED]
@@ -77,7 +81,7 @@ def _propose(folder: Path, options: argparse.Namespace, settings: Settings) -> N
         has_commands = any(COMMAND in each.fields for trial in trials for each in trial.proposal.entries)
         _write_workflow(folder, has_commands=has_commands, has_events=True, has_remotes=any(remote))
     elif not (has_workflow or is_terminal):
-        _say([f"To check each pull request on GitHub: {_command('init', folder)} --workflow"])
+        _say([f"To check each pull request on GitHub, run: {_command('init', folder)} --workflow"])
     omitted = unread_in(trials[0].manifests, trials[0].inputs.folders).omitted
     _say(["", *coverage_lines(trials, omitted), "", *_next_steps(folder, has_remotes=remote[0])])
 
@@ -95,7 +99,7 @@ def _add_workflow(folder: Path, file: Path, settings: Settings) -> None:
         has_remotes = any(needs_fetch(each, settings) for each in declarations)
     _write_workflow(folder, has_commands=has_commands, has_events=has_events, has_remotes=has_remotes)
     if has_commands:
-        _say([f"{file} has a command. The workflow fails until you switch on `run-commands` and install its programs."])
+        _say([f"{file} has a command. The workflow fails until you uncomment `run-commands` and install the programs."])
 
 
 def _trials(folder: Path, wanted: str, settings: Settings) -> list[Trial]:
@@ -119,10 +123,13 @@ def _nothing_to_write(trials: Sequence[Trial], folder: Path) -> UsageError:
     """The error for a default environment without anything to check. No other one may take its place unasked."""
     first, init = trials[0], _command("init", folder)
     where = f" in {first.proposal.environment}" if trials[1:] and first.proposal.environment else ""
-    error = UsageError(f"found no workload that can be checked as it is{where}, so nothing was written")
-    notes = [*obstacle_lines(first), f"`{init} --print` shows a draft to finish and save as {OWN_FILES[0]}."]
+    error = UsageError(f"found no workload that can be checked{where}, so no file was written")
+    notes = [
+        *obstacle_lines(first),
+        f"To see a draft that you can complete and save as {OWN_FILES[0]}, run `{init} --print`.",
+    ]
     if other := next((each.proposal.environment for each in trials if each.is_usable), ""):
-        notes.append(f"`{init} --environment {shlex.quote(other)}` writes a file for that environment alone.")
+        notes.append(f"To write a file for {other} only, run `{init} --environment {shlex.quote(other)}`.")
     for each in notes:
         error.add_note(printable(each))
     return error
@@ -131,9 +138,9 @@ def _nothing_to_write(trials: Sequence[Trial], folder: Path) -> UsageError:
 def _next_steps(folder: Path, *, has_remotes: bool) -> Iterator[str]:
     fetch = " --fetch" if has_remotes else ""
     check, drill = (_command(f"{name} -f" if folder.parts else name, folder) + fetch for name in ("check", "drill"))
-    yield "The file is a guess. Correct it, then run:"
-    yield f"  {check}  # does every workload recover from every event?"
-    yield f"  {drill}  # what goes down meanwhile, and for how long?"
+    yield "The sources in the file are a guess. Review them, and then run:"
+    yield f"  {check}  # Does every workload recover from a rollout, a drain or a failure?"
+    yield f"  {drill}  # Which Services go down meanwhile, and for how long?"
 
 
 def _with_answers(trials: Sequence[Trial], folder: Path, settings: Settings) -> list[Trial]:
@@ -152,7 +159,7 @@ def _with_answers(trials: Sequence[Trial], folder: Path, settings: Settings) -> 
 
 def _asked_scope() -> dict[str, int]:
     workers = _asked_number("How many worker nodes does the cluster have?", 999)
-    zones = workers and _asked_number("In how many zones?", workers)
+    zones = workers and _asked_number("How many zones do they span?", workers)
     return {key: number for key, number in (("workers", workers), ("zones", zones)) if number}
 
 
@@ -200,11 +207,11 @@ def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool, has_r
     if not file.parent.resolve().is_relative_to(root.resolve()):
         raise UsageError(f"{file.parent} is a link out of the repository, so nothing is written there")
     if os.path.lexists(file):
-        raise UsageError(f"{file} exists, and init overwrites nothing")
+        raise UsageError(f"{file} already exists, and init never overwrites a file")
     options = f"-f {shlex.quote(Path(relative_path(folder, root)).as_posix())}"
     file.parent.mkdir(parents=True, exist_ok=True)
     _create(file, workflow_text(options, has_commands=has_commands, has_events=has_events, has_remotes=has_remotes))
-    _say([f"Wrote {file}. Replace OWNER in it by the account that has your copy of clusterproof."])
+    _say([f"Wrote {file}. In that file, replace OWNER with the GitHub account that hosts your copy of clusterproof."])
 
 
 def _create(file: Path, text: str) -> None:

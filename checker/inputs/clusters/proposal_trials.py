@@ -136,9 +136,9 @@ def _unrendered(trial: Trial) -> Iterator[_Problem]:
     for unit in trial.inputs.folders[0].essential:
         for each in (each for each in unit.omitted if each.reason not in POSTPONED):
             if unit.unit.kind == FILES:
-                yield _Problem(unit, each.name, "it is a template; write the command that fills it in")
+                yield _Problem(unit, each.name, "This file is a template. Add a `command` that renders it.")
             elif unit.unit.kind == COMMAND:
-                yield _Problem(unit, "", "a command runs only with --run-commands, and needs its programs")
+                yield _Problem(unit, "", "A command runs only with --run-commands, and its programs must be installed.")
             else:
                 yield _Problem(unit, "", each.advice)
 

@@ -154,7 +154,7 @@ class Flux:
             elif (found is not None and data is None) or reference.value("optional") is not True:
                 why = "not in the files that were read" if found is None or data is not None else "encrypted"
                 name = name if data is None else f"{key} of {name}"
-                into.warnings.append(f"{reference.source}: {deployer.name} is drilled without {name}, which is {why}.")
+                into.warnings.append(f"{reference.source}: {deployer.name} is rendered without {name}, which is {why}.")
 
     def _values_files(self, spec: Resource, source: Path | RemoteChart) -> Iterator[Resource]:
         """The values files in the source of a chart: a git repository, or the chart itself."""

@@ -69,9 +69,9 @@ _DEPLOYERS = {"flux": Deployer.FLUX, "flux-helm": Deployer.FLUX, "argocd": Deplo
 class Skipped(Enum):
     """Why a unit is not read."""
 
-    FIXTURE = "a test or an example"
-    ENVIRONMENT = "another environment"
-    VARIANT = "an alternative to what was read"
+    FIXTURE = "it seems to be a test or an example"
+    ENVIRONMENT = "it seems to belong to another environment"
+    VARIANT = "it seems to be an alternative to another source"
     UNUSED = "nothing that was read deploys it"
     MOUNTED = "a Compose file mounts it"
     EXCLUDED = "the check file excludes it"

@@ -131,22 +131,27 @@ def choices(deployed: Deployed) -> Iterator[str]:
     others = [each for each in deployed.environments if each != deployed.environment]
     read: list[str] = []  # one text, because a full screen shows only the first
     if deployed.guessed_in is not None:
-        how = f"`{_init(deployed.guessed_in)}` lets you declare it"
-        read.append(f"Guessed what is deployed ({how}): {_guess(deployed)} (drill --list-units).")
+        how = f"To declare what you deploy, run `{_init(deployed.guessed_in)}`."
+        read.append(f"Guessed what is deployed: {_guess(deployed)} (drill --list-units). {how}")
     running = (e for e in deployed.units if any(one.keys("spec", "selector") for one in e.resources))  # no app of apps
     if len(apart := {e.destination: e.unit.name for e in running if e.unit.applied_by == "argocd"}.values()) > 1:
-        read.append(f"Applications with different destinations ({listed(apart)}) are drilled as one cluster.")
+        read.append(f"Applications with different destinations ({listed(apart)}) are treated as one cluster.")
     if moved := [_name(each.unit) for each in deployed.units if each.assumed_namespace]:
-        read.append(f"In {listed(moved, 2)}, objects without a namespace are assumed to be in that of the others.")
+        read.append(
+            f"In {listed(moved, 2)}, objects without a namespace are assumed to be in the same one as the others."
+        )
     if deployed.environment and (others or deployed.declaration):  # a lone name may be that of any folder
-        origin = "also in the check file" if deployed.declaration else "also guessed from names"
-        rest = f"; {origin}: {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)" if others else ""
-        read.append(f"Environment: {deployed.environment}{rest}.")
+        origin = "Others in the check file:" if deployed.declaration else "Others, guessed from file names:"
+        rest = f" {origin} {listed(others, MAX_ENVIRONMENTS)} (--environment NAME)." if others else ""
+        read.append(f"Environment: {deployed.environment}.{rest}")
     elif others and not values:
         read.append(f"No environment was chosen; --environment takes {listed(others)}.")
     yield from [" ".join(read)] if read else []
     for url, path in deployed.assumed_urls.items():
-        yield f"Assumed that {url} is this repository, because {path} is here; if not, `exclude` what names it."
+        yield (
+            f"Assumed that {url} is this repository, because {path} exists here. "
+            "If it is not, add the objects with that URL to `exclude`."
+        )
     defaults = ["the chart's defaults"] if any(each.has_default_values for each in charts) else []
     if charts and deployed.declaration is None:
         yield f"Values: {listed([*defaults, *values])} (--values FILE)."

@@ -89,9 +89,9 @@ def test_environments_are_named(drill):
     """The report says which environment it is about, the units can be listed, and a wrong name is refused."""
     write({f"k8s/{name}/web.yaml": workload("web", 2) for name in ("dev", "prod")})
 
-    assert "Environment: prod; also guessed from names: dev (--environment NAME)." in drill("-f", ".")[1]
+    assert "Environment: prod. Others, guessed from file names: dev (--environment NAME)." in drill("-f", ".")[1]
     assert drill("-f", ".", "--list-units", "--environment", "dev")[1].startswith(
-        "files k8s/dev read files k8s/prod not read: another environment"
+        "files k8s/dev read files k8s/prod not read: it seems to belong to another environment"
     )
     assert drill("-f", ".", "--environment", "prdo") == (
         2,

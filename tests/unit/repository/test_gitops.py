@@ -113,7 +113,7 @@ def test_what_a_release_lacks_is_said():
     found = read({**chart("charts/shop"), "flux/a.yaml": release})
 
     assert omitted(found) == [("HelmRelease", "a", "field not understood")]
-    assert "a is drilled without Secret/gone" in found.warnings[0]
+    assert "a is rendered without Secret/gone" in found.warnings[0]
 
 
 @pytest.mark.slow

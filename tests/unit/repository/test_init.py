@@ -35,7 +35,7 @@ def test_doubtful_units_are_commented_out(drill):
     """The file drills the main part without any argument, and names the rest."""
     assert written(SIDE) == {"sources": [{"path": "k8s/"}]}
     assert "# - path: tools/load/load.yaml" in OWN.read_text()
-    assert "# Left out: a test or an example\n  # - path: tests/a.yaml" in OWN.read_text()
+    assert "# Left out, because it seems to be a test or an example.\n  # - path: tests/a.yaml" in OWN.read_text()
     assert "Read 4" in drill()[1]
 
 
@@ -44,7 +44,7 @@ def test_every_example_in_the_comments_is_valid(drill):
     """The keys for the answers work as soon as their comment signs are removed."""
     written({"k8s/a.yaml": "---\n".join(map(workload, ("web", "scheduler", "db", "cache")))})
     text, _, answers = OWN.read_text().partition("# scope:")
-    answers = [each.removeprefix("# ") for each in f"scope:{answers}".splitlines() if "Your answers" not in each]
+    answers = [each.removeprefix("# ") for each in f"scope:{answers}".splitlines() if not each.endswith(".")]
     OWN.write_text(text + "\n".join(answers))
 
     assert drill("--placements", "0")[0] in (0, 1)
@@ -60,7 +60,7 @@ def test_each_environment_gets_its_sources(drill):
     found = written(files)
 
     assert found["sources"] == [{"path": "argo/"}]
-    assert "# A guess from the names of folders and files." in OWN.read_text()
+    assert "# These environments were guessed from the names of folders and files." in OWN.read_text()
     assert [(name, each["exclude"]) for name, each in found["environments"].items()] == [
         ("prod", ["Application/dev"]),
         ("dev", ["Application/prod"]),
@@ -162,8 +162,8 @@ def test_nothing_is_overwritten(capsys):
 
     assert [main(["init", *words]) for words in ((), ["--print"], ["--workflow"], ["--workflow"])] == [2, 0, 0, 2]
     assert OWN.read_text() == "mine"
-    assert "overwrites nothing" in capsys.readouterr().err
-    assert yaml.safe_load(Path(".github/workflows/clusterproof.yml").read_text())["jobs"]["drill"]["steps"]
+    assert "never overwrites a file" in capsys.readouterr().err
+    assert yaml.safe_load(Path(".github/workflows/clusterproof.yml").read_text())["jobs"]["clusterproof"]["steps"]
 
 
 @pytest.mark.parametrize("is_terminal", [True, False])
@@ -257,7 +257,7 @@ def test_the_workloads_of_each_source_are_printed(capsys):
 
     assert capsys.readouterr().out.splitlines()[1:4] == [
         "  path: root/  1 workload: web",
-        "Commented out as a guess (the file says why):",
+        "These sources might not be deployed, so they are commented out (the file says why):",
         "  path: tests/a.yaml  1 workload: probe",
     ]
 
@@ -278,7 +278,7 @@ def test_copies_of_a_workload_count_once(drill, capsys):
     _, source, heading, error, *_ = capsys.readouterr().out.splitlines()
 
     assert source == "  path: k8s/  1 workload: web"
-    assert heading.startswith("Kept although it is invalid")
+    assert heading.startswith("These objects are invalid. They are kept")
     assert main(["check"]) == 2
     assert capsys.readouterr().out.startswith(f"NOT READ{error}")
     screen = " ".join(drill("--event", "rollout")[1].split())

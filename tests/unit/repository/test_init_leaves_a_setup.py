@@ -112,7 +112,7 @@ def test_a_source_that_cannot_be_rendered_is_commented_out(init, files, source, 
 
     assert comments[1]
     assert reason in " ".join(comments[0].replace("#", "").split())
-    assert reason in screen.partition(f"Left out, because it cannot be read:\n  {source}")[2].splitlines()[0]
+    assert reason in screen.partition(f"cannot be read, so they are left out:\n  {source}")[2].splitlines()[0]
     assert "3 workloads will be checked.\nNot checked:\n  1 " in screen
     assert workflow_codes() == workflow_codes("--from", "HEAD") == [0, 0]
 
@@ -168,8 +168,8 @@ def test_a_mistake_in_a_deployed_manifest_stays(init, files):
     screen = init(MAIN | files)
 
     assert "exclude" not in declared()
-    assert "Kept although it is invalid" in screen
-    assert "Until then `check` fails" in screen
+    assert "These objects are invalid. They are kept" in screen
+    assert "Until then, `check` fails" in screen
     assert workflow_codes() == [2, 2]
     assert workflow_codes("--from", "HEAD") == [0, 0]
     write({"k8s/web.yaml": workload("web", "many")})
@@ -195,14 +195,14 @@ def test_the_rule_holds_in_every_environment(init):
     assert [*declared()["environments"]] == ["prod", "staging"]
     assert OWN.read_text().count("NOT CHECKED") == 2
     assert "  staging: 1 workload; 1 part left out" in screen
-    assert "  dev: commented out, as nothing can be checked" in screen
+    assert "  dev: commented out, because nothing can be checked" in screen
     assert workflow_codes("--environment", "staging") == workflow_codes("--from", "HEAD") == [0, 0]
 
 
 @pytest.mark.parametrize(
     ("files", "advice"),
     [
-        (chart("shop") | HELMFILE, "helmfile --file helmfile.yaml template  a command runs only with --run-commands"),
+        (chart("shop") | HELMFILE, "helmfile --file helmfile.yaml template  A command runs only with --run-commands"),
         pytest.param(REQUIRED, "a password is needed", marks=needs_helm),
         (
             {"envs/prod/kustomization.yaml": "resources: [a.yaml, b]"}
@@ -266,7 +266,7 @@ def test_remote_parts_are_fetched_except_for_forks(init, server, capsys):
     commit()
 
     assert (suggested, server.requests) == (["check", "--fetch"], [])
-    assert "3 workloads will be checked.\n  --fetch adds those of 1 remote part" in screen
+    assert "3 workloads will be checked.\n  To include the workloads of 1 remote part" in screen
     assert "fork" not in screen
     write(release(server, 2))
     assert (workflow_codes("--from", "HEAD", is_fork=True), server.requests) == ([0, 0], [])
@@ -298,7 +298,7 @@ def test_a_source_that_only_needs_fetch_is_not_broken(init, server):
     screen = init(MAIN | {"k8s/store/kustomization.yaml": yaml.safe_dump({"helmCharts": [item]})})
 
     assert {"kustomization": "k8s/store"} in declared()["sources"]
-    assert "pull request of a fork" in screen
+    assert "pull request from a fork" in screen
     assert (workflow_codes(), workflow_codes(is_fork=True)) == ([0, 0], [3, 2])
 
 

@@ -92,7 +92,7 @@ def test_applications_for_two_clusters_are_named(drill, other, is_named):
         application = custom(ARGO, "Application", name, source={"repoURL": URL, "path": name}, destination=to)
         write(ORIGIN | {f"argo/{name}.yaml": application, f"{name}/all.yaml": workload(name)})
 
-    assert ("different destinations (db, web) are drilled as one cluster" in drill("-f", ".")[1]) is is_named
+    assert ("different destinations (db, web) are treated as one cluster" in drill("-f", ".")[1]) is is_named
 
 
 @pytest.mark.slow

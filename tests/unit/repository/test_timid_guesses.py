@@ -153,7 +153,7 @@ def test_a_mirror_with_another_name(drill):
     write({"argo/apps.yaml": argo("db", "db") + argo("web", "apps/web")})
     text = drill("-f", ".")[1]
     assert "Read 2 workloads" in text
-    assert f"Assumed that {URL} is this repository, because apps/web is here" in text
+    assert f"Assumed that {URL} is this repository, because apps/web exists here" in text
 
 
 def test_a_known_repository_is_no_mirror():
@@ -189,7 +189,7 @@ def test_an_empty_environment_is_named(drill):
     write({"apps/db.yaml": custom(HELM, "HelmRelease", "db", chartRef=source)})
     _, text = drill("-f", ".", "-v")
 
-    assert "Environment: production; also guessed from names: local (--environment NAME)." in text
+    assert "Environment: production. Others, guessed from file names: local (--environment NAME)." in text
     assert "needs OCIRepository/db, which is not in the files that were read" in text
 
 

@@ -162,7 +162,11 @@ class _Proposer:
             recipe = self._command_for(unit) if why is Skipped.UNUSED else None
             for each in self._entries_of(unit, whole_folders=False) if why is not Skipped.ENVIRONMENT else ():
                 if recipe is not None:  # people apply it by hand, beside Flux or Argo CD
-                    yield evolve(each, recipe=recipe, to_do="remove it unless this line is still in use")
+                    yield evolve(
+                        each,
+                        recipe=recipe,
+                        to_do="Remove this source if the command that deploys it is no longer in use.",
+                    )
                 else:
                     yield evolve(each, doubt=why.value, is_question=why is Skipped.UNUSED)
 
@@ -187,14 +191,14 @@ class _Proposer:
         if root.script or not may_run_pods(root):  # without its budgets or classes, others would get wrong answers
             return ""
         if root.is_unreached and has_gitops(self.search.tree):  # a script is often for one part only
-            return "a guess; Flux or Argo CD deploys other sources, and nothing that was read deploys this"
+            return "it might not be deployed. Flux or Argo CD deploys other sources, but nothing refers to this one"
         main = next((each for each in self._weights if self._weights[each] > self._weights.total() / 2), None)
         if main is None or root not in self.deployed.doubtful or main.unit.path is None or root.unit.path is None:
             return ""
         is_near = len({self._relative(each).partition("/")[0] for each in (main.unit.path, root.unit.path)}) == 1
         if is_near or self._command_for(root.unit):
             return ""
-        return "a guess; most workloads are in another top-level folder"
+        return "it might not be deployed. Most workloads are in another top-level folder"
 
     def _command_for(self, unit: Unit) -> Recipe | None:
         """A command without variables that deploys a unit, also in a manual."""
@@ -289,15 +293,16 @@ class _Proposer:
         if tool.name == TEMPLATE_ENGINE and not TEMPLATE.search(self.search.workspace.text_or_nothing(file)):
             # Such a template is valid YAML, and its placeholders are usually in images, which the drill ignores.
             if self.search.values.distance(name) < 2:
-                return Entry(fields={"path": name}, to_do="if it has placeholders for more than images, use a command")
+                to_do = "If this file has placeholders for more than images, use a `command` that fills them in."
+                return Entry(fields={"path": name}, to_do=to_do)
             return Entry(fields={"path": name}, doubt=Skipped.ENVIRONMENT.value)
         if not tool.command:
-            return Entry(fields={"chart": "..."}, doubt=f"{tool.name} deploys from {folder}; list those charts here")
+            return Entry(fields={"chart": "..."}, doubt=f"{tool.name} deploys from {folder}. List its charts here")
         whole = folder if file.parent.suffix == ".d" else name
         fields = {"command": tool.command.format(file=shlex.quote(whole), folder=shlex.quote(folder))}
         if is_first:
-            return Entry(fields=fields, to_do="add your environment, and make sure that it changes nothing")
-        return Entry(fields=fields, doubt=f"{tool.name} renders it; finish the command")
+            return Entry(fields=fields, to_do="Add your environment. Make sure that the command changes nothing.")
+        return Entry(fields=fields, doubt=f"{tool.name} renders it. Complete the command to use it")
 
     def _relative(self, path: Path) -> str:
         return Path(relative_path(path, self.search.workspace.folder)).as_posix()
@@ -305,7 +310,7 @@ class _Proposer:
 
 def _values_to_do(supplier: Supplier | None, own: Sequence[Path], files: Sequence[str]) -> str:
     if UNKNOWN_VALUES in files:
-        return "write the values files that this line uses; until then, the chart has its defaults"
+        return "List the values files with which you deploy this chart. Until then, its default values are used."
     if supplier is not None and supplier.recipe is not None:
-        return "compare `values` and `set` with this line"
-    return "the values file is a guess" if supplier is not None and not own else ""
+        return "Make sure that `values` and `set` match the way you deploy this chart."
+    return "The values file is a guess. Make sure that it is the right one." if supplier is not None and not own else ""

@@ -285,7 +285,7 @@ class Search:
             files = listed([*map(workspace.shown, supplier.files)])
             where = str(supplier.place) + f" ({files})" * bool(files) if supplier.recipe else files
             raise NotRenderedError(
-                Reason.VALUES, f"its defaults are not drilled, because {where} seems to give it values"
+                Reason.VALUES, f"its default values are not used, because {where} seems to override them"
             )
         source = DeclaredSource(
             kind=CHART,
