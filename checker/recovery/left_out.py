@@ -64,8 +64,8 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
     yield from _spare_workers(whole, request, group)
     yield from records_of_the_dump(whole, group)
     if asks_for_convergence(request):
-        guesses = whole.facts.guessed_waits
-        yield from (each for name in in_the_model if name in guesses for each in _guess(guesses[name], group))
+        guesses = (each for name in in_the_model for each in whole.facts.guessed_waits.get(name, ()))
+        yield from (record for each in guesses for record in _guess(each, group))
 
 
 def unplayed(cover: Cover, rows: Sequence[str], detail: str, advice: str = "") -> Simplification:

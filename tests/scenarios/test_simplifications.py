@@ -195,6 +195,12 @@ PAIRS = {
         (app(pod=init("until nc -z web 80; do sleep 1; done")), BUT),
         app(pod=init("until nc -z web 80; do sleep 1; done"), needs="web: nothing"),
     ),
+    "a wait for its own Service beside a harmless call": (
+        "rollout",
+        [],
+        (app("web", probe("liveness", "curl", "http://web"), pod=init("until nc -z web 80; do sleep 1; done")), BUT),
+        app("web", probe("liveness", "curl", "http://web")),
+    ),
     "a DaemonSet lends no excuse": (
         "worker-lost",
         [workload("cache", kind="DaemonSet")],
