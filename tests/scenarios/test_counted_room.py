@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from support.kubernetes import dumps
-from support.kubernetes.builder import Object, apart, as_text, autoscaler, budget, with_metadata
+from support.kubernetes.builder import Object, apart, app, as_text, autoscaler, budget, webhook, with_metadata, workload
 from support.kubernetes.full_nodes import Checked, asking, checked, nodes
 
 from clusterproof.checker.cli import main
@@ -193,3 +193,17 @@ def test_a_pinned_pod_needs_the_drain_of_others_to_end() -> None:
     found = [checked([asking("web", "100m", pool=pool)], workers, "--event=upgrade") for pool in ("a", "b")]
 
     assert [cell_of(each) for each in found] == [("PROVED, but", ["drain-of-others"]), ("PROVED", [])]
+
+
+def test_a_selection_keeps_the_webhook_that_holds_a_drain() -> None:
+    """The pod of web needs the uncordon, and the budget of api waits for a webhook that a selector may keep down."""
+    hook = webhook("gate", objectSelector={"matchLabels": {"app": "api"}})
+    others = [asking("web", "1500m"), asking("mail", "1500m"), workload("api", replicas=2), budget("api"), hook]
+    gates = app("gate", pod={"nodeSelector": {"pool": "a"}}), app("gate")
+    workers = [*nodes(1, "a"), *nodes(1, "b")]
+
+    held, free = (checked([*others, each], workers, "--event=upgrade", "--workload=web") for each in gates)
+
+    assert cell_of(held)[0] == "UNDETERMINED"
+    assert "Deployment/api" in held.data["cells"][0]["reason"]
+    assert cell_of(free) == ("PROVED, but", ["first-deployment"])

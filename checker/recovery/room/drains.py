@@ -7,8 +7,10 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
+from clusterproof.checker.recovery.guarantees import Guarantees
+from clusterproof.checker.recovery.guards import Guards
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.questions import DRAIN
+from clusterproof.checker.recovery.questions import DRAIN, Question
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
@@ -57,8 +59,7 @@ def _doubts(
         searched = {name for each in known for name in each.group.workloads}
         holders = [each for each in holders if not searched.issuperset(each.workloads)]
     # A selection may have left a group out, and named properties may lack the one about drains.
-    asking = attrs.evolve(plan, request=attrs.evolve(plan.request, properties=()))
-    missing = [EventSearch(plan=asking, group=each, question=like.question, unanswered=()) for each in holders]
+    missing = _drain_searches(plan, holders, like.question, scheduler)
     quiet = attrs.evolve(scheduler.check, checkpoints=None, stop_at_first=False, expects_findings=True)
     known |= zip(missing, attrs.evolve(scheduler, check=quiet).run(missing, lambda *_: None), strict=True)
     holding, limited = list[str](), list[str]()
@@ -71,6 +72,19 @@ def _doubts(
         elif any(not each.is_minor for one in drains for each in one.caveats):
             limited += search.group.workloads
     return holding, limited
+
+
+def _drain_searches(
+    plan: EventPlan, groups: Sequence[WorkloadGroup], drain: Question, scheduler: Scheduler
+) -> list[EventSearch]:
+    """The searches that show whether some groups let a drain end.
+
+    They must allow for the guards of these groups, because a budget waits for pods that a webhook may refuse.
+    """
+    own = tuple(attrs.evolve(each, questions=(drain,)) for each in groups)
+    plan = attrs.evolve(plan, request=attrs.evolve(plan.request, properties=()), groups=own)
+    plan = Guards(plan, Guarantees(plan, scheduler), lambda: scheduler.limit.left() != 0).divided_plan()
+    return [EventSearch(plan=plan, group=each, question=drain, unanswered=()) for each in plan.groups]
 
 
 def _may_hold_a_drain(plan: EventPlan, group: WorkloadGroup) -> bool:
