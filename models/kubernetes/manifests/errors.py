@@ -40,5 +40,6 @@ def quoted(value: object, limit: int = 60) -> str:
     """A value for an error message, shortened if it is long. A setting or an address may have a password."""
     text = str(value)
     if "=" in text or "@" in text:
-        return "the value"
+        # Flux writes a default as ${NAME:=value}. The example lets callers still recognize such a variable.
+        return "the value with a variable such as $NAME" if "${" in text else "the value"
     return f'"{text}"' if len(text) <= limit else f'"{text[:limit]}..."'

@@ -346,6 +346,17 @@ def test_damaged_manifests_load_or_are_refused_in_one_line(edits):
         assert len(str(error).splitlines()) == 1  # noqa: PT017
 
 
+@pytest.mark.parametrize(
+    "fields", ["metadata: {name: '${APP:=hunter2}'}", "metadata: {name: a}, immutable: '${ON:=hunter2}'"]
+)
+def test_variables_with_a_default(refusal, fields):
+    """A variable of Flux with a default gets the advice for variables, and the default is not shown."""
+    said = refusal(f"{{apiVersion: v1, kind: ConfigMap, {fields}}}")
+
+    assert "hunter2" not in said
+    assert said.endswith("use envsubst, or --live if Flux fills in the variables")
+
+
 def test_variables_that_nobody_filled_in(refusal):
     """A shell variable in a manifest is refused with advice."""
     said = refusal("{apiVersion: v1, kind: ConfigMap, metadata: {name: '${APP}'}}")
