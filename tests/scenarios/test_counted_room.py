@@ -7,7 +7,19 @@ from pathlib import Path
 
 import pytest
 from support.kubernetes import dumps
-from support.kubernetes.builder import Object, apart, app, as_text, autoscaler, budget, webhook, with_metadata, workload
+from support.kubernetes.builder import (
+    Object,
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    init,
+    requests,
+    webhook,
+    with_metadata,
+    workload,
+)
 from support.kubernetes.full_nodes import Checked, asking, checked, nodes
 
 from clusterproof.checker.cli import main
@@ -207,3 +219,15 @@ def test_a_selection_keeps_the_webhook_that_holds_a_drain() -> None:
     assert cell_of(held)[0] == "UNDETERMINED"
     assert "Deployment/api" in held.data["cells"][0]["reason"]
     assert cell_of(free) == ("PROVED, but", ["first-deployment"])
+
+
+def test_a_client_needs_the_drain_that_its_server_needs() -> None:
+    """The pod of web waits for db, which may find room only after a drain that the budget of api may block."""
+    web = workload("web", pod=init("until nc -z db 80; do sleep 1; done"))
+    others = [web, app("db", requests(cpu="600m")), asking("mail", "1500m", pool="b"), workload("api")]
+    budgets = budget("api", minAvailable=1), budget("api")
+    workers = [*nodes(1, "a"), *nodes(1, "b")]
+
+    found = [checked([*others, each], workers, "--event=upgrade", "--workload=web") for each in budgets]
+
+    assert [cell_of(each) for each in found] == [("UNDETERMINED", []), ("PROVED", [])]

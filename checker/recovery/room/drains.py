@@ -29,8 +29,7 @@ def with_drains_of_others(
     That is not circular: no group that a drain waits for needs the uncordon because of room.
     """
     results = dict(zip(searches, found, strict=True))
-    waiting = [e for e in searches if e.question.start == DRAIN and e.question in e.group.waits_for_room]
-    waiting = [each for each in waiting if not results[each].refuted]
+    waiting = [each for each, result in results.items() if _needs_the_uncordon(each, result) and not result.refuted]
     if not waiting:
         return [*found]
     holding, limited = _doubts(plan, waiting[0], results, scheduler)
@@ -47,6 +46,17 @@ def with_drains_of_others(
             cells = (EventCell(workload=row, event=event, limits=limits) for row in own)
             results[search] = attrs.evolve(results[search], cells=(*results[search].cells, *cells))
     return [*results.values()]
+
+
+def _needs_the_uncordon(search: EventSearch, result: EventResult) -> bool:
+    """Whether a pod of its group may wait for room until then, or a pod of a group that it takes for granted.
+
+    The guarantee about such a server assumes that its old place becomes free, just as the server's own proof does.
+    """
+    group = search.group
+    guards = group.guards if result.lifted else group.modelled_guards  # the other waits have kept their limits
+    needed = (group, *(each.server for each in guards))
+    return search.question.start == DRAIN and any(search.question in each.waits_for_room for each in needed)
 
 
 def _doubts(
