@@ -231,3 +231,15 @@ def test_a_client_needs_the_drain_that_its_server_needs() -> None:
     found = [checked([*others, each], workers, "--event=upgrade", "--workload=web") for each in budgets]
 
     assert [cell_of(each) for each in found] == [("UNDETERMINED", []), ("PROVED", [])]
+
+
+def test_a_rollout_of_another_namespace_limits_the_room() -> None:
+    """The pods of an Argo Rollout that -n leaves out take room, too."""
+    rollout = with_metadata(asking("api"), namespace="other") | {
+        "apiVersion": "argoproj.io/v1alpha1",
+        "kind": "Rollout",
+    }
+
+    found = [checked([asking("web"), *others], nodes(2), "-n", "shop") for others in ([rollout], [])]
+
+    assert [cell_of(each, "shop/web")[0] for each in found] == ["PROVED, but", "PROVED"]
