@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.facts.open_counts import PAUSED
 from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers, scaled_objects, scalers
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, RECOVERY, Request
@@ -21,7 +22,6 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 
 BY_DEMAND = "by-demand"
 """The value of the setting with which the autoscalers stay in the model."""
-_PAUSED = "autoscaling.keda.sh/paused"
 _BEHAVIOR = "spec.advanced.horizontalPodAutoscalerConfig.behavior"
 
 
@@ -85,7 +85,7 @@ def _of_scaled_objects(manifests: api.Manifests, replicas: Mapping[str, int]) ->
         least = max(scaler.min_replicas, 1) if scaler.max_replicas else 0
         most = max(scaler.max_replicas, least)
         written = min(max(replicas[name], least), most)
-        is_paused = objects[name].metadata.annotations.get(_PAUSED, "").lower() == "true"
+        is_paused = objects[name].metadata.annotations.get(PAUSED, "").lower() == "true"
         if is_paused or objects[name].value(f"{_BEHAVIOR}.scaleDown.selectPolicy") == "Disabled":
             least = written
         if is_paused or objects[name].value(f"{_BEHAVIOR}.scaleUp.selectPolicy") == "Disabled":

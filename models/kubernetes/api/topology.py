@@ -20,8 +20,10 @@ HOSTNAME = "kubernetes.io/hostname"
 """The label with the name of a node, which tells workers apart."""
 
 ZONE = "topology.kubernetes.io/zone"
-REGION = "topology.kubernetes.io/region"
 """The label with the zone of a node."""
+
+REGION = "topology.kubernetes.io/region"
+"""The label with the region of a node."""
 
 
 @frozen(kw_only=True)

@@ -10,7 +10,7 @@ from clusterproof.models.kubernetes.setup.workloads import workloads_of
 _TARGET = "spec.scaleTargetRef"
 """Autoscalers have taken this field over from the HPA."""
 _READ_SCALERS = ("HorizontalPodAutoscaler", "ScaledObject")
-_PAUSED = "autoscaling.keda.sh/paused"
+PAUSED = "autoscaling.keda.sh/paused"
 """KEDA then leaves the workload at whatever size it has."""
 
 
@@ -41,7 +41,7 @@ def _unread_scalers(manifests: Manifests) -> Iterator[tuple[Ref, UnreadField]]:
             path = "spec"
         elif each.has("spec.idleReplicaCount"):
             path = "spec.idleReplicaCount"
-        elif each.metadata.annotations.get(_PAUSED) == "true":
+        elif each.metadata.annotations.get(PAUSED) == "true":
             path = "metadata.annotations"
         else:
             continue
