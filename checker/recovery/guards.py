@@ -158,6 +158,7 @@ class Guards:
             return _Outage()
         at_rest = self.guarantees.of(server, need, is_optional=not guard.is_modelled)
         has_waits = any(isinstance(each.need, Wait) and each.client == server.objects for each in server.guards)
+        # On a cycle, the server's own guards are not examined. A webhook stops no running pod, but a wait may.
         if not at_rest.answers_in_the_end or (is_cycle and has_waits):
             return _Outage()
         own = {} if is_cycle else self._outages_of(server, question, waiting, is_spared=True)
@@ -200,6 +201,7 @@ class Guards:
 
         prove: gives the guarantee. own: what the server notices of the guards that matter to it.
         """
+        # The server is searched without its guards, so its proof has their limits. Their own plain proofs lift these.
         proof, guarding = prove(), {each.limit for each in own}
         if not (proof.answers_in_the_end and proof.limits <= guarding and all(e.is_plain for e in own.values())):
             return False

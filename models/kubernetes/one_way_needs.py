@@ -156,6 +156,7 @@ def answers_once_converged(scope: ClusterScope, need: OneWayNeed) -> bool:
     """Whether it answers in every converged state if it does in the deployed ones, wherever its pods have moved."""
     kinds = {Ref.named(name).kind for name in serving_workloads(scope, need)}
     is_local = scope.services[need.service].internal_traffic_policy == "Local"
+    # With these, the number of pods does not decide whether it answers. Bare pods and Jobs need not come back at all.
     may_differ = is_local or scope.needed or scope.lock_rivals or scope.autoscalers
     return kinds.isdisjoint(("Pod", "Job", "CronJob")) and not may_differ
 

@@ -132,6 +132,7 @@ class Room:
 
         A pod also preempts one that its rules avoid, and then as many others as its requests need.
         """
+        # With ample room, the only victims are the pods that a rule avoids, and these are in the preemptor's group.
         if self.load.is_ample:
             return []
         found = [each for each in self._short(start) if each in self.load.preempting]
