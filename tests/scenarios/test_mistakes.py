@@ -219,6 +219,12 @@ def test_a_removed_object_fails_while_pods_need_it(run: Any) -> None:
     assert run([workload(pod={"serviceAccountName": "default"})], old=[WITH_ACCOUNT, ACCOUNT]).code == 0
 
 
+@pytest.mark.parametrize(("marks", "code"), [(said(acept="any<=1s"), 3), (None, 0)])
+def test_strict_counts_warnings_after_the_last_workload(run: Any, marks: Object | None, code: int) -> None:
+    """A change that leaves nothing to search passes with --strict only if it brings no warning."""
+    assert run([thing("ConfigMap", "settings", marks=marks)], "--strict", old=[WEB]).code == code
+
+
 def test_a_workload_gets_the_mistakes_of_its_removed_services(run: Any) -> None:
     """Only the old version shows whose Service or webhook that was."""
     hook = webhook("cart", objectSelector={"matchLabels": {"app": "web"}})
