@@ -1,15 +1,19 @@
 """Rules on the release of a chart: an object that it lacks, and a version where no later release can change it."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from clusterproof.checker.inputs.clusters.facts.missing_objects import missing_objects
 from clusterproof.checker.mistakes.notes import Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, warning
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import PART, Ref
+from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.written import WrittenObject, at, items_of
 from clusterproof.models.kubernetes.manifests.filled_keys import HOOKS
+from clusterproof.models.kubernetes.setup.workloads import template_of, workloads_of
 
+_SELECTOR = "spec.selector"
 _CHART = re.compile(r".+-v?\d+\.\d+")
 _VERSIONS = {"helm.sh/chart": _CHART, "chart": _CHART, "app.kubernetes.io/version": re.compile(r".*\d")}
 """The labels that Helm's conventions fill with a version, each with the form of such a value.
@@ -52,12 +56,23 @@ def fixed_version(facts: ManifestFacts) -> Iterator[Note]:
         is_workload = each.key[0] == "apps" and each.kind in ("Deployment", "StatefulSet", "DaemonSet")
         if is_workload and not each.made_by and not any(hook in each.metadata.annotations for hook in HOOKS):
             for path, labels in _fixed_labels(each):
-                if found := [key for key, form in _VERSIONS.items() if form.match(str(at(labels, key) or ""))]:
+                found = [key for key, form in _VERSIONS.items() if form.match(str(at(labels, key) or ""))]
+                if found and not (path == _SELECTOR and _tell_apart(found, each, facts.manifests)):
                     yield note_on(Ref.to(each), Ref(PART, path), source=each.place(path), labels=tuple(found))
+
+
+def _tell_apart(keys: Sequence[str], workload: WrittenObject, manifests: Manifests) -> bool:
+    """Whether only these labels keep a selector from the pods of another version, so that they must not be removed."""
+    selector = workload.value(f"{_SELECTOR}.matchLabels")
+    assert isinstance(selector, Mapping)
+    rest = {key: value for key, value in selector.items() if key not in keys}
+    near = (each for each in workloads_of(manifests) if each.metadata.namespace == workload.metadata.namespace)
+    alike = (labels for each in near if matches_labels(rest, labels := template_of(each).labels))
+    return any(labels.get(key, selector[key]) != selector[key] for labels in alike for key in keys)
 
 
 def _fixed_labels(workload: WrittenObject) -> Iterator[tuple[str, object]]:
     """The fields of a workload that no update can change, each with the labels in it."""
-    yield "spec.selector", workload.value("spec.selector.matchLabels")
+    yield _SELECTOR, workload.value(f"{_SELECTOR}.matchLabels")
     claims = (at(each, "metadata", "labels") for each in items_of(workload.value("spec.volumeClaimTemplates")))
     yield "spec.volumeClaimTemplates", {k: v for each in claims if isinstance(each, Mapping) for k, v in each.items()}

@@ -51,6 +51,11 @@ def with_secret(*, mounted: bool) -> Object:
     return workload("web", mounts, labels={"release": "shop"}, pod={"volumes": volumes})
 
 
+def of_version(version: str) -> Object:
+    """Return one of the Deployments of web that run side by side."""
+    return workload(f"web-{version}", selector={"app": "web", "app.kubernetes.io/version": version})
+
+
 def named(*targets: str, **spec: object) -> Object:
     """Return the Service web with a port for each name."""
     return service(ports=[{"name": f"p{n}", "port": 80 + n, "targetPort": e} for n, e in enumerate(targets)], **spec)
@@ -112,6 +117,11 @@ PAIRS: dict[str, tuple[str, Objects, Objects]] = {
         "warns fixed-version",
         [workload(selector={"app.kubernetes.io/version": "1.2"})],
         [workload(selector={"app": "web", "version": "v1"}, labels={"app.kubernetes.io/version": "1.2"})],
+    ),
+    "a version that tells no two workloads apart": (
+        "warns fixed-version",
+        [of_version("v1"), workload("cart", labels={"app.kubernetes.io/version": "v2"})],
+        [of_version("v1"), of_version("v2")],
     ),
     "a version in a claim template": (
         "warns fixed-version",
