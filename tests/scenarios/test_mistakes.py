@@ -12,6 +12,7 @@ import pytest
 from support.kubernetes.builder import (
     Object,
     as_text,
+    claim,
     ingress,
     job,
     said,
@@ -209,6 +210,16 @@ def test_a_changed_job(run: Any, metadata: Object, expected: list[str]) -> None:
     old, new = (with_metadata(job(container={"image": image}), **metadata) for image in ("a:1", "a:2"))
 
     assert run([WEB, new], old=[WEB, old]).mistakes == expected
+
+
+def test_a_changed_claim_is_not_to_be_deleted(run: Any) -> None:
+    """Other objects may be deleted and created again, but a claim would lose its data."""
+    old, new = (claim("data", storageClassName=name) for name in ("slow", "fast"))
+    of_claim = run([WEB, new], old=[WEB, old]).screen
+    of_service = run([WEB, service(clusterIP="None")], old=[WEB, service()]).screen
+
+    assert ("may delete its data" in of_claim, "delete the object" in of_claim) == (True, False)
+    assert ("may delete its data" in of_service, "delete the object" in of_service) == (False, True)
 
 
 def test_a_removed_object_fails_while_pods_need_it(run: Any) -> None:

@@ -30,10 +30,15 @@ def may_be_gone(job: Delivery) -> bool:
     return job.tool == "kubectl" or has_revision or job.written.value("spec.ttlSecondsAfterFinished") is not None
 
 
+_CANNOT_CHANGE = "The API server refuses the update of {0:kind}, because {1} cannot be changed."
+_WITH_DATA = ("PersistentVolume", "PersistentVolumeClaim")
+
+
 @error(
     "The API server refuses an update",
     {
-        "": "The API server refuses the update of {0:kind}, because {1} cannot be changed.",
+        "": _CANNOT_CHANGE,
+        "volume": _CANNOT_CHANGE,
         "instead": "The API server refuses the update of {0:kind}, because {1} cannot be changed like this.",
         "job": "{0:Is|Are} {0:kind} deleted before each release? Otherwise the API server refuses the change of {1}.",
         "strategy": "{0:Is|Are} {0:kind} applied on the server, as by Helm 4 and Flux? Then the default rollingUpdate "
@@ -41,6 +46,8 @@ def may_be_gone(job: Delivery) -> bool:
     },
     {
         "": "Keep the old value, or delete the object and create it again.",
+        "volume": "Keep the old value, or create a second volume and copy the data to it. Deleting {0:kind} may "
+        "delete its data.",
         "instead": "Write {instead}.",
         "job": "[[If not, write {instead}.]]",
         "strategy": "[[If so, {instead}.]]",
@@ -55,7 +62,8 @@ def refused_update(facts: ManifestFacts) -> Iterator[Note]:
             and not each.old.is_stored
             and may_be_gone(facts.change.old.objects[Ref.to(each.old)])
         )
-        yield note_on_field(each, each.new, "job" if is_open else "instead" if each.instead else "")
+        plain = "volume" if each.new.kind in _WITH_DATA else ""
+        yield note_on_field(each, each.new, "job" if is_open else "instead" if each.instead else plain)
     for each in _refused_on_the_server(facts.change) if facts.change else ():
         yield note_on_field(each, each.new, "strategy")
 
