@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import argparse
 import importlib
 import os
 import sys
@@ -52,6 +53,7 @@ def _run(argv: Sequence[str] | None, began: float) -> int:
         command = importlib.import_module(f"clusterproof.checker.cli.{COMMANDS[options.command]}")
         code: int = command.run(options)
     except KeyboardInterrupt:
+        _write_failure(options, f"The {options.command} was interrupted")
         return complain("interrupted", INTERRUPTED)
     except BrokenPipeError:
         raise
@@ -59,12 +61,18 @@ def _run(argv: Sequence[str] | None, began: float) -> int:
         if options.debug or os.environ.get("CLUSTERPROOF_DEBUG"):
             traceback.print_exc()
         text, code = message_and_code(error)
-        if getattr(options, "news", None) and code != INTERNAL_ERROR:  # the text of a crash may quote anything
-            from clusterproof.checker.reports.destinations import deliver_failure
-
-            deliver_failure(text, options.news)
+        crashed = f"The {options.command} has crashed; see its log"  # the text of a crash may quote anything
+        _write_failure(options, crashed if code == INTERNAL_ERROR else text)
         return complain(text, code, place_of(error))
     return code
+
+
+def _write_failure(options: argparse.Namespace, message: str) -> None:
+    """Write the file of --news for a command without a report, so that an earlier file does not answer for it."""
+    if getattr(options, "news", None):
+        from clusterproof.checker.reports.destinations import deliver_failure
+
+        deliver_failure(message, options.news)
 
 
 def complain(text: str, code: int, place: Place | None = None) -> int:

@@ -205,6 +205,22 @@ def test_a_refused_input_is_named_once(commented: Commented) -> None:
     assert (code, text.count("clusterproof.yaml:1: sorces"), "see its log" in text) == (1, 1, False)
 
 
+@pytest.mark.parametrize(("error", "says"), [(RuntimeError, "has crashed"), (KeyboardInterrupt, "was interrupted")])
+def test_earlier_news_do_not_answer_for_a_run_without_a_report(
+    commented: Commented, monkeypatch: pytest.MonkeyPatch, error: type[BaseException], says: str
+) -> None:
+    """A crash and Ctrl-C replace the file of an earlier run, and the comment does not quote the exception."""
+
+    def fail(_: object) -> int:
+        raise error("hunter2")
+
+    assert commented(WEB, WEB)[0] == 0
+    monkeypatch.setattr("clusterproof.checker.cli.commands.check.run", fail)
+    code, text = commented(WEB, WEB)
+
+    assert (code, f"The check {says}" in text, "hunter2" in text) == (1, True, False)
+
+
 def test_a_failure_replaces_no_other_file(tmp_path: Path) -> None:
     """A command that ends before it knows its inputs writes no news over one of them."""
     file = tmp_path / "clusterproof.yaml"
