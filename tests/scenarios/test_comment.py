@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from attrs import evolve
-from support.kubernetes.builder import apart, app, as_text, budget, disk, mounts, thing
+from support.kubernetes.builder import Object, apart, app, as_text, budget, disk, mounts, thing
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.change.judging import since_version
@@ -180,6 +180,18 @@ def test_the_last_workload_may_go(commented: Commented, tmp_path: Path, routes: 
     assert commented(WEB | rest, rest)[0] == code
     assert main(["check", "-f", ".", "--event=all", "--from=../old"]) == code
     assert main(["check", "-f", ".", "--event=all", f"--from={tmp_path / 'new'}"]) == 2
+
+
+@pytest.mark.parametrize(
+    ("successor", "code"), [(thing("Service", "web", "serving.knative.dev/v1"), 2), (thing("ConfigMap", "web"), 0)]
+)
+def test_a_workload_that_moves_to_an_operator_is_not_removed(tmp_path: Path, successor: Object, code: int) -> None:
+    """Its pods still run and nothing checks them, so the check fails as it does without --from."""
+    old, new = tmp_path / "old.yaml", tmp_path / "new.yaml"
+    old.write_text(as_text(app()))
+    new.write_text(as_text(successor))
+
+    assert main(["check", "-f", str(new), "--event=all", f"--from={old}"]) == code
 
 
 def test_a_budget_that_was_missing_before_is_no_news(commented: Commented) -> None:
