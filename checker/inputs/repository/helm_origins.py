@@ -12,7 +12,7 @@ from pathlib import Path
 
 from attrs import Factory, evolve, field
 
-from clusterproof.checker.inputs.repository.helm_variables import named_key, printed_keys
+from clusterproof.checker.inputs.repository.helm_variables import named_key, printed_keys, without_comments
 from clusterproof.checker.inputs.repository.workspace import Workspace
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api import Source
@@ -22,7 +22,6 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource, value_of
 
 _KEY = re.compile(r"( *(?:- +)?)([\w./-]+):(?: +(.*))?$")
-_COMMENT = re.compile(r"{{-? ?/\*.*?(?:\*/|\Z)", re.DOTALL)
 _PRINTS = re.compile(r"\s*{{-?+\s*+(?!if\b|else\b|end\b|range\b|with\b|/\*|\$\w+ *:?=)\S")
 
 Aliases = tuple[str, ...]
@@ -156,7 +155,7 @@ def _outlines(text: str) -> list[_Outline]:
     """The documents of a template."""
     found, above = [_Outline()], list[tuple[int, str]]()
     waiting: FieldPath = ()  # the field whose value has not begun
-    text = _COMMENT.sub(lambda comment: "\n" * comment[0].count("\n"), text)  # a licence has lines that look like keys
+    text = without_comments(text)  # a licence has lines that look like keys
     printed = printed_keys(text)
     for number, line in enumerate(text.split("\n"), 1):
         key = named_key(line) or printed.get(number, ())

@@ -15,6 +15,7 @@ from attrs import Factory
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.setters import FieldPath
 
+_COMMENT = re.compile(r"{{-?\s*/\*.*?(?:\*/|\Z)", re.DOTALL)
 _STRING = r'"(?:[^"\\]|\\.)*+"|`[^`]*+`'
 _ACTION = re.compile(rf"{{{{-?((?>{_STRING}|.)*?)-?}}}}", re.DOTALL)
 _WORD = re.compile(rf"{_STRING}|:=|[=|(),]|[^\s=|(),:]+")
@@ -39,6 +40,11 @@ class _Block:
     """The variables of outer blocks that it has assigned, in any branch."""
     first_key: FieldPath = ()
     """The first key in the condition of a `with`, such as one that has a default."""
+
+
+def without_comments(text: str) -> str:
+    """A template without the text of its comments. Each line keeps its number."""
+    return _COMMENT.sub(lambda comment: "\n" * comment[0].count("\n"), text)
 
 
 def named_key(text: str) -> FieldPath:

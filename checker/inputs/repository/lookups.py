@@ -13,11 +13,11 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePath
 
+from clusterproof.checker.inputs.repository.helm_variables import without_comments
 from clusterproof.checker.inputs.repository.units import LookedUp, TemplateName
 from clusterproof.models.kubernetes.manifests.resources import Resource
 
 LOOKUP = re.compile(r"lookup\s+[\"($.]")
-_COMMENT = re.compile(r"{{-?\s*/\*.*?(?:\*/|\Z)", re.DOTALL)
 _ACTION = re.compile(r"{{.*?(?:}}|\Z)", re.DOTALL)
 _DEFINITION = re.compile(r'{{-?\s*define\s+"([^"]+)"')
 _INCLUSION = re.compile(r'\b(?:include|template)\s+"([^"]+)"')
@@ -40,7 +40,7 @@ def calling_lookup(templates: Mapping[TemplateName, str]) -> dict[TemplateName, 
     """The templates that may call `lookup`, each with the kinds of objects that its text has."""
     if not any(map(LOOKUP.search, templates.values())):
         return {}
-    texts = {name: _COMMENT.sub("", text) for name, text in templates.items()}
+    texts = {name: without_comments(text) for name, text in templates.items()}
     definitions: list[tuple[str, str]] = []
     for text in texts.values():
         _, *parts = _DEFINITION.split(text)
