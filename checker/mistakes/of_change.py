@@ -19,6 +19,7 @@ from clusterproof.models.kubernetes.api.refs import Ref
 
 def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: Request) -> tuple[Mistake, ...]:
     """The mistakes of a change, and those of its new version that they do not explain."""
+    # The uncertain names are questions, which only a drill asks. A check would raise false alarms with them.
     lost = [each for each in lost_names(change, request, lost_by_deployers(change)) if each.is_certain]
     facts = ManifestFacts(manifests=change.after, coverage=Unread(), change=change, lost=lost)
     describer, found = Describer(change.after, change.before), list[Mistake]()

@@ -48,13 +48,13 @@ def _blocks(manifests: Manifests, request: Request) -> list[Block]:
 
 def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
     """Only a Service or a route that certainly never answers fails a check."""
-    if note.rule == missing_object.name:
+    if note.rule == missing_object.name:  # the user may create it by hand
         return Consequence.LIMITS
     if note.rule == missing_backend.name:  # another release may have a missing Service, but cannot add a port
         fails = note.case == "port" and any(_dead_routes(note, facts.manifests))
     elif note.rule == blocked_address.name:  # policies add up, so an unread one may let the proxy in
         fails = facts.absence is Basis.READ
-    else:
+    else:  # each named case of these rules leaves a way for some requests to be answered
         fails = note.rule in (wrong_selector.name, never_answers.name) and not note.case
     return Consequence.FAILS if fails else Consequence.WARNS
 

@@ -180,6 +180,7 @@ def with_accepted(answers: Iterable[Answer], accepted: Sequence[Accepted]) -> It
     today = date.today()  # noqa: DTZ011  (the user's local date)
     for answer in answers:
         found = [each for each in accepted if each.covers(answer)] if _can_be_accepted(answer) else []
+        # A code excuses only a finding. A warning is accepted by the name of its rule, which `covers` compares.
         by_code = [each for each in accepted if each.names_a_cause_of(answer)] if answer.state == "finding" else []
         if valid := next((each for each in found if each.is_valid(today)), None):
             yield evolve(answer, state="accepted", note=str(valid))

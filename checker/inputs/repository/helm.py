@@ -260,7 +260,7 @@ def _may_mend(missing: MissingDependency, error: str) -> bool:
         return re.search(r'no template|template "[^"]*" not defined', error) is not None
     dependency = missing.dependency
     key = _MISSING_VALUE.search(error)
-    if key is None or dependency.items("import-values"):
+    if key is None or dependency.items("import-values"):  # imported values can have any key
         return True
     return key[1] in (*missing.parents, dependency.text("alias") or dependency.text("name"))
 

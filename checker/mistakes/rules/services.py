@@ -86,6 +86,7 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
         if workload := meant.get(ref):
             labels = template_of(workload).labels
             wrong = [key for key in selector if labels.get(key) != selector[key]]
+            # A mutation is expected to add a label, but not to replace one that the template has.
             may_be_added = labels.keys().isdisjoint(wrong) and _may_change_new_pods(manifests)
             is_open = facts.absence is Basis.ASSUMED or may_be_added or _may_label_pods(manifests, workload)
             yield note(
@@ -111,7 +112,7 @@ def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:
         selector, near = service.selector or {}, labels.get(service.metadata.namespace, [])
         is_dynamic = selects_a_leader(selector) or any(key in selector for key in _OF_CONTROLLERS)
         has_pods = any(matches_labels(selector, each) for each in near) or ready_pods(service, manifests.status.pods)
-        if near and not is_dynamic and not has_pods:
+        if near and not is_dynamic and not has_pods:  # a namespace without any pod is filled by other manifests
             yield service
 
 
@@ -125,7 +126,7 @@ def _may_label_pods(manifests: api.Manifests, workload: Workload) -> bool:
     """Whether the pods of a workload may change their own labels, as some do to mark a leader."""
     account = account_of(template_of(workload).spec, workload.metadata.namespace)
     patching = accounts_with(manifests.written, partial(allows, verbs=("patch", "update"), resource="pods"))
-    return any(each.name == account.name for each in patching)
+    return any(each.name == account.name for each in patching)  # either namespace may be unwritten
 
 
 _NO_PORT = "no container of {workloads:kind} has a port named {names}"
