@@ -39,6 +39,9 @@ DRAWN_WALKS_PER_EXAMPLE = 2
 """The same with wide ranges. Nearly each step then stores a new value, which stays until the round ends."""
 FIRST_DRAWN_LENGTH, GROWTH = 8.0, 1.05
 """With wide ranges, the walks of a round begin short and grow by a factor, because long ones are slow to shrink."""
+LISTED_RUNS_PER_EXAMPLE = 1_000
+"""For each configuration of its round, a search for loops tries so many numbers of wide ranges. So the short first
+rounds stay fast."""
 SUFFIX_FACTOR = 10
 """The maximum length of the fair suffix, as a multiple of the maximum length of a walk."""
 
@@ -154,7 +157,7 @@ class Rounds:
             draws_waits = has_waits and number % ROUNDS_PER_DRAWN_WAITS == 1
             if config.scope not in scopes:
                 walks = PythonWalks(context) if draws_waits else self.contexts.walks_of(config.scope)
-                scopes[config.scope] = _Reports(walks, self.profile.steps, self.shows)
+                scopes[config.scope] = _Reports(walks, self.profile.steps, self.shows, plan.size)
             rng = random.Random(f"{self.seed} {number} {example} {config.seed}")  # noqa: S311  (a sample, not a secret)
             reports = scopes[config.scope].take(evolve(plan.applied_to(config), draws_waits=draws_waits), rng)
             is_partial = plan.off or (has_waits and not draws_waits)
@@ -176,6 +179,8 @@ class _Reports:
     length: int
     """The maximum number of steps of a walk."""
     shows: bool
+    examples: int
+    """The number of configurations in the round."""
     _starvation: StarvationSearch = field(init=False)
     _claims_reported: list[int] = field(init=False)
     _drawn_length: float = field(init=False, default=FIRST_DRAWN_LENGTH)
@@ -185,7 +190,7 @@ class _Reports:
 
     def _begin(self) -> None:
         self.walks.begin_round()
-        self._starvation = StarvationSearch(self.context)
+        self._starvation = StarvationSearch(self.context, LISTED_RUNS_PER_EXAMPLE * self.examples)
         self._claims_reported = [0] * len(self.context.property_instances)
 
     @property

@@ -33,6 +33,7 @@ class ActionRuns:
     outcomes: list[ActionOutcome] = Factory(list)
     exhausted: list[str] = Factory(list)
     is_partial: bool = False
+    runs: int = 0
 
     def run(self, selection: Branches | None) -> None:
         """Run the selected branches; None stands for all."""
@@ -42,6 +43,7 @@ class ActionRuns:
         while True:
             known = len(self.outcomes)
             self.run_branch(self.outcomes, self.exhausted)
+            self.runs += 1
             self.is_partial = recorder.skipped_at is not None
             if not recorder.next_branch():
                 return

@@ -20,7 +20,7 @@ def steps_labelled(compiled: Compiled, row: str, instance: Instance, label: str)
     """The steps of an instance with a label. No other option runs, and no other action unless it may go first."""
     if instance is compiled.clock or instance.queued:
         return [step for step in compiled.steps(row).steps if step.instance is instance and step.label == label]
-    if compiled.is_beyond(row) or _has_to_wait(compiled, row, instance):
+    if compiled.is_beyond(row) or has_to_wait(compiled, row, instance):
         return []
     outcomes = evaluate_branches(compiled, row, instance, ByLabel(label)).outcomes
     return [*filter(None, (compiled.step(row, instance, each) for each in outcomes if each.label == label))]
@@ -39,7 +39,7 @@ def uniquely_labelled(
     return step_name
 
 
-def _has_to_wait(compiled: Compiled, row: str, instance: Instance) -> bool:
+def has_to_wait(compiled: Compiled, row: str, instance: Instance) -> bool:
     """Whether an instance has `last=True`, and another one has to act first."""
     if not instance.last:
         return False

@@ -173,6 +173,68 @@ def test_a_range_that_can_be_listed_decides_deadlocks_and_loops(secret: int, ref
     assert not any("no tried number" in each for each in result.warnings)
 
 
+def retrying(count: int, retried: int, *, is_stored: bool = False, rescuing: int = -1) -> System[Till]:
+    """Return a system that sends again after one number. It ends after any other, or when `rescuing` is chosen."""
+    user = Component("user", fair=weak)
+
+    @user.action
+    def send(s: Till) -> None:
+        require(not s.is_done and not s.first)
+        number = choose(range(1, count))
+        if is_stored:
+            s.first = number
+        elif number == retried:
+            s.second = (s.second + 1) % 3
+        else:
+            s.is_done = True
+
+    @user.action
+    def answer(s: Till) -> None:
+        require(s.first != 0)
+        s.first, s.is_done = 0, s.is_done or s.first != retried
+
+    @user.action
+    def rescue(s: Till) -> None:
+        require(rescuing >= 0 and choose(range(2 * rescuing + 9)) == rescuing)
+        s.is_done = True
+
+    return System(Till(), components=[user], properties=[ends])
+
+
+@pytest.mark.parametrize(("count", "is_stored", "loop"), [(100, True, ["77", ""]), (6_000, False, ["77"] * 3)])
+def test_a_loop_may_need_one_number(count: int, is_stored: bool, loop: list[str]) -> None:
+    """A search finds and shrinks a loop whose number is in no sample, and finds none if every number ends the run."""
+    assert labels(explored(retrying(count, 77, is_stored=is_stored), examples=60)) == loop
+    assert not explored(retrying(count, -1, is_stored=is_stored), examples=60).traces
+
+
+@pytest.mark.parametrize("rescuing", [1_234, 123_456_789_123])
+def test_a_loop_stays_fair_to_numbers_outside_the_sample(rescuing: int) -> None:
+    """A loop is no counterexample if it starves a fair action that has a step with some number, tried or not."""
+    assert not explored(retrying(100, 77, rescuing=rescuing)).traces
+
+
+def test_a_listed_step_waits_for_urgent_ones() -> None:
+    """An action with `last=True` forms no loop with any number while another action has to go first."""
+    user = Component("user", fair=weak)
+
+    @user.action(urgent=True)
+    def start(s: Till) -> None:
+        require(s.first == 0)
+        s.first = 1
+
+    @user.action(urgent=True, last=True)
+    def send(s: Till) -> None:
+        require(not s.is_done)
+        if choose(range(100)) == 77 and s.first == 0:
+            s.second = 1
+        else:
+            s.is_done = s.second == 0
+
+    result = explored(System(Till(timer=Timer(5)), components=[user], properties=[ends]))
+    assert (result.verdict, result.traces) == (Verdict.UNDETERMINED, ())
+
+
 @pytest.mark.parametrize(("name", "deadlock"), [("ends", "allowed"), ("no-deadlock", "forbidden")])
 def test_a_pinned_test_does_not_pass_for_lack_of_knowledge(name: str, deadlock: str) -> None:
     """A pinned deadlock or stop that depends on a wide range is an error."""

@@ -27,7 +27,7 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import ImpureError, UnsupportedStep, UserCodeError
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.instances import Instance, PropertyInstance
+from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.wording import dashed
 
 
@@ -274,12 +274,18 @@ def lasso_of(
     stem: Path,
     found: liveness.FairRun[Any],
     row_of: Callable[[Any], str],
+    more_steps: Callable[[str], Iterable[Step]] = lambda _: (),
 ) -> Counterexample:
-    """The counterexample that continues a stem with a fair run. row_of: returns the row of a state of this run."""
+    """The counterexample that continues a stem with a fair run.
+
+    row_of: returns the row of a state of this run.
+    more_steps: returns the steps from a row that the run may take, although the sample of a wide range lacks them.
+    """
     path, loop_from = stem, len(stem.steps) + len(found.path)
     for label, target in (*found.path, *found.loop):
-        row = row_of(target)
-        path = path.then(_step_between(compiled, path.rows[-1], label, row), row)
+        source, row = path.rows[-1], row_of(target)
+        steps = (*compiled.steps(source).steps, *more_steps(source))
+        path = path.then(_step_to(compiled, steps, label, row), row)
     return Counterexample(
         instance=instance,
         says=statement_of(instance),
@@ -309,9 +315,9 @@ def still_starved(
     return tuple(one for one in starved if one.label not in labels)
 
 
-def _step_between(compiled: Compiled, source: str, label: int, target: str) -> StepName:
-    """The step between two states, with the label of its choices."""
-    for step in compiled.steps(source).steps:
+def _step_to(compiled: Compiled, steps: Iterable[Step], label: int, target: str) -> StepName:
+    """The one of some steps that leads to a state, with the label of its choices."""
+    for step in steps:
         if label in compiled.fairness_labels(step.instance) and step.row == target:
             return step.instance, step.label
     raise ImpureError("a step that was found before is no longer possible: a function is impure")

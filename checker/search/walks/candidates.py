@@ -147,18 +147,18 @@ def try_ending(context: WalkContext, example: Counterexample, path: Path) -> Cou
     # If a jump of the clock leaves the loop, the graph finds shorter waits for the loop without its waits.
     jumping = tuple((taken, "" if taken is clock else label) for taken, label in loop)
     for steps in dict.fromkeys([jumping, tuple(each for each in loop if each[0] is not clock)]):
-        graph = SuffixGraph(context, _possible_steps(context, path.rows[-1], steps))
+        graph = _graph_along(context, path.rows[-1], steps)
         if (violation := graph.violation(instance, pending=pending)) is not None:
             return with_prefix(path, violation)
     return None
 
 
-def _possible_steps(context: WalkContext, start: str, names: Sequence[StepName]) -> Path:
-    """The path that takes those of the steps that are possible and change the state."""
-    rows, steps = [start], list[StepName]()
+def _graph_along(context: WalkContext, start: str, names: Sequence[StepName]) -> SuffixGraph:
+    """The graph of the path that takes those of the steps that are possible and change the state."""
+    rows, steps = [start], list[Step]()
     for name in names:
         step = context.step_named(rows[-1], name)
         if step is not None and step.row != rows[-1]:
-            steps.append((step.instance, step.label))
+            steps.append(step)
             rows.append(step.row)
-    return Path(steps=tuple(steps), rows=tuple(rows))
+    return SuffixGraph(context, rows, zip(rows, steps, strict=False))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from attrs import field
 
-from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.breadth_first import StepName
 from clusterproof.checker.search.walks.candidates import depends_on_ending, is_broken_by, is_broken_in
 from clusterproof.checker.search.walks.context import WalkContext
 from clusterproof.checker.search.walks.enabled import Enabled
@@ -41,7 +41,7 @@ def is_broken_in_whole(
         return is_broken or is_broken_in(context, instance, says, start)
     first = run.repeat(loop)
     pending = instance.prop.kind == "leads_to" and is_pending_on(context, instance, run.rows[: first + 1])
-    graph = SuffixGraph(context, Path(steps=(), rows=tuple(run.rows[first:])))
+    graph = SuffixGraph(context, run.rows[first:], zip(run.rows, run.steps, strict=False))
     return graph.violation(instance, pending=pending) is not None
 
 

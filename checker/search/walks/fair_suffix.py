@@ -8,7 +8,7 @@ in an exhaustive check finds true counterexamples there.
 from __future__ import annotations
 
 import random
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from attrs import evolve, field
 
@@ -74,17 +74,28 @@ def _fair_step(
 
 @define(eq=False)
 class SuffixGraph:
-    """The last states of a path, as a graph with all their steps."""
+    """The last of some states, as a graph with their steps. Of a wide range, it has the sample and the known steps.
+
+    Fairness asks only whether an action is possible, and its sample tells that. So the numbers that nobody has tried
+    can hide a loop, but they cannot make a loop of this graph unfair.
+    """
 
     context: WalkContext
-    suffix: Path
+    states: Sequence[str]
+    known: Iterable[tuple[str, Step]] = ()
+    """Possible steps, each with its source."""
     rows: list[str] = field(init=False)
     graph: Graph = field(init=False, factory=Graph)
+    _more_steps: dict[str, list[Step]] = field(init=False)
+    """The known steps of actions from each state to another one of the graph."""
 
     def __attrs_post_init__(self) -> None:
-        kept = self.suffix.rows[-MAX_STATES:]
-        self.rows = list(dict.fromkeys(kept))
+        self.rows = list(dict.fromkeys(self.states[-MAX_STATES:]))
         numbers = {row: number for number, row in enumerate(self.rows)}
+        self._more_steps = {row: [] for row in self.rows}
+        for row, step in self.known:
+            if row in numbers and step.row in numbers and step.instance is not self.context.compiled.clock:
+                self._more_steps[row].append(step)
         for number in range(len(self.rows)):
             self.graph.add_state(initial=number == 0)
         for source, row in enumerate(self.rows):
@@ -96,7 +107,7 @@ class SuffixGraph:
         if found.beyond or may_hold_clock:  # as in an exhaustive search: a run may go on from here, with unknown steps
             return [(self.context.compiled.clock.number, self.graph.add_state())]
         edges: list[tuple[int, int]] = []
-        for step in found.steps:
+        for step in (*found.steps, *self._more_steps[row]):
             if step.row != row:
                 target = numbers.get(step.row)
                 if target is None:
@@ -155,7 +166,9 @@ class SuffixGraph:
             stem = nearest_within(self.graph, {*range(len(self.rows))}, 0, Goal(state=found.stem_state))
             found = evolve(found, stem_state=0, path=stem + found.path)
         start = Path(steps=(), rows=(self.rows[0],))
-        return lasso_of(self.context.compiled, instance, start, found, self.rows.__getitem__)
+        return lasso_of(
+            self.context.compiled, instance, start, found, self.rows.__getitem__, self._more_steps.__getitem__
+        )
 
 
 def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> list[Counterexample]:
@@ -176,7 +189,7 @@ def liveness_violations(context: WalkContext, walked: Path, suffix: Path) -> lis
                 before = (*walked.rows, *suffix.rows[1 : suffix.rows.index(last[0]) + 1])
                 pending = status.kind == "leads_to" and is_pending_on(context, status.instance, before)
                 if pending or _may_owe(context, status.instance, last):
-                    graph = graph or SuffixGraph(context, Path(steps=(), rows=last))
+                    graph = graph or SuffixGraph(context, last)
                     violation = graph.violation(status.instance, pending=pending)
         except (UserCodeError, ImpureError) as error:
             whole = walked.joined(suffix)

@@ -27,7 +27,6 @@ from unit.explore.contexts import context_of
 from clusterproof import Whenever, leads_to, strong, unbounded, weak
 from clusterproof.checker.explore import explore_system
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.walks.fair_suffix import SuffixGraph
 
 
@@ -124,7 +123,7 @@ def test_an_ending_knows_all_steps_of_its_states():
     """The end of a run knows every next state of its states, but not the steps after those."""
     context = context_of(shop(all_is_done))
     row = context.starts[0]
-    ending = SuffixGraph(context, Path(steps=(), rows=(row,)))
+    ending = SuffixGraph(context, [row])
 
     assert ending.rows == [row]
     assert (ending.graph.expanded, ending.graph.states) == (1, 1 + len(context.compiled.steps(row).steps))
