@@ -74,7 +74,8 @@ def test_a_finding_has_its_circle_and_a_proved_fix(run, flaw):
     assert code == 1
     assert words in screen
     assert words in " ".join(min(Path("found").glob("*.md")).read_text().split())
-    assert "With this change, replicas-converge is PROVED" in screen
+    change = "these changes" if flaw in ("both", "lock in order") else "this change"
+    assert f"With {change}, replicas-converge is PROVED" in screen
     assert main(["replay", str(min(Path("found").glob("*.json")))]) == 0
 
 

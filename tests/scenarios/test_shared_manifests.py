@@ -159,4 +159,4 @@ def test_an_alarm_names_the_field(tmp_path, capsys):
 
     assert "REFUTED replicas-converge Deployment/argocd-redis-ha-haproxy, StatefulSet/argocd-redis-ha-server" in text
     assert re.search(r"podAntiAffinity: \d+ - requiredDuringSchedulingIgnoredDuringExecution", text)
-    assert "With this change, replicas-converge is PROVED" in text
+    assert "With these changes, replicas-converge is PROVED" in text
