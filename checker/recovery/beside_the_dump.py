@@ -23,7 +23,7 @@ from clusterproof.models.kubernetes.api.status import NOT_READY, PodStatus
 from clusterproof.models.kubernetes.decisions.node_lifecycle import ZoneState, compute_zone_state, zone_key
 from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
-from clusterproof.wording import listed
+from clusterproof.wording import some_of
 
 _EVICTED = (
     "be evicted from a lost node, although Kubernetes slows or stops evictions "
@@ -51,10 +51,10 @@ def _about_its_nodes(whole: WholeCluster, pool: PodPool) -> Iterator[str]:
     topology, dumped, pod = whole.inputs.topology, whole.dumped, pool.templates[0]
     unhealthy = unhealthy_nodes(topology)
     if tolerated := [each.name for each in topology.nodes if each.name in unhealthy and may_run_on(pod.spec, each)]:
-        yield f"run normally on the unhealthy nodes whose taints it tolerates ({listed(tolerated)})"
+        yield f"run normally on the unhealthy nodes whose taints it tolerates ({some_of(tolerated)})"
     others = (*dumped.staying, *(each.pods[0] for each in dumped.stand_ins.values()))
     if near := dict.fromkeys(each.workload[2] for each in others if is_constrained_by(pod, as_placed(each))):
-        yield f"be scheduled without regard to the pods of {listed(near)}, although scheduling rules connect them"
+        yield f"be scheduled without regard to the pods of {some_of(near)}, although scheduling rules connect them"
     if any(_has_fewer_nodes(each, pod.spec, topology) for each in dumped.of_workload.get(pool.name, ())[:1]):
         yield "be able to run on every node that its template allows, although its running pods are more restricted"
     if _may_lose_its_priority(whole, pool):
@@ -89,7 +89,7 @@ def _about_unknown_pods(whole: WholeCluster) -> Iterator[str]:
     running = {each.workload for each in (*status.pods, *of_nodes.pods)}
     unread = (each for each in sorted(status.unread_workloads - running) if each[0] != "Pod")
     if others := dict.fromkeys(namespace for _, namespace, _ in unread):
-        yield f"have no pods from the namespaces that -n leaves out ({listed(others)}) on its nodes"
+        yield f"have no pods from the namespaces that -n leaves out ({some_of(others)}) on its nodes"
 
 
 def _may_stop_evictions(topology: api.Topology) -> bool:

@@ -21,7 +21,7 @@ from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
-from clusterproof.wording import dashed, listed
+from clusterproof.wording import dashed, some_of
 
 Owners = Mapping[str, Collection[str]]
 """The workloads behind each workload, pod and Service, by names such as `Pod/web-a`."""
@@ -109,7 +109,7 @@ def _qualifies(limit: Limit, row: str, group: WorkloadGroup, owners: Owners) -> 
 
 def _hidden_by(blocking: Iterable[str]) -> str:
     return (
-        f"A drain never finishes because of {listed(sorted(blocking))}. Fix that first, and then run the check again."
+        f"A drain never finishes because of {some_of(sorted(blocking))}. Fix that first, and then run the check again."
     )
 
 

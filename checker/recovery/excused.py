@@ -26,7 +26,7 @@ from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_o
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import Excuse, excuses
 from clusterproof.properties.workloads import CONVERGE
-from clusterproof.wording import dashed, listed
+from clusterproof.wording import dashed, some_of
 
 MAX_JOBS = 3
 
@@ -88,13 +88,13 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     if any(ROLLOUT in each.starts for each in events_of(plan.request)):
         if others:
             why = "a new template replaces no pods (as with the strategy OnDelete, or a paused rollout)"
-            yield f"No rollout is checked for {listed(others)}, because {why}."
+            yield f"No rollout is checked for {some_of(others)}, because {why}."
         if of_argo:
-            yield f"No rollout is checked for {listed(of_argo)}, because Argo Rollouts releases are not modelled."
+            yield f"No rollout is checked for {some_of(of_argo)}, because Argo Rollouts releases are not modelled."
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
-        yield f"Recovery is not checked for {listed(jobs, MAX_JOBS)}, because a Job does not have to run again."
+        yield f"Recovery is not checked for {some_of(jobs, MAX_JOBS)}, because a Job does not have to run again."
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
-        yield f"Recovery is not checked for {listed(bare)}, because nothing replaces a pod that has no controller."
+        yield f"Recovery is not checked for {some_of(bare)}, because nothing replaces a pod that has no controller."
 
 
 def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:
@@ -105,4 +105,4 @@ def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Requ
     if request.faults[LOSS].budget != 1 or scopes[0].user.drains:
         yield "While a second node is lost or being drained, no workload is required to recover."
     if shared := shared_control_planes(scopes[0]):
-        yield f"The loss of a worker node that also runs the control plane is not checked ({listed(shared)})."
+        yield f"The loss of a worker node that also runs the control plane is not checked ({some_of(shared)})."

@@ -16,7 +16,7 @@ from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.one_way_needs import OneWayNeed, Wait, guards_deletions, serving_workloads
 from clusterproof.models.kubernetes.state.admission_scope import WebhookScope
-from clusterproof.wording import listed
+from clusterproof.wording import listed, some_of
 
 Objects = tuple[str, ...]
 """The objects of a group, which identify it."""
@@ -87,7 +87,7 @@ def _with_blockers(
         else:
             serving = listed(sorted(serving_workloads(group.constants, guard.need)))
             holding = [f"PodDisruptionBudget/{each}" for each in client.constants.budgets] or client.workloads
-            others.setdefault(guard.need, Limit(LimitKind.HELD_DRAIN, serving, listed(holding)))
+            others.setdefault(guard.need, Limit(LimitKind.HELD_DRAIN, serving, some_of(holding)))
     guards = tuple(attrs.evolve(each, holds_drains=each.server.objects in blockers) for each in group.guards)
     return attrs.evolve(group, guards=guards, drain_blockers=modelled, unmodelled_blockers=others)
 
@@ -100,7 +100,7 @@ def _with_records(group: WorkloadGroup) -> WorkloadGroup:
         for limit in dict.fromkeys(group.unmodelled_blockers.values())
     )
     if names := dict.fromkeys(name_of_need(each.need) for each in group.modelled_guards):
-        detail = f"together with the pods of {listed(names)}, {UNFINISHED}"
+        detail = f"together with the pods of {some_of(names)}, {UNFINISHED}"
         records.append(unplayed(Cover.WRITTEN_RUN, group.workloads, detail))
     is_idle = group.is_idle and not any(guards_deletions(each.need) for each in group.guards)
     return attrs.evolve(group, simplifications=(*group.simplifications, *records), is_idle=is_idle)

@@ -241,7 +241,7 @@ def _limit_of(guess: GuessedWait) -> Limit:
     """The condition comes first, because it is often false."""
     purpose = Purpose.READINESS
     needed = "becomes ready only when a majority of its pods are running"
-    fix = f"set podManagementPolicy: Parallel ({anew('StatefulSet')})"
+    fix = f"set podManagementPolicy: Parallel. To change that field, {anew('StatefulSet')}"
     if guess.call:
         purpose, fix = guess.call.purpose, "let the first pod start without that Service"
         needed = f"waits in each pod for its own {guess.call.service} ({guess.call.evidence})"

@@ -12,7 +12,7 @@ from clusterproof.checker.results.result import CheckResult, but
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit
-from clusterproof.wording import counted, listed, series
+from clusterproof.wording import counted, series, some_of
 
 BASES = {
     Basis.PROMISE: "your promise",
@@ -91,7 +91,7 @@ def notes_on_names(result: CheckResult) -> list[str]:
 def merged_limits(limits: Iterable[Limit], max_names: int) -> Iterator[Limit]:
     """Tell the same assumption about several objects once."""
     for first, *others in grouped((attrs.evolve(each, about="", is_minor=False), each) for each in limits).values():
-        yield attrs.evolve(first, others=listed((each.about for each in others), max_names))
+        yield attrs.evolve(first, others=some_of((each.about for each in others), max_names))
 
 
 def with_caveats(description: str, limits: Collection[Limit]) -> str:

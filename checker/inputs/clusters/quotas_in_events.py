@@ -29,7 +29,7 @@ from clusterproof.models.kubernetes.decisions.admission.surroundings import Surr
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
 from clusterproof.models.kubernetes.manifests.pod_specs import pod_origins, with_pod_specs
 from clusterproof.models.kubernetes.setup.constants.dropped_quotas import is_about_claims
-from clusterproof.wording import counted, listed
+from clusterproof.wording import counted, some_of
 
 _COUNTS = frozenset({"pods", STORED_PODS, *COUNTED_KINDS.values()})
 """The keys for which the size of a pod does not matter."""
@@ -110,7 +110,7 @@ def _with_dumped_sizes(inputs: Inputs, dumped: CountedPods) -> Inputs:
 
     applied = tuple(with_pod_specs(each, sized) for each in inputs.applied)
     why = "are larger than their template. For quotas, new pods are assumed to be just as large."
-    lines = [SpecificAssumption(f"The running pods of {listed(larger)} {why}")] if larger else []
+    lines = [SpecificAssumption(f"The running pods of {some_of(larger)} {why}")] if larger else []
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
 
 

@@ -18,7 +18,7 @@ from clusterproof.checker.running.scheduler import Scheduler
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.one_way_needs import guards_deletions
 from clusterproof.properties.nodes import drain_is_not_blocked
-from clusterproof.wording import listed
+from clusterproof.wording import some_of
 
 
 def with_drains_of_others(
@@ -37,12 +37,12 @@ def with_drains_of_others(
         own, event = search.group.workloads, search.question.event
         if others := [name for name in holding if name not in own]:
             why = (
-                f"A pod may not fit on any node until the drain has finished, and {listed(others)} may block "
+                f"A pod may not fit on any node until the drain has finished, and {some_of(others)} may block "
                 "the drain. Resolve that first, and then run the check again."
             )
             results[search] = search.skipped(StopReason(why))
         elif others := [name for name in limited if name not in own]:
-            limits = (Limit(LimitKind.DRAIN_OF_OTHERS, detail=listed(others)),)
+            limits = (Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others)),)
             cells = (EventCell(workload=row, event=event, limits=limits) for row in own)
             results[search] = attrs.evolve(results[search], cells=(*results[search].cells, *cells))
     return [*results.values()]

@@ -13,7 +13,7 @@ from clusterproof.checker.recovery.room.settling import Room, Settlement, gets_n
 from clusterproof.checker.recovery.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.wording import counted, listed
+from clusterproof.wording import counted, listed, some_of
 
 _WHOLE_CLUSTER = (object(),)
 """What a simulation or a search of the whole cluster reads. No key of a group has it, so `--from` repeats these."""
@@ -83,7 +83,7 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
     own = (room.load.pods[name] for name in group.workloads if name in room.load.pods)
     may_wait = found.may_wait or found.lacking or any(may_need_its_node(room.load, each) for each in own)
     if question.start == DRAIN and others and may_wait:  # no model has their budgets
-        limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=listed(others))
+        limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others))
         yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads, questions=(question,))
 
 

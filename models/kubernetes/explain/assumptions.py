@@ -73,7 +73,7 @@ def assumptions(
     scheduler = HIGHEST_SCORE.format(size=node_size(list(scope.nodes.values()))) if scores_decide else any_node
     lines: list[str] = [scheduler, *first, *_control_planes(scope), last, *_traffic_assumptions(scope.traffic)]
     if start == "deployed":
-        lines.append("the check begins when all pods are running, in each placement that was found after kubectl apply")
+        lines.append("the check begins when all pods run, from each placement of pods on nodes that was found")
         lines += [
             f"{len(nodes)} workers ({nodes[0]}, ...) are equal, so placements that only exchange them are checked once"
             for nodes in reducible_node_classes(scope, also_small=few_nodes)
@@ -205,8 +205,8 @@ def _pods_of(manifests: Manifests) -> list[tuple[str, str, PodSpec]]:
 
 
 def _placed(found: Any) -> str:
-    """The kind and the name of an object, with its file and line."""
-    return f"{Ref.to(found).kind}/{found.metadata.name} ({found.source})"
+    """The reference to an object, with its file and line."""
+    return f"{Ref.to(found)} ({found.source})"
 
 
 def _initialization(spec: PodSpec) -> str:
