@@ -226,7 +226,7 @@ def spin(s: Desk) -> None:
     [
         (desk(send), "is not in components"),
         (desk(restock), "takes only the ids of a collection (0)"),
-        (attrs.evolve(desk(spin, start=TIMERS), budgets={}), "time never passes"),
+        (attrs.evolve(desk(spin, start=TIMERS), budgets={}), "Time never passes"),
     ],
 )
 def test_a_proof_that_says_little_has_a_warning(check: Any, system: System[Desk], warning: str) -> None:

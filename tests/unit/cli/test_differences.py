@@ -285,4 +285,6 @@ def test_a_change_to_what_a_guess_leaves_out(change: Callable[..., Any]) -> None
     files = {"a/web.yaml": as_text(WEB, SERVICE)}
     old, new = (files | {"b/web.yaml": as_text(workload(replicas=count))} for count in (3, 4))
 
-    assert change(old, new)[1].startswith("Nothing of this change was read. Not checked: b/web.yaml (an alternative")
+    assert change(old, new)[1].startswith(
+        "Nothing of this change was read. Not checked: b/web.yaml (it seems to be an alternative"
+    )

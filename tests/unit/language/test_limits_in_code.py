@@ -100,7 +100,7 @@ def test_only_unknown_labels_prove_nothing(result_of, expression):
 
     assert result.verdict is Verdict.UNDETERMINED
     assert "(desk.py:" in result.reason
-    assert result.reason.endswith("post, done")
+    assert result.reason.endswith("post, done.")
 
 
 def test_an_unknown_label_leaves_a_refutation(result_of):
