@@ -29,10 +29,11 @@ def _extent(outcome: ReportData) -> Iterator[str]:
     cells = outcome.result.cells
     searched = dict.fromkeys(each.workload for each in cells if each.word not in (UNCHANGED, NOT_ASKED))
     yield from omitted_recovery(outcome)
-    if searched:
-        yield f"The check searched {some_of(searched)}."
+    done = [f"checked {some_of(searched)}"] if searched else []
     if unchanged := {each.workload for each in cells if each.is_unchanged} - searched.keys():
-        yield f"The check skipped {counted(len(unchanged), 'unchanged workload')}."
+        done.append(f"skipped {counted(len(unchanged), 'unchanged workload')}")
+    if done:
+        yield f"This run {', and '.join(done)}."
     if name := chosen_environment(outcome):
         yield f"Only the environment {name} was checked."
 

@@ -214,7 +214,9 @@ def _others(outcome: ReportData) -> Iterator[str]:
 def _but(limits: Sequence[Limit]) -> str:
     """The first limits of a proof."""
     merged = [*merged_limits(limits, MAX_ASSUMED)]
-    more = f" -v shows {counted(len(merged) - MAX_ASSUMED, 'more limit')}." if len(merged) > MAX_ASSUMED else ""
+    more = (
+        f" Add -v to see {counted(len(merged) - MAX_ASSUMED, 'more limitation')}." if len(merged) > MAX_ASSUMED else ""
+    )
     return but(merged[:MAX_ASSUMED]) + more
 
 

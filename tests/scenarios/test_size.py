@@ -230,7 +230,7 @@ def test_a_changed_cron_job_is_not_searched(check):
     run = check("-f app.yaml --event all --from before.yaml", SMALL, cron_job(job(backoffLimit=2), "0 6 * * *"))
 
     assert (run.code, run.data["states"]) == (0, 0)
-    assert "The check searched" not in run.screen
+    assert "This run checked" not in run.screen
 
 
 def volume(name="files", mode="ReadWriteMany", **spec):
