@@ -104,7 +104,7 @@ def test_enough_workers_for_pods_that_keep_apart(command, here):
 def test_pods_that_need_more_workers(command, here, spread):
     """If more workers would help, and nobody has said how many there are, the next step is to say it."""
     (here / "apart.yaml").write_text(SPREAD.partition("      topologySpreadConstraints")[0] + APART)
-    more = "assume 4 workers"
+    more = "assume 4 worker nodes"
 
     assert f"{more}: clusterproof check -f apart.yaml --workers 4" in command("check", "-f", "apart.yaml", *LOST).out
     assert more not in command("check", "-f", "apart.yaml", "--workers", "3", *LOST).out
