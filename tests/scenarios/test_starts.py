@@ -86,7 +86,7 @@ def test_limits_on_attached_volumes(ask: Ask, limits: tuple[int, ...], code: int
 
     found, screen = ask(objects, *CHECK)
 
-    assert (found, "attached volumes (CSINode/n0)" in screen) == (code, is_named), screen
+    assert (found, "attached volumes (CSINode n0)" in screen) == (code, is_named), screen
     assert ("attached volumes (CSINode/n0)" in ask(objects, *DRILL)[1]) == is_named
 
 
