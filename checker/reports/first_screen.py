@@ -200,7 +200,8 @@ def _others(outcome: ReportData) -> Iterator[str]:
         by_limits = grouped((tuple(each for each in caveats if name in caveats[each]), name) for name in proved)
         plain = by_limits.pop((), [])
         for limits, names in by_limits.items():
-            yield from headline(outcome.terminal, Verdict.PROVED, listed(names, MAX_NAMES) + _but(limits), [])
+            text = listed(names, MAX_NAMES) + outcome.terminal.names.sentence(_but(limits))
+            yield from headline(outcome.terminal, Verdict.PROVED, text, [])
         if plain and len(proved) == len(verdicts):
             yield from headline(
                 outcome.terminal, Verdict.PROVED, f"{properties(len(plain))}: {_names(plain, outcome)}", []

@@ -330,7 +330,7 @@ def test_the_default_warns_and_keeps_its_exit_code(run, command):
     assert re.match(
         r"WARNING DaemonSet/web.*maxSurge: 0.*--event rollout.*next [^:]*:[^:]*--event all", found["screen"]
     )
-    assert ("but DaemonSet/web does not recover" in found["screen"]) == command.startswith("check")
+    assert ("but web does not recover" in found["screen"]) == command.startswith("check")
     assert "unrecovered" not in run(f"{command} --property replicas-converge", edge(1))
 
 

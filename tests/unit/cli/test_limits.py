@@ -132,7 +132,7 @@ def test_another_program_is_named_in_every_output(command, here, fields, name):
     ran = command(*words, *(f"--{each}={each}" for each in files))
 
     assert ran.code == 0
-    assert ran.out.startswith("PROVED      replicas-converge, but Deployment/web is assumed to")
+    assert ran.out.startswith("PROVED      replicas-converge, but web is assumed to")
     for text in (ran.out, command(*words, "-v").out, *((here / each).read_text() for each in files)):
         assert "is assumed to" in " ".join(text.split())
     limited = [each for each in json.loads((here / "json").read_text())["properties"] if "limits" in each]
