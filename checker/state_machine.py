@@ -26,7 +26,7 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.memo import Memo, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
-from clusterproof.checker.search.walks.context import MAX_RUNS
+from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS
 from clusterproof.checker.testing.failures import WIDTH, PropertyFailed
 from clusterproof.errors import SpecError
 from clusterproof.runtime.branches import ByIndices
@@ -51,7 +51,7 @@ def to_state_machine(system: System[Any]) -> type[SystemStateMachine]:
     Raises:
         SpecError: if the system has nothing that can be checked in this way.
     """
-    compiled = Compiled(system, max_runs=MAX_RUNS)
+    compiled = Compiled(system, max_runs=MAX_RUNS_IN_WALKS)
     memo = remember(compiled)
     property_instances = [
         a for a in instances_of(compiled, selected(system, None)) if out_of_scope(compiled, a) is None

@@ -14,7 +14,7 @@ from clusterproof.errors import SpecError
 from clusterproof.fairness import Promise
 from clusterproof.initial_states import listed_states, refuse_sample
 from clusterproof.limits import Limit
-from clusterproof.processes.states import processes_in, with_processes
+from clusterproof.processes.states import processes_in, with_first_labels, with_processes
 from clusterproof.system_mistakes import listed_domains, refuse_mistakes
 from clusterproof.termination import DeclareTermination
 
@@ -261,11 +261,12 @@ class System(Generic[S]):
         states: tuple[S, ...] = tuple(initial) if several else (initial,)
         if not states:
             raise SpecError("System(initial=[]): there is no initial state.\n  give at least one")
-        return self.starting_in(states)
+        return with_processes(states, self.components, self.properties)
 
-    def starting_in(self, states: Iterable[S]) -> tuple[S, ...]:
-        """These states as initial ones: each process that they lack stands at its first label."""
-        return with_processes(tuple(states), self.components, self.properties)
+    def starting_in(self, states: Iterable[S]) -> list[S]:
+        """These states as initial ones. Each process that they lack, as drawn states do, is at its first label."""
+        processes = processes_in(self.components)
+        return [with_first_labels(each, processes) for each in states]
 
     @property
     def is_timed(self) -> bool:

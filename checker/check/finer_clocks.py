@@ -61,7 +61,10 @@ def has_own_slow_step(compiled: Compiled) -> bool:
 
 
 def skipped_seconds(compiled: Compiled) -> list[Limit]:
-    """The limit of a user's slow steps in a built-in model, which has too many states to repeat its proofs."""
+    """The limit of a user's slow steps in a built-in model, which has too many states to repeat its proofs.
+
+    A fault gets no limit, because every timed verdict assumes that faults happen only when something is due.
+    """
     if compiled.schema.is_own or compiled.ticks or not (has_clock(compiled) and has_own_slow_step(compiled)):
         return []
     return [Limit(LimitKind.JUMPING_CLOCK, detail="a slow step of yours may also come in between")]

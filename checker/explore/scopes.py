@@ -12,7 +12,7 @@ from clusterproof.checker.check.obligations import Obligations
 from clusterproof.checker.search.engines.choice import MIN_ADDRESS_BYTES
 from clusterproof.checker.search.shared.memory import address_limit
 from clusterproof.checker.search.symmetry.declared import check_symmetry
-from clusterproof.checker.search.walks.context import MAX_RUNS, WalkContext
+from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS, WalkContext
 from clusterproof.checker.search.walks.summaries import PythonWalks, Walks
 from clusterproof.data_classes import define, frozen
 from clusterproof.errors import UserCodeError
@@ -52,7 +52,7 @@ class ScopeContexts:
     def of(self, scope: int) -> WalkContext:
         """The context of a scope, created when it is first needed."""
         if scope not in self._made:
-            compiled = Compiled(self.scopes[scope].make(), max_runs=MAX_RUNS)
+            compiled = Compiled(self.scopes[scope].make(), max_runs=MAX_RUNS_IN_WALKS)
             if scope == 0:
                 with contextlib.suppress(UserCodeError):  # the random runs find it too, and say after which steps
                     check_symmetry(compiled)
@@ -69,7 +69,7 @@ class ScopeContexts:
         """Compile each system anew in which a slot has had many values."""
         for scope, context in self._made.items():
             if max(map(len, context.compiled.schema.decode), default=0) > MANY_VALUES:
-                self._made[scope] = self._context(Compiled(context.compiled.system, max_runs=MAX_RUNS))
+                self._made[scope] = self._context(Compiled(context.compiled.system, max_runs=MAX_RUNS_IN_WALKS))
                 self._walks.pop(scope, None)
 
     def _context(self, compiled: Compiled) -> WalkContext:

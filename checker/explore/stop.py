@@ -71,7 +71,7 @@ class StopConditions:
     """Whether every walk so far has left events out."""
 
     def note_walk(self, *, is_new: bool, is_partial: bool) -> None:
-        """Record a walk. is_new: it has met a new state. is_partial: its round leaves events out."""
+        """Record a walk. is_new: it has met a new state. is_partial: see `WalkReport`."""
         self._lacks_events = is_partial and (self._lacks_events or not self._has_walked)
         self._has_walked = True
         if is_new:

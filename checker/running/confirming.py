@@ -20,7 +20,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.replay.pinned import properties_named
 from clusterproof.checker.search.replay.replay import ReplayError, steps_named
 from clusterproof.checker.search.shared.memo import remember
-from clusterproof.checker.search.walks.context import MAX_RUNS, WalkContext
+from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS, WalkContext
 from clusterproof.checker.search.walks.embedding import MAX_STEPS, is_broken_in_whole
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
@@ -114,7 +114,7 @@ class _WholeCluster:
 
     def __attrs_post_init__(self) -> None:
         self._poll()
-        self._context = WalkContext(Compiled(self.system, max_runs=MAX_RUNS), [], self._poll)
+        self._context = WalkContext(Compiled(self.system, max_runs=MAX_RUNS_IN_WALKS), [], self._poll)
 
     def deployed(self, placement: Placement, seed: int) -> str | None:
         """An initial row, with this placement if possible; None if the deployment does not end."""
@@ -122,7 +122,7 @@ class _WholeCluster:
         if not isinstance(initial, Representatives):  # the check begins before kubectl apply
             return self._context.starts[0]
         state = initial.draw(partial(self._at_rest, placement, seed))
-        return None if state is None else self._context.compiled.rows_of(self.system.starting_in([state]))[0]
+        return None if state is None else self._context.compiled.rows_of([state])[0]
 
     def repeats(self, trace: Trace, start: str) -> bool:
         """Whether the steps of a trace break its claim here, too."""

@@ -35,10 +35,11 @@ def with_processes(
     for each in processes:
         each.program.refuse_changed_names()
         each.refuse_readers(functions, type(states[0]))
-    return tuple(_extended(each, processes) for each in states)
+    return tuple(with_first_labels(each, processes) for each in states)
 
 
-def _extended(value: S, processes: tuple[Process[Any], ...]) -> S:
+def with_first_labels(value: S, processes: tuple[Process[Any], ...]) -> S:
+    """The state in which each process that it lacks is at its first label."""
     cls: Any = type(value)
     missing = tuple(each for each in processes if each not in getattr(cls, _PROCESSES, ()))
     if not missing or not is_state_class(cls):  # the schema explains the second case

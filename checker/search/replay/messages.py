@@ -76,7 +76,7 @@ def _operations(compiled: Compiled, path: Path, number: int) -> list[Operation]:
         evaluate_branches(compiled, path.rows[number - 1], instance, ByLabel(label))
     branches: dict[int, list[Operation]] = {}
     for operation in operations:
-        if ", ".join(operation.choices) in (label, label.rpartition(" #")[0] or label):  # see told_apart
+        if ", ".join(operation.choices) in (label, label.rpartition(" #")[0] or label):  # see with_unique_labels
             branches.setdefault(id(operation.choices), []).append(operation)
     if not branches:
         return []

@@ -21,7 +21,7 @@ def narrated(compiled: Compiled, row: str, step_name: StepName) -> NarratedStep 
         return None
     with collecting_narration() as recorded:
         evaluate_branches(compiled, row, instance, ByLabel(label))
-    labels = (label, label.rpartition(" #")[0] or label)  # see told_apart
+    labels = (label, label.rpartition(" #")[0] or label)  # see with_unique_labels
     fitting = [each for each in recorded if ", ".join(each.choices) in labels]
     narration = [each for each in fitting if each.choices is fitting[0].choices]
     if not narration:

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from attrs import evolve
-
 from clusterproof.checker.search.replay.replay import ReplayError, steps_called
 from clusterproof.checker.search.shared.answers import Counterexample, fairness_of
 from clusterproof.checker.search.shared.breadth_first import Path
-from clusterproof.checker.search.shared.endless_runs import breaks_property, undecided_in, unfair_to
+from clusterproof.checker.search.shared.endless_runs import breaks_property, undecided_deadlock, undecided_in, unfair_to
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, JudgeFunction
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
@@ -29,8 +27,8 @@ def require_violation(compiled: Compiled, found: Counterexample) -> None:
 
 def _require_deadlock(compiled: Compiled, row: str) -> None:
     steps = compiled.steps(row)
-    if steps.undecided is not None and compiled.is_deadlock(row, evolve(steps, exhausted=())):
-        raise steps.undecided.error("whether the last state is a deadlock")
+    if (undecided := undecided_deadlock(compiled, row, steps)) is not None:
+        raise undecided.error("whether the last state is a deadlock")
     if not compiled.is_deadlock(row, steps):
         raise ReplayError("the last state has steps: it is no longer a deadlock")
 

@@ -1,10 +1,12 @@
-"""Judges one endless run: whether it breaks a liveness property, and whether it is fair."""
+"""Judges how one run ends: whether it breaks a liveness property, is fair, or may be a deadlock."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
 from itertools import pairwise
+
+from attrs import evolve
 
 from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.checker.search.graphs.liveness import Starved
@@ -13,6 +15,7 @@ from clusterproof.checker.search.shared.monitor import is_pending
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.branches import Undecided
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import Steps
 
 
 def breaks_property(compiled: Compiled, found: Counterexample, *, pending: bool = False) -> bool:
@@ -61,6 +64,12 @@ def undecided_in(compiled: Compiled, found: Counterexample) -> Undecided | None:
             if evaluation.undecided is not None and (instance.urgent or may_be_starved):
                 return evaluation.undecided
     return None
+
+
+def undecided_deadlock(compiled: Compiled, row: str, steps: Steps) -> Undecided | None:
+    """A wide choice that leaves open whether a row with these steps is a deadlock, because it has no other way out."""
+    undecided = steps.undecided
+    return undecided if undecided is not None and compiled.is_deadlock(row, evolve(steps, exhausted=())) else None
 
 
 def starved_by(compiled: Compiled, found: Counterexample) -> tuple[Starved, ...]:

@@ -11,7 +11,7 @@ from attrs import Factory
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK
-from clusterproof.checker.search.walks.context import MAX_RUNS, WalkContext
+from clusterproof.checker.search.walks.context import MAX_RUNS_IN_WALKS, WalkContext
 from clusterproof.checker.search.walks.fair_suffix import SuffixGraph, is_pending_on, with_prefix
 from clusterproof.data_classes import define
 from clusterproof.errors import ImpureError, UserCodeError
@@ -75,7 +75,7 @@ def try_steps_after(
 def _first_choice(context: WalkContext, row: str, instance: Instance) -> Step | None:
     if instance is context.compiled.clock or context.compiled.is_beyond(row):
         return None
-    outcomes = context.memo.evaluate_branches(row, instance, FirstStep(MAX_RUNS)).outcomes
+    outcomes = context.memo.evaluate_branches(row, instance, FirstStep(MAX_RUNS_IN_WALKS)).outcomes
     labels = (outcome.label for outcome in outcomes)
     return next(filter(None, (context.step_named(row, (instance, label)) for label in labels)), None)
 

@@ -6,10 +6,11 @@ import random
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from functools import partial
 
-from attrs import evolve, field
+from attrs import field
 
 from clusterproof.checker.search.shared.answers import fairness_of, has_clock
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
+from clusterproof.checker.search.shared.endless_runs import undecided_deadlock
 from clusterproof.checker.search.shared.memo import Memo, Projection, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
 from clusterproof.checker.search.walks.cells import Cells
@@ -33,7 +34,7 @@ from clusterproof.runtime.single_steps import evaluate_branches, uniquely_labell
 MAX_KNOWN = 1_000_000
 """The limit on cached results of groups; each needs a few hundred bytes."""
 
-MAX_RUNS = 5_000
+MAX_RUNS_IN_WALKS = 5_000
 """`Compiled.max_runs` for a random search."""
 SLOTS_SEARCHED = 8
 """The number of random slots in which a draw looks for a number."""
@@ -210,8 +211,8 @@ class WalkContext:
     def is_stuck(self, row: str) -> bool:
         """Whether only faults are possible, and not even a step that needs an id from an exhausted pool."""
         steps = self.compiled.steps(row)
-        if steps.undecided is not None and self.compiled.is_deadlock(row, evolve(steps, exhausted=())):
-            self.undecided[steps.undecided] = None
+        if (undecided := undecided_deadlock(self.compiled, row, steps)) is not None:
+            self.undecided[undecided] = None
         return self.compiled.is_deadlock(row, steps)
 
     def deadlocks(self, row: str) -> list[Violation]:

@@ -41,7 +41,7 @@ class Starts:
             state = initial.draw(lambda system: run(system, seed, self._count))
         else:
             state = initial.draw(partial(self._at_rest, rng))
-        return None if state is None else self.compiled.rows_of(self.compiled.system.starting_in([state]))[0]
+        return None if state is None else self.compiled.rows_of([state])[0]
 
     def _count(self) -> None:
         self.simulated_steps += 1
