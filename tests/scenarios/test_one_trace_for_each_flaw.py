@@ -13,7 +13,6 @@ from clusterproof.checker.cli import main
 from clusterproof.testing import PropertyFailed, check, system_from
 
 pytestmark = pytest.mark.slow
-pytest_plugins = ["pytester"]
 
 DRAIN = "drain-is-not-blocked"
 
@@ -22,8 +21,13 @@ def blocked(name):
     return [workload(name, replicas=2), budget(name, minAvailable=2)]
 
 
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
 @pytest.fixture
-def run(pytester, capsys):
+def run(capsys):
     """Return a function that checks some objects, and gives the printed text."""
 
     def running(words: str, *objects):
@@ -70,7 +74,7 @@ def test_two_events_keep_their_traces(run):
     assert sorted(each["events"] for each in saved()) == [["rollout"], ["worker-lost"]]
 
 
-def test_a_failing_test_saves_one_trace(pytester):
+def test_a_failing_test_saves_one_trace():
     """Its text still names both workers."""
     Path("app.yaml").write_text(as_text(*blocked("api")))
     with pytest.raises(PropertyFailed, match=r"Node/worker-2\]\n +steps +This is the same flaw"):
