@@ -40,7 +40,7 @@ STEPS = (
 )
 NO_SURGE = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
 RECREATE = {"type": "Recreate"}
-NO_NUMBER = "The budget has neither minAvailable nor maxUnavailable"
+NO_NUMBER = "has neither minAvailable nor maxUnavailable"
 BLANK = {"maxUnavailable": None}
 TWO_EVENTS = "--event=rollout --event=worker-lost"
 
@@ -137,7 +137,13 @@ AGENT = workload("agent", kind="DaemonSet", labels={"app": "web"}, selector={"ag
     ("pods", "flawed", "mended", "reason", "advice"),
     [
         ([workload(replicas=2)], BLANK, {"maxUnavailable": 1}, NO_NUMBER, "a maxUnavailable of 1. -->"),
-        ([workload(replicas=2)], {"minAvailable": 2}, {"maxUnavailable": 1}, "pods: 2, needed: 2", "instead of min"),
+        (
+            [workload(replicas=2)],
+            {"minAvailable": 2},
+            {"maxUnavailable": 1},
+            "2 healthy pods, and has 2",
+            "instead of min",
+        ),
         ([workload(replicas=2), AGENT], {"maxUnavailable": 1}, {"minAvailable": 1}, "cannot count", "only minAvail"),
         ([bare_pod()], {"maxUnavailable": 1}, {"minAvailable": 0}, "controllers, and finds none", "only minAvail"),
     ],

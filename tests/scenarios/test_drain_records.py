@@ -288,7 +288,11 @@ STATES = {
     "an autoscaler": ([*web("n1", "2"), *SMALL_NODES, AUTOSCALER], "hangs-unless", "adds a node"),
     "an autoscaler that cannot help": ([*web("n1", **ONLY_N1), AUTOSCALER], "no", "node affinity"),
     "an operator's budget": ([*web(), owned(budget("web", minAvailable=2), "Kafka")], "hangs-unless", "Kafka/boss"),
-    "a Deployment's budget": ([*web()[:-1], owned(budget("web", minAvailable=2), "Deployment")], "no", "needed: 2"),
+    "a Deployment's budget": (
+        [*web()[:-1], owned(budget("web", minAvailable=2), "Deployment")],
+        "no",
+        "requires 2 healthy",
+    ),
     "a closed budget": ([*web(), *job(), budget("batch", CLOSED, minAvailable=0)], "no", "PodDisruptionBudget/batch"),
     "no budget in the dump": (web()[:-1], "yes-if", "no unread PodDisruptionBudget"),
     "a starting sibling": ([*web(), pod("web-b", "n2", ready=False, age=5)], "yes-if", "Pod/web-b becomes ready"),

@@ -166,7 +166,7 @@ def test_what_never_ends_is_fixed_first() -> None:
     found = fixes_for("upgrade", 3, (web(1), budget(minAvailable="80%")))
 
     assert [*found] == ["budget", "second-pod"]
-    assert "needed: 1" in found["budget"]["effects"][0]["before"]["action"]
+    assert "requires 1 healthy pod" in found["budget"]["effects"][0]["before"]["action"]
 
 
 @pytest.mark.slow
