@@ -31,7 +31,7 @@ def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
     return [(heading, lines) for heading, lines in rows if lines]
 
 
-def fix_text(traces: Sequence[Trace]) -> str:
+def fix_paragraph(traces: Sequence[Trace]) -> str:
     """The fixes and their trial as one paragraph, without their places."""
     sentences: list[str] = []
     for heading, lines in fix_rows(traces):
@@ -51,9 +51,10 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
         whose += f" after {series(trial.events)}"
     refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""
     reason = f": {trial.reason.removesuffix('.')}." if trial.reason else "."
+    runs = "random runs of the same events"
     text = {
         Effect.PROVED: f"With {change}, {property_name} is PROVED{whose}{_reservations(trial, property_name)}",
-        Effect.NOT_FOUND: f"With {change}, random runs of the same events found no failure{whose}. {trial.reason}",
+        Effect.NOT_FOUND: f"With {change}, {runs} did not refute {property_name}{whose}. {trial.reason}",
         Effect.REFUTED: f"With {change}, {refuted} still REFUTED{reason}",
         Effect.HARM: f"Do not make {change}, because {refuted} then REFUTED{reason}",
         Effect.UNDECIDED: f"With {change}, {property_name} is not decided{reason}",

@@ -260,7 +260,7 @@ def test_an_event_also_strikes_after_the_runs_of_a_cron_job(run):
     found = run(f"{EXPLORE} --examples 1 --event upgrade --try-fixes on", *objects)
 
     assert found["code"] == 1
-    assert re.search("exclude the pods of Jobs.* tried .*found no failure", found["screen"]), found["screen"]
+    assert re.search("exclude the pods of Jobs.* tried .*did not refute", found["screen"]), found["screen"]
 
 
 def test_one_accepted_cause_of_a_blocked_drain_leaves_the_other(run):
