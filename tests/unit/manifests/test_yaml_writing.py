@@ -82,4 +82,4 @@ def test_yaml_in_a_sentence_has_quotes_too() -> None:
     """A proposed selector quotes the labels that look like numbers or booleans."""
     proposed = selector_advice({}, {"app": "web", "commit": "8765e43", "canary": "true"})
 
-    assert proposed == 'set spec.selector to {app: web, commit: "8765e43", canary: "true"}'
+    assert proposed == 'Set spec.selector to {app: web, commit: "8765e43", canary: "true"}.'
