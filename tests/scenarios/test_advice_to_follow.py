@@ -168,7 +168,7 @@ def test_a_dump_of_a_budget_without_a_number(tmp_path: Path) -> None:
     for options in ("--event=upgrade --node=n1", "--event=rollout"):
         said = drill("", *objects, options=options).said
         assert NO_NUMBER in said
-        assert "needed" not in said
+        assert "healthy pod" not in said
 
 
 def test_the_budget_of_a_load_generator_gets_a_patch(check: Check) -> None:

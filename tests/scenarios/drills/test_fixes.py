@@ -366,7 +366,7 @@ def test_a_full_quota() -> None:
     fix = fixes_for("bad-release rollout", 2, (web(2, requests(cpu="500m")), quota({"requests.cpu": 1})))["no-surge"]
 
     assert events_of(fix) == ["rollout"]
-    assert fix["effects"][0]["before"]["action"].endswith("used: requests.cpu=1000m, limited: requests.cpu=1000m")
+    assert fix["effects"][0]["before"]["action"].endswith("used: requests.cpu=1000m, limited: requests.cpu=1000m.")
 
 
 def test_a_second_pod_in_a_full_quota() -> None:
