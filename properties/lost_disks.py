@@ -40,7 +40,7 @@ def containers_outlive_lost_disks(before: Cluster, after: Cluster, by: StepInfo,
     if by.component != "kubelet" or not runs(before, p):
         return
     forgotten = p not in before.pods and etcd.has_new_store(before)
-    yield claim(p in after.containers or not forgotten, "a pod that nobody has deleted runs on", p)
+    yield claim(p in after.containers or not forgotten, "a pod that nobody has deleted keeps running", p)
 
 
 @eventually_always(name=OUTLIVES, needs=NEEDED)

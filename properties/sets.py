@@ -154,7 +154,7 @@ def at_most_one_pod_per_ordinal(c: Cluster, s: StatefulSetId) -> Claims:
     """
     for pool in c.scope.stateful_sets[s].pods.values():
         running = [p for p in pool if runs(c, p)]
-        yield claim(len(running) <= 1, "at most one pod of a name runs", s, *running)
+        yield claim(len(running) <= 1, "at most one pod with the same name is running", s, *running)
 
 
 def _is_healthy(pod: Pod) -> bool:

@@ -57,7 +57,7 @@ def action_text(outcome: Outcome) -> str:
 def diagnosis_of(reason: Reason) -> Diagnosis:
     """Everything that is known about a subject that does not work before any event."""
     first, *others = reason.quoted.happened or (reason_text(reason),)
-    often = "in {} of {} placements, ".format(*reason.placements) if reason.placements else ""
+    often = "in {} of {} placements: ".format(*reason.placements) if reason.placements else ""
     first = first.rstrip(".") + assuming(reason) if assuming(reason) else first
     return Diagnosis(happened=(often + first, *others), change=(*reason.quoted.change, *_advice(reason)))
 

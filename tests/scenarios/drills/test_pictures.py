@@ -42,7 +42,7 @@ def test_the_pictures_of_a_stuck_upgrade_show_what_the_answer_says() -> None:
     found = drill("upgrade", app(), budget(minAvailable=1), options=f"{workers(3)} --html=p")
 
     [(name, node)] = (each for each in frames(found)[-1]["state"].items() if "Disabled" in each[1]["reported"])
-    assert f"kubectl drain {name.removeprefix('Nodes/')} waits" in found.cell()["action"]
+    assert f"The drain of {name.removeprefix('Nodes/')} waits" in found.cell()["action"]
     assert [pod["name"] for pod in node["pods"]] == ["web-a"]
 
 
