@@ -14,8 +14,10 @@ from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.mistakes.of_change import with_mistakes_of_change
 from clusterproof.checker.recovery.cells import cells_of
 from clusterproof.checker.recovery.group_keys import GroupKeys
-from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.proving import check_events
+from clusterproof.checker.recovery.questions import DRAIN, Question
+from clusterproof.checker.recovery.room.shared_drains import SharedDrains
 from clusterproof.checker.recovery.selection import with_only_cells
 from clusterproof.checker.reports.baseline import EarlierFindings
 from clusterproof.checker.reports.expected import findings_of
@@ -83,7 +85,17 @@ class EarlierVersion:
         with chdir(self.directory):
             known = set(map(GroupKeys(old_plan).of, old_plan.groups))
         keys = GroupKeys(plan)
-        return {*cells_of(plan)} - {*cells_of(plan.only(lambda group, _: keys.of(group) not in known))}
+        changed, drains = {each for each in plan.groups if keys.of(each) not in known}, SharedDrains(plan=plan)
+        holding = [name for each in drains.holders(changed) for name in each.workloads]
+
+        def is_changed(group: WorkloadGroup, question: Question) -> bool:
+            """A changed group may also hold up the drain that another group, or one of its servers, waits for."""
+            needed = (group, *(each.server for each in group.guards))
+            return group in changed or (
+                question.start == DRAIN and any(drains.may_wait_for(e, holding) for e in needed)
+            )
+
+        return {*cells_of(plan)} - {*cells_of(plan.only(is_changed))}
 
     def same_errors(self, new: Subject) -> list[Omission]:
         """The bad objects of the new version that this one has, too. A missing source may hide any change."""

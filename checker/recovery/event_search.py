@@ -42,7 +42,7 @@ from clusterproof.checker.search.shared.time_left import TimeLeft
 from clusterproof.data_classes import define, frozen
 from clusterproof.limits import Effect, Limit, LimitKind
 from clusterproof.models.kubernetes.api.manifests import is_workload
-from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays
+from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.own import workload_of
 from clusterproof.system import Bounds
@@ -94,6 +94,8 @@ class EventSearch:
     """The limits that the guarantees about its guards have answered."""
     assumed: tuple[str, ...] = ()
     """Further assumptions, which come first."""
+    has_uncordon: bool = True
+    """Whether a drained worker returns. A search without that is never reported: see `room/drains.py`."""
 
     @unanswered.default
     def _all_simplifications(self) -> tuple[Simplification, ...]:
@@ -124,7 +126,8 @@ class EventSearch:
         separate = request.reductions and request.sliced is not False
         preparation = Preparation(bounds=bounds, separate_groups=separate, known_models=self.plan.known_models)
         subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
-        subject = attrs.evolve(subject, system=with_delays(subject.system, delays))
+        system = subject.system if self.has_uncordon else without_uncordon(subject.system)
+        subject = attrs.evolve(subject, system=with_delays(system, delays))
         check = attrs.evolve(check, audit=False)
         if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search
             check = attrs.evolve(check, stop_at_first=False)

@@ -141,7 +141,7 @@ class EventPlan:
     room: Room | None = None
     """What answers for the other groups on described nodes. Without it, the groups cannot take each other's room."""
     all_groups: tuple[WorkloadGroup, ...] = ()
-    """With a room, the groups before any selection. They still take room, and may hold up a drain."""
+    """The groups before any selection. They still take room, and may hold up a drain."""
     known_models: KnownModels = attrs.Factory(KnownModels)
     """What its last searches in this process have left to the next ones. It changes no result."""
 

@@ -123,7 +123,7 @@ def _whole_plan(
         return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
 
     plan = plan.only(is_asked)
-    return attrs.evolve(plan, all_groups=() if room is None else plan.groups), cluster, groups
+    return attrs.evolve(plan, all_groups=plan.groups), cluster, groups
 
 
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:

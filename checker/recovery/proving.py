@@ -62,22 +62,33 @@ def check_events(
         return CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     limit = TimeLeft(bounds.seconds)
     scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
-    guarantees = Guarantees(plan, scheduler)
     with deferred_interrupts() as interrupted:
-        plan = Guards(plan, guarantees, lambda: limit.left(SIMULATED_SHARE) != 0).divided_plan()
-        if guarantees.is_interrupted:
-            interrupted.append(True)
         simulations = _Simulations(scheduler=scheduler, progress=progress, interrupted=interrupted)
-        searches = simulations.of(plan)
-        if plan.room is not None:
-            searches = simulations.with_the_room(plan, searches, subject.system.bounds)
+        plan, searches = simulations.prepared(plan, subject.system.bounds)
     if interrupted or (check.stop_at_first and any(each.refuted for each in searches)):
         found = [each.skipped(INTERRUPTED if interrupted else FIRST_REFUTATION) for each in searches]
     else:
         found = scheduler.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
-        found = [each.simulated or each for each in with_drains_of_others(plan, searches, found, scheduler)]
+        search_others = partial(_searched_quietly, scheduler, subject.system.bounds)
+        found = with_drains_of_others(plan, dict(zip(searches, found, strict=True)), scheduler, search_others)
+        found = [each.simulated or each for each in found]
     result = attrs.evolve(_joined(subject, plan, searches, found), seconds=work_clock.now() - limit.started)
     return in_requested_order(with_time_limit(result, share_of(limit.over())), subject)
+
+
+def _searched_quietly(scheduler: Scheduler, bounds: Bounds, plan: EventPlan) -> dict[EventSearch, EventResult]:
+    """Search groups that are not reported, in the time that is left. bounds: those of the user.
+
+    They get the same guards, simulations and capacity as in the whole check, so that a selection proves no more.
+    """
+    scheduler = attrs.evolve(scheduler.quiet(), limit=TimeLeft(scheduler.limit.left()))
+    with deferred_interrupts() as interrupted:
+        simulations = _Simulations(scheduler=scheduler, progress=ProgressLine(io.StringIO()), interrupted=interrupted)
+        _, searches = simulations.prepared(plan, bounds)
+    found = (
+        [each.skipped(INTERRUPTED) for each in searches] if interrupted else scheduler.run(searches, lambda *_: None)
+    )
+    return dict(zip(searches, found, strict=True))
 
 
 @define(eq=False, kw_only=True)
@@ -89,6 +100,15 @@ class _Simulations:
     interrupted: list[bool]
     _has_refuted: bool = field(init=False, default=False)
     _times: dict[WorkloadGroup, GroupTime] = field(init=False, factory=dict)
+
+    def prepared(self, plan: EventPlan, bounds: Bounds) -> tuple[EventPlan, list[EventSearch]]:
+        """The plan that allows for the guards of its groups, and all its searches. bounds: those of the user."""
+        guarantees = Guarantees(plan, self.scheduler)
+        plan = Guards(plan, guarantees, lambda: self.scheduler.limit.left(SIMULATED_SHARE) != 0).divided_plan()
+        if guarantees.is_interrupted:
+            self.interrupted.append(True)
+        searches = self.of(plan)
+        return plan, searches if plan.room is None else self.with_the_room(plan, searches, bounds)
 
     def of(self, plan: EventPlan) -> list[EventSearch]:
         """The searches of all groups."""
@@ -168,8 +188,7 @@ class _Simulations:
         if not self._may_go_on():
             return []
         share = TimeLeft(self.scheduler.limit.left(SIMULATED_SHARE))
-        quiet = attrs.evolve(self.scheduler.check, checkpoints=None, stop_at_first=False, expects_findings=True)
-        scheduler = attrs.evolve(self.scheduler, check=quiet, bounds=bounds, limit=share)
+        scheduler = attrs.evolve(self.scheduler.quiet(), bounds=bounds, limit=share)
         silent = _Simulations(scheduler=scheduler, progress=ProgressLine(io.StringIO()), interrupted=self.interrupted)
         found = scheduler.run(silent.of(whole), lambda *_: None)
         self.interrupted.extend(True for each in found if each.is_stopped_by(StoppedBy.USER))

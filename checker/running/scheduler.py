@@ -75,6 +75,11 @@ class Scheduler:
             todo = late
         return [*found.values()]
 
+    def quiet(self) -> Self:
+        """The scheduler for searches whose counterexamples are no findings, and so end nothing."""
+        check = attrs.evolve(self.check, checkpoints=None, stop_at_first=False, expects_findings=True)
+        return attrs.evolve(self, check=check)
+
     def _needs_more_time(self, found: GroupResult) -> bool:
         if self.check.checkpoints is not None:  # a repeated search would find its own checkpoint
             return False

@@ -14,8 +14,9 @@ from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, wo
 
 from clusterproof.checker.inputs.clusters import dumped_pods, own_nodes
 from clusterproof.checker.recovery import planning
-from clusterproof.checker.recovery.room import bound, counting, drains, pods, settling
+from clusterproof.checker.recovery.room import bound, counting, pods, settling
 from clusterproof.checker.recovery.room.load import Load
+from clusterproof.checker.recovery.room.shared_drains import SharedDrains
 from clusterproof.checker.recovery.room.way_back import Premise, WayBack
 
 POOLS = [worker("n1", 1000, "a", pool="a"), worker("n2", 1000, "b", pool="b")]
@@ -101,7 +102,7 @@ def test_each_premise_is_planted():
 
 def other_drains_end(patch):
     """Take for granted that no other group holds up the drain."""
-    patch.setattr(drains, "_may_hold_a_drain", lambda *_: False)
+    patch.setattr(SharedDrains, "may_hold", lambda *_: False)
 
 
 def without_premise(premise, patch):

@@ -20,7 +20,7 @@ from support.kubernetes.builder import (
     with_metadata,
     workload,
 )
-from support.kubernetes.full_nodes import Checked, asking, checked, nodes
+from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.recovery import large_searches
@@ -42,12 +42,6 @@ def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 def running(name: str, cpu: str, on: str) -> Object:
     """Return the pod of a Deployment, as a dump has it."""
     return dumps.changed(dumps.pod(f"{name}-1", on), "spec", containers=[dumps.container(name, cpu=cpu)])
-
-
-def cell_of(found: Checked, name: str = "web") -> tuple[str, list[str]]:
-    """Return what the only cell of a Deployment reads, and the codes of its limits."""
-    [cell] = [each for each in found.data["cells"] if each["workload"] == f"Deployment/{name}"]
-    return cell["shown"], [each["code"] for each in cell["limits"]]
 
 
 def of_dump(objects: list[Object], *words: str) -> tuple[int, dict]:

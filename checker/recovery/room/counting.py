@@ -38,21 +38,32 @@ def room_of(whole: WholeCluster, request: Request) -> Room | None:
     """The room of a cluster; None if its nodes are assumed, or if the arguments do not cover the request."""
     if not (_has_sized_nodes(whole) and _has_one_event(whole, request)):
         return None
-    size = request.settings.get(AUTOSCALED, "written")
-    size = "max" if size == BY_DEMAND else size
-    asked = with_questions(attrs.evolve(request, settings={**request.settings, AUTOSCALED: size, ROOM: SHARED}), ())
-    inputs, dumped = whole.inputs_for(asked), whole.dumped
-    manifests = with_workloads(inputs.applied[0], [each.workload for each in dumped.stand_ins.values() if each.ends])
-    scope = constants_of([manifests], inputs.topology, whole.scope_for(asked), for_check=False)
+    load = load_of(whole, request)
+    scope = load.scope
     # In these cases, a full node does more than take a choice from the scheduler.
     if scope.scheduler != "any-feasible-node" or any(e.node_name or not can_score(e) for e in possible_specs(scope)):
         return None
-    unhealthy = unhealthy_nodes(inputs.topology)
-    reader = PodsReader(scope=scope, manifests=manifests, dumped=dumped, sizes=whole.sizes, unhealthy=unhealthy)
     needs = needed_workloads(scope)
     for wait in (each for each in whole.facts.waits if each.service in scope.services):
         needs.setdefault(wait.workload, set()).update(serving_workloads(scope, wait))
-    return Room(load=Load(scope=scope, pods={each.name: each for each in reader.all_pods()}), needs=needs, size=size)
+    return Room(load=load, needs=needs, size=_counted_size(request))
+
+
+def load_of(whole: WholeCluster, request: Request) -> Load:
+    """All pods of a cluster on all its nodes, which may be assumed."""
+    settings = {**request.settings, AUTOSCALED: _counted_size(request), ROOM: SHARED}
+    asked = with_questions(attrs.evolve(request, settings=settings), ())
+    inputs, dumped = whole.inputs_for(asked), whole.dumped
+    manifests = with_workloads(inputs.applied[0], [each.workload for each in dumped.stand_ins.values() if each.ends])
+    scope = constants_of([manifests], inputs.topology, whole.scope_for(asked), for_check=False)
+    unhealthy = unhealthy_nodes(inputs.topology)
+    reader = PodsReader(scope=scope, manifests=manifests, dumped=dumped, sizes=whole.sizes, unhealthy=unhealthy)
+    return Load(scope=scope, pods={each.name: each for each in reader.all_pods()})
+
+
+def _counted_size(request: Request) -> str:
+    size = request.settings.get(AUTOSCALED, "written")
+    return "max" if size == BY_DEMAND else size
 
 
 def _has_sized_nodes(whole: WholeCluster) -> bool:

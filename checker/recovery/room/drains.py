@@ -1,106 +1,185 @@
-"""A pod that finds room only after the uncordon needs the whole drain to end, and so the proofs of other groups."""
+"""A pod that finds a node only after the uncordon needs the whole drain to end, and so the proofs of other groups.
+
+That is not circular. The search of a group uncordons a worker only after its own drain has ended, `guards.py` lets no
+budget count on a server that needs the uncordon, and `way_back.py` lets no drain wait for a pod that lacks room.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Collection, Mapping
+from functools import cached_property
+from typing import NamedTuple
 
 import attrs
 
+from clusterproof.checker.recovery.cells import owners_in, workloads_behind
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
-from clusterproof.checker.recovery.guarantees import Guarantees
-from clusterproof.checker.recovery.guards import Guards
+from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import DRAIN, Question
-from clusterproof.checker.results.cell import EventCell
-from clusterproof.checker.results.stop_reason import StopReason
+from clusterproof.checker.recovery.room.shared_drains import SharedDrains, lacks_room
+from clusterproof.checker.results.cell import EventCell, joined_cell
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.scheduler import Scheduler
+from clusterproof.data_classes import define
+from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
-from clusterproof.models.kubernetes.one_way_needs import guards_deletions
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.wording import some_of
 
+Results = Mapping[EventSearch, EventResult]
+
 
 def with_drains_of_others(
-    plan: EventPlan, searches: Sequence[EventSearch], found: Sequence[EventResult], scheduler: Scheduler
+    plan: EventPlan, results: Results, scheduler: Scheduler, search_others: Callable[[EventPlan], Results]
 ) -> list[EventResult]:
-    """The results, without the proofs that wait for a drain which another group may hold up.
+    """The results, without a plain proof that waits for a drain which another group may hold up.
 
-    That is not circular: no group that a drain waits for needs the uncordon because of room.
+    search_others: searches groups that are not reported.
     """
-    results = dict(zip(searches, found, strict=True))
-    waiting = [each for each, result in results.items() if _needs_the_uncordon(each, result) and not result.refuted]
-    if not waiting:
-        return [*found]
-    holding, limited = _doubts(plan, waiting[0], results, scheduler)
-    for search in waiting:
-        own, event = search.group.workloads, search.question.event
-        if others := [name for name in holding if name not in own]:
+    drained = {search: result for search, result in results.items() if search.question.start == DRAIN}
+    if not drained:
+        return [*results.values()]
+    drains = _Drains(
+        shared=SharedDrains(plan=plan),
+        drain=next(iter(drained)).question,
+        results=drained,
+        scheduler=scheduler,
+        search_others=search_others,
+    )
+    return [drains.judged(search) if search in drained else result for search, result in results.items()]
+
+
+class _Doubts(NamedTuple):
+    """The workloads that may hold up a drain."""
+
+    holding: list[str]
+    """Their drain is not proved to end."""
+    limited: list[str]
+    """The proof has a limit."""
+
+
+@define(eq=False, kw_only=True)
+class _Drains:
+    """Each further search runs only if a cell depends on it."""
+
+    shared: SharedDrains
+    drain: Question
+    results: Results
+    scheduler: Scheduler
+    search_others: Callable[[EventPlan], Results]
+    _movable: dict[tuple[str, ...], set[str]] = attrs.field(init=False, factory=dict)
+    _is_interrupted: bool = attrs.field(init=False, default=False)
+
+    def judged(self, search: EventSearch) -> EventResult:
+        """The result of a search of the drain, with what the other groups mean for its proofs."""
+        result, group = self.results[search], search.group
+        proved = _proved_rows(result)
+        if not proved or _is_whole_cluster(search):
+            return result
+        # The guarantee about a server assumes the uncordon, just as the server's own proof does.
+        guards = group.guards if result.lifted else group.modelled_guards  # the other waits have kept their limits
+        needed = (group, *(each.server for each in guards))
+        suspects = [name for name in self._suspects if name not in group.workloads]
+        near = {each: names for each in needed if (names := self.shared.may_wait_for(each, suspects))}
+        rows = {each: own for each in near if (own := self._waiting_rows(search, each, proved))}
+        if not rows:
+            return result
+        holding, limited = self._doubts
+        # Counting needs the end of the drain as a premise, and more capacity resolves the doubt.
+        short = {name for each in rows if lacks_room(each) for name in near[each]}
+        if not result.refuted and (others := [name for name in holding if name in short]):
             why = (
                 f"A pod may not fit on any node until the drain has finished, and {some_of(others)} may block "
                 "the drain. Resolve that first, and then run the check again."
             )
-            results[search] = search.skipped(StopReason(why))
-        elif others := [name for name in limited if name not in own]:
-            limits = (Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others)),)
-            cells = (EventCell(workload=row, event=event, limits=limits) for row in own)
-            results[search] = attrs.evolve(results[search], cells=(*results[search].cells, *cells))
-    return [*results.values()]
+            return search.skipped(INTERRUPTED if self._is_interrupted else StopReason(why))
+        # A tied pod waits for the end of every drain by design, and only the other workload has a finding. Whoever
+        # accepts that finding ends the drain by hand. So the cell names its condition, and fails no run.
+        clients = self._clients_of(group, result.lifted)
+        doubtful = dict.fromkeys((*holding, *(name for name in limited if name not in clients)))
+        awaited = ((row, name) for name in doubtful for each in rows if name in near[each] for row in rows[each])
+        cells = (self._limited_cell(row, names) for row, names in grouped(dict.fromkeys(awaited)).items())
+        return attrs.evolve(result, cells=(*result.cells, *cells))
+
+    def _clients_of(self, server: WorkloadGroup, answered: Collection[Limit]) -> set[str]:
+        """The workloads that may hold up a drain until a group answers, if its cells have a limit that says so."""
+        needs = [need for need, limit in server.unmodelled_blockers.items() if limit not in answered]
+        clients = (each for each in self.shared.plan.all_groups if any(one.need in needs for one in each.guards))
+        return {name for each in clients for name in each.workloads}
+
+    def _limited_cell(self, row: str, others: list[str]) -> EventCell:
+        holding = [name for name in others if name in self._doubts.holding]
+        advice = f"This assumption is not proved for {some_of(holding)}." if holding else ""
+        limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others), advice=advice)
+        return EventCell(workload=row, event=self.drain.event, limits=(limit,))
+
+    def _waiting_rows(self, search: EventSearch, needed: WorkloadGroup, proved: list[str]) -> list[str]:
+        """The proved rows of a search that may need the uncordon because of a group: their own, or a server."""
+        if lacks_room(needed) or self.shared.may_be_tied_under_load(needed):
+            return proved
+        movable = self._without_uncordon(needed)
+        if needed is search.group:
+            return [row for row in proved if row not in movable]
+        return [] if movable.issuperset(needed.workloads) else proved
+
+    def _without_uncordon(self, group: WorkloadGroup) -> set[str]:
+        """The workloads of a group that are proved even if the drained worker stays cordoned."""
+        key = *group.objects, *group.workloads
+        if key not in self._movable and not self._is_interrupted:
+            alone = attrs.evolve(group, promises={})
+            plan, quiet = self.shared.plan, self.scheduler.quiet()
+            search = EventSearch(plan=plan, group=alone, question=self.drain, unanswered=(), has_uncordon=False)
+            (found,) = attrs.evolve(quiet, bounds=with_allowance(quiet.bounds)).run([search], lambda *_: None)
+            self._is_interrupted = found.is_stopped_by(StoppedBy.USER)
+            self._movable[key] = set(_proved_rows(found))
+        return self._movable.get(key, set())
+
+    @cached_property
+    def _unsearched(self) -> list[WorkloadGroup]:
+        """A selection may have left a group out, and named properties may lack the one about drains."""
+        plan = self.shared.plan
+        searched = {name for each in self.results for name in each.group.workloads if not plan.request.properties}
+        return self.shared.holders(each for each in plan.all_groups if not searched.issuperset(each.workloads))
+
+    @cached_property
+    def _suspects(self) -> list[str]:
+        """The workloads that may be among the doubts, as far as that is known without a further search."""
+        holding, limited = self._doubts_in(self.results)
+        return [*holding, *limited, *(name for each in self._unsearched for name in each.workloads)]
+
+    @cached_property
+    def _doubts(self) -> _Doubts:
+        if not self._unsearched:
+            return self._doubts_in(self.results)
+        if self._is_interrupted:
+            return _Doubts(self._suspects, [])
+        plan, groups = self.shared.plan, (attrs.evolve(each, questions=(self.drain,)) for each in self._unsearched)
+        others = attrs.evolve(plan, request=attrs.evolve(plan.request, properties=()), groups=tuple(groups))
+        return self._doubts_in({**self.results, **self.search_others(others)})
+
+    def _doubts_in(self, results: Results) -> _Doubts:
+        holding, limited = list[str](), list[str]()
+        for search, result in results.items():
+            group = search.group
+            drains = [one for one in result.result.properties if one.name == drain_is_not_blocked.name]
+            unproved = [one for one in drains if one.verdict not in (Verdict.PROVED, None)]
+            is_limited = any(not each.is_minor for one in drains for each in one.caveats)
+            if unproved and self.shared.may_hold(group):
+                owners = owners_in(group.constants)
+                # A counterexample names one cause, and may hide that another workload of the group blocks a drain.
+                holding += sorted({*group.workloads, *(e for one in unproved for e in workloads_behind(one, owners))})
+            elif is_limited and self.shared.may_hold(group):
+                limited += group.workloads
+        return _Doubts([*dict.fromkeys(holding)], [*dict.fromkeys(limited)])
 
 
-def _needs_the_uncordon(search: EventSearch, result: EventResult) -> bool:
-    """Whether a pod of its group may wait for room until then, or a pod of a group that it takes for granted.
-
-    The guarantee about such a server assumes that its old place becomes free, just as the server's own proof does.
-    """
-    group = search.group
-    guards = group.guards if result.lifted else group.modelled_guards  # the other waits have kept their limits
-    needed = (group, *(each.server for each in guards))
-    return search.question.start == DRAIN and any(search.question in each.waits_for_room for each in needed)
+def _is_whole_cluster(search: EventSearch) -> bool:
+    """Whether its model has all groups: see `whole_cluster.py`."""
+    return not search.plan.all_groups
 
 
-def _doubts(
-    plan: EventPlan, like: EventSearch, results: dict[EventSearch, EventResult], scheduler: Scheduler
-) -> tuple[list[str], list[str]]:
-    """The workloads whose drain is not proved to end, and those whose proof has a limit. like: searches a drain."""
-    holders = [each for each in plan.all_groups if like.question in each.questions and _may_hold_a_drain(plan, each)]
-    known = {search: result for search, result in results.items() if search.question == like.question}
-    if not plan.request.properties:
-        searched = {name for each in known for name in each.group.workloads}
-        holders = [each for each in holders if not searched.issuperset(each.workloads)]
-    # A selection may have left a group out, and named properties may lack the one about drains.
-    missing = _drain_searches(plan, holders, like.question, scheduler)
-    quiet = attrs.evolve(scheduler.check, checkpoints=None, stop_at_first=False, expects_findings=True)
-    known |= zip(missing, attrs.evolve(scheduler, check=quiet).run(missing, lambda *_: None), strict=True)
-    holding, limited = list[str](), list[str]()
-    for search, result in known.items():
-        if search.plan.room is None or not _may_hold_a_drain(plan, search.group):
-            continue
-        drains = [one for one in result.result.properties if one.name == drain_is_not_blocked.name]
-        if any(one.verdict not in (Verdict.PROVED, None) for one in drains):
-            holding += search.group.workloads
-        elif any(not each.is_minor for one in drains for each in one.caveats):
-            limited += search.group.workloads
-    return holding, limited
-
-
-def _drain_searches(
-    plan: EventPlan, groups: Sequence[WorkloadGroup], drain: Question, scheduler: Scheduler
-) -> list[EventSearch]:
-    """The searches that show whether some groups let a drain end.
-
-    They must allow for the guards of these groups, because a budget waits for pods that a webhook may refuse.
-    """
-    own = tuple(attrs.evolve(each, questions=(drain,)) for each in groups)
-    plan = attrs.evolve(plan, request=attrs.evolve(plan.request, properties=()), groups=own)
-    plan = Guards(plan, Guarantees(plan, scheduler), lambda: scheduler.limit.left() != 0).divided_plan()
-    return [EventSearch(plan=plan, group=each, question=drain, unanswered=()) for each in plan.groups]
-
-
-def _may_hold_a_drain(plan: EventPlan, group: WorkloadGroup) -> bool:
-    """Without a budget or a webhook, only something that the model lacks can, such as a finalizer."""
-    needs = (*group.constants.webhooks, *(each.need for each in group.guards))
-    if group.constants.budgets or group.constants.user.missing_flags or any(map(guards_deletions, needs)):
-        return True
-    limits = plan.whole.facts.limits(group.scope, group.workloads)
-    return any(e.concerns(drain_is_not_blocked) and not (e.is_cluster_wide or e.limit.is_minor) for e in limits)
+def _proved_rows(result: EventResult) -> list[str]:
+    parts = grouped((each.key, each) for each in result.cells)
+    return [key[0] for key, own in parts.items() if joined_cell(key, own).verdict is Verdict.PROVED]

@@ -44,3 +44,9 @@ def checked(objects: Iterable[Object | str], workers: Iterable[Object], *words: 
     with redirect_stdout(io.StringIO()) as screen:
         code = main([command, *files, "--cores=1", "--try-fixes=off", *events, *words])
     return Checked(code, " ".join(screen.getvalue().split()), json.loads(Path("out.json").read_text()))
+
+
+def cell_of(found: Checked, name: str = "web") -> tuple[str, list[str]]:
+    """Return what the only cell of a Deployment reads, and the codes of its limits."""
+    [cell] = [each for each in found.data["cells"] if each["workload"] == f"Deployment/{name}"]
+    return cell["shown"], [each["code"] for each in cell["limits"]]

@@ -1,0 +1,108 @@
+"""A pod that can return only to its drained worker needs the drain of all other workloads to end."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from support.kubernetes.builder import Object, apart, app, as_text, autoscaler, budget, init, requests, workload
+from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.recovery.room import drains
+
+pytestmark = pytest.mark.slow
+
+BLOCKING = [workload("api"), budget("api", minAvailable=1)]
+MENDED = [workload("api"), budget("api")]
+POOLS = [*nodes(1, "a"), *nodes(1, "b")]
+PINNED = asking("web", "100m", pool="a")
+WAITS_FOR_DB = init("until nc -z db 80; do sleep 1; done")
+PINNED_DB = app("db", pod={"nodeSelector": {"pool": "a"}})
+LIMITED, PLAIN = ("PROVED, but", ["drain-of-others"]), ("PROVED", [])
+
+TIED = {
+    "a selector": [PINNED],
+    "an anti-affinity": [workload("web", replicas=2, pod=apart())],
+    "an anti-affinity under load": [workload("web", requests(cpu="100m"), pod=apart()), autoscaler(1, 2)],
+    "a pinned server": [workload("web", pod=WAITS_FOR_DB), PINNED_DB],
+}
+
+
+@pytest.fixture(autouse=True)
+def _in_empty_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def upgraded(objects: list[Object], *words: str, workers: list[Object] = POOLS) -> Checked:
+    """Check the drain of some workers."""
+    return checked(objects, workers, "--event=upgrade", *words)
+
+
+@pytest.mark.parametrize("reason", TIED)
+def test_a_tied_pod_names_the_drain_that_it_needs(reason: str) -> None:
+    """The limit stands although the selection leaves out the workload that blocks the drain."""
+    found = [upgraded([*TIED[reason], *others], "--workload=web") for others in (BLOCKING, MENDED)]
+
+    assert [cell_of(each) for each in found] == [LIMITED, PLAIN]
+    assert "api" in found[0].data["cells"][0]["limits"][0]["text"]
+
+
+def test_an_accepted_drain_turns_no_neighbour_red() -> None:
+    """Only the pinned neighbour gets the limit, and the run passes."""
+    found = upgraded([PINNED, workload("mail"), *BLOCKING], "--accept=api:upgrade")
+
+    assert (cell_of(found), cell_of(found, "mail"), found.exit_code) == (LIMITED, PLAIN, 0)
+
+
+def test_the_drain_of_another_pool_is_harmless() -> None:
+    """The pod of api is never on the worker of web."""
+    assert cell_of(upgraded([PINNED, asking("api", "100m", pool="b"), BLOCKING[1]])) == PLAIN
+
+
+def test_assumed_nodes_share_the_drain_too(capsys: pytest.CaptureFixture[str]) -> None:
+    """No spare worker has the host name that web selects."""
+    web = workload("web", pod={"nodeSelector": {"kubernetes.io/hostname": "store-1"}})
+    screens = []
+    for others in (BLOCKING, MENDED):
+        Path("app.yaml").write_text(as_text(web, *others))
+        assert main(["check", "-f", "app.yaml", "--event=upgrade", "--workload=web", "--cores=1"]) == 0
+        screens.append(capsys.readouterr().out)
+
+    assert ["PROVED, but" in each for each in screens] == [True, False]
+
+
+def test_a_drain_that_ends_costs_no_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The search without the uncordon runs only for a tied pod beside a doubt."""
+    monkeypatch.delattr(drains, "EventSearch")
+
+    assert cell_of(upgraded([PINNED, *MENDED])) == PLAIN
+    assert cell_of(upgraded([workload("web"), *BLOCKING], "--workload=web")) == PLAIN
+
+
+def test_a_held_drain_is_named_once() -> None:
+    """The client's drain has a limit only because of the server, whose cell says so already."""
+    found = upgraded([workload("web", replicas=2, pod=WAITS_FOR_DB), budget("web"), PINNED_DB])
+
+    assert cell_of(found, "db") == ("PROVED, but", ["held-drain"])
+
+
+def test_a_selection_counts_the_room_of_the_workload_that_holds_a_drain() -> None:
+    """The budget of api waits for a pod that mail keeps from the other worker."""
+    api = [asking("api", "1100m", 2), budget("api", minAvailable=1)]
+    workers = [*nodes(1, "a", cpu=3), *nodes(1, "b")]
+
+    others = ([asking("mail", cpu, pool="b"), *api] for cpu in ("1", "100m"))
+    found = [upgraded([PINNED, *each], "--workload=web", workers=workers) for each in others]
+
+    assert [cell_of(each) for each in found] == [LIMITED, PLAIN]
+
+
+def test_a_new_budget_changes_the_cell_of_a_tied_pod() -> None:
+    """`--from` searches web again, and leaves out the workload that can move."""
+    own = [PINNED, workload("mail")]
+    Path("old.yaml").write_text(as_text(*own, *MENDED))
+
+    changed, same = (upgraded([*own, *others], "--from=old.yaml") for others in (BLOCKING, MENDED))
+
+    assert (cell_of(changed), cell_of(changed, "mail")[0], cell_of(same)[0]) == (LIMITED, "unchanged", "unchanged")
