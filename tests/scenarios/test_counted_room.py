@@ -15,6 +15,7 @@ from support.kubernetes.builder import (
     autoscaler,
     budget,
     init,
+    postgres,
     requests,
     webhook,
     with_metadata,
@@ -235,5 +236,14 @@ def test_a_rollout_of_another_namespace_limits_the_room() -> None:
     }
 
     found = [checked([asking("web"), *others], nodes(2), "-n", "shop") for others in ([rollout], [])]
+
+    assert [cell_of(each, "shop/web")[0] for each in found] == ["PROVED, but", "PROVED"]
+
+
+def test_an_operators_object_of_another_namespace_limits_the_room() -> None:
+    """The pods of a database that -n leaves out take room, and a ConfigMap does not."""
+    others = postgres(2), {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "db"}}
+
+    found = [checked([asking("web"), with_metadata(e, namespace="other")], nodes(2), "-n", "shop") for e in others]
 
     assert [cell_of(each, "shop/web")[0] for each in found] == ["PROVED, but", "PROVED"]
