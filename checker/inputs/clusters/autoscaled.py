@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.facts.open_counts import PAUSED
+from clusterproof.checker.inputs.clusters.facts.open_counts import is_paused
 from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers, scaled_objects, scalers
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, RECOVERY, Request
@@ -85,10 +85,9 @@ def _of_scaled_objects(manifests: api.Manifests, replicas: Mapping[str, int]) ->
         least = max(scaler.min_replicas, 1) if scaler.max_replicas else 0
         most = max(scaler.max_replicas, least)
         written = min(max(replicas[name], least), most)
-        is_paused = objects[name].metadata.annotations.get(PAUSED, "").lower() == "true"
-        if is_paused or objects[name].value(f"{_BEHAVIOR}.scaleDown.selectPolicy") == "Disabled":
+        if is_paused(objects[name]) or objects[name].value(f"{_BEHAVIOR}.scaleDown.selectPolicy") == "Disabled":
             least = written
-        if is_paused or objects[name].value(f"{_BEHAVIOR}.scaleUp.selectPolicy") == "Disabled":
+        if is_paused(objects[name]) or objects[name].value(f"{_BEHAVIOR}.scaleUp.selectPolicy") == "Disabled":
             most = written
         yield name, Sizes(least, written, most)
 

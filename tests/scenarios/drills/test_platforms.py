@@ -168,6 +168,14 @@ def test_an_unread_field_leaves_the_replicas_open(objects: Any) -> None:
     assert (len(found.warned("replica-count")), found.fixes) == (1, {})
 
 
+@pytest.mark.parametrize(("value", "warnings"), [("true", 1), ("True", 1), ("false", 0)])
+def test_a_paused_scaler_leaves_the_replicas_open(value: str, warnings: int) -> None:
+    """KEDA also accepts the capital that a template may write."""
+    scaler = with_metadata(scaled_object(minReplicaCount=1), annotations={"autoscaling.keda.sh/paused": value})
+
+    assert len(drill("container-crash", app("web"), scaler, options="--twice=all").warned("replica-count")) == warnings
+
+
 def test_what_is_switched_off_has_no_row() -> None:
     """That is a hibernated database, a disabled Service, and a workload that KEDA holds at zero."""
     asleep = postgres(1, "old", {"cnpg.io/hibernation": "on"})

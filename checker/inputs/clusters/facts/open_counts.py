@@ -5,13 +5,17 @@ from collections.abc import Iterator
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.operators import UnreadField
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.setup.workloads import workloads_of
 
 _TARGET = "spec.scaleTargetRef"
 """Autoscalers have taken this field over from the HPA."""
 _READ_SCALERS = ("HorizontalPodAutoscaler", "ScaledObject")
-PAUSED = "autoscaling.keda.sh/paused"
-"""KEDA then leaves the workload at whatever size it has."""
+
+
+def is_paused(scaler: WrittenObject) -> bool:
+    """Whether KEDA leaves the workload at whatever size it has."""
+    return scaler.metadata.annotations.get("autoscaling.keda.sh/paused", "").lower() == "true"
 
 
 def open_counts(manifests: Manifests) -> dict[str, UnreadField]:
@@ -41,7 +45,7 @@ def _unread_scalers(manifests: Manifests) -> Iterator[tuple[Ref, UnreadField]]:
             path = "spec"
         elif each.has("spec.idleReplicaCount"):
             path = "spec.idleReplicaCount"
-        elif each.metadata.annotations.get(PAUSED) == "true":
+        elif is_paused(each):
             path = "metadata.annotations"
         else:
             continue
