@@ -5,7 +5,20 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from support.kubernetes.builder import Object, apart, app, as_text, autoscaler, budget, init, requests, workload
+from support.kubernetes.builder import (
+    Object,
+    apart,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    claim,
+    default_class,
+    init,
+    mounts,
+    requests,
+    workload,
+)
 from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
@@ -25,6 +38,11 @@ TIED = {
     "a selector": [PINNED],
     "an anti-affinity": [workload("web", replicas=2, pod=apart())],
     "an anti-affinity under load": [workload("web", requests(cpu="100m"), pod=apart()), autoscaler(1, 2)],
+    "a local volume": [
+        workload("web", pod=mounts("data")),
+        claim("data", accessModes=["ReadWriteOnce"]),
+        default_class("rancher.io/local-path"),
+    ],
     "a pinned server": [workload("web", pod=WAITS_FOR_DB), PINNED_DB],
 }
 
