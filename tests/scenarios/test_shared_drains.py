@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from support.kubernetes.builder import (
@@ -22,6 +23,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
+from clusterproof.checker.recovery import event_search
 from clusterproof.checker.recovery.room import drains
 
 pytestmark = pytest.mark.slow
@@ -96,6 +98,13 @@ def test_a_drain_that_ends_costs_no_search(monkeypatch: pytest.MonkeyPatch) -> N
 
     assert cell_of(upgraded([PINNED, *MENDED])) == PLAIN
     assert cell_of(upgraded([workload("web"), *BLOCKING], "--workload=web")) == PLAIN
+
+
+def test_an_interrupt_proves_no_tied_pod(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Ctrl-C comes during the search without the uncordon."""
+    monkeypatch.setattr(event_search, "without_uncordon", mock.Mock(side_effect=KeyboardInterrupt))
+
+    assert cell_of(upgraded([PINNED, *MENDED], "--workload=web")) == ("UNDETERMINED", [])
 
 
 def test_a_held_drain_is_named_once() -> None:

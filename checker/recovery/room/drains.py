@@ -70,7 +70,11 @@ class _Drains:
     scheduler: Scheduler
     search_others: Callable[[EventPlan], Results]
     _movable: dict[tuple[str, ...], set[str]] = attrs.field(init=False, factory=dict)
-    _is_interrupted: bool = attrs.field(init=False, default=False)
+    _is_interrupted: bool = attrs.field(init=False)
+
+    @_is_interrupted.default
+    def _was_interrupted(self) -> bool:
+        return _has_interrupt(self.results)
 
     def judged(self, search: EventSearch) -> EventResult:
         """The result of a search of the drain, with what the other groups mean for its proofs."""
@@ -87,6 +91,8 @@ class _Drains:
         if not rows:
             return result
         holding, limited = self._doubts
+        if self._is_interrupted:
+            return result if result.refuted else search.skipped(INTERRUPTED)
         # Counting needs the end of the drain as a premise, and more capacity resolves the doubt.
         short = {name for each in rows if lacks_room(each) for name in near[each]}
         if not result.refuted and (others := [name for name in holding if name in short]):
@@ -94,7 +100,7 @@ class _Drains:
                 f"A pod may not fit on any node until the drain has finished, and {some_of(others)} may block "
                 "the drain. Resolve that first, and then run the check again."
             )
-            return search.skipped(INTERRUPTED if self._is_interrupted else StopReason(why))
+            return search.skipped(StopReason(why))
         # A tied pod waits for the end of every drain by design, and only the other workload has a finding. Whoever
         # accepts that finding ends the drain by hand. So the cell names its condition, and fails no run.
         clients = self._clients_of(group, result.lifted)
@@ -157,7 +163,9 @@ class _Drains:
             return _Doubts(self._suspects, [])
         plan, groups = self.shared.plan, (attrs.evolve(each, questions=(self.drain,)) for each in self._unsearched)
         others = attrs.evolve(plan, request=attrs.evolve(plan.request, properties=()), groups=tuple(groups))
-        return self._doubts_in({**self.results, **self.search_others(others)})
+        found = self.search_others(others)
+        self._is_interrupted = _has_interrupt(found)
+        return self._doubts_in({**self.results, **found})
 
     def _doubts_in(self, results: Results) -> _Doubts:
         holding, limited = list[str](), list[str]()
@@ -173,6 +181,10 @@ class _Drains:
             elif is_limited and self.shared.may_hold(group):
                 limited += group.workloads
         return _Doubts([*dict.fromkeys(holding)], [*dict.fromkeys(limited)])
+
+
+def _has_interrupt(results: Results) -> bool:
+    return any(each.is_stopped_by(StoppedBy.USER) for each in results.values())
 
 
 def _is_whole_cluster(search: EventSearch) -> bool:
