@@ -193,7 +193,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
 
     in_the_key = {"ports.environment", "ports.data", "missing_keys.data"}  # the variable PORT, and names of keys
     in_the_key |= {"playback.described"}  # the guess and its Service
-    in_the_key |= {"drains.facts"}  # which other groups may hold a drain; a change to them shows in their own cells
+    in_the_key |= {"shared_drains.facts"}  # which other groups may hold a drain; `--from` compares their keys
     assert found == in_the_key | {"excused.described"}  # for a line of the report, and no cell
 
 
