@@ -52,9 +52,9 @@ class LimitKind(Enum):
     LIKELY_LEADER = (
         Effect.IS_NAMED,
         (
-            "{about} may write Leases, so it probably elects a leader, which may exit while the API server is down. "
-            'If the leader exits, add the annotation clusterproof/needs: "kubernetes: requests". '
-            'Otherwise, use the value "kubernetes: nothing"'
+            "{about} might exit while the API server is down, because it has permission to write Leases and probably "
+            "uses leader election. To tell clusterproof whether it exits, annotate the workload with "
+            'clusterproof/needs: "kubernetes: requests" (it exits) or "kubernetes: nothing" (it keeps running)'
         ),
     )
     UNSEARCHED_EVENT = (

@@ -86,15 +86,22 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         name for name in workloads if name not in (*rolled, *of_argo) and Ref.named(name).kind not in UNASKED_KINDS
     ]
     if any(ROLLOUT in each.starts for each in events_of(plan.request)):
-        if others:
-            why = "a new template replaces no pods (as with the strategy OnDelete, or a paused rollout)"
-            yield f"No rollout is checked for {some_of(others)}, because {why}."
+        for why, names in grouped((_why_no_rollout(name), name) for name in others).items():
+            yield f"No rollout is checked for {some_of(names)}, because {why}."
         if of_argo:
             yield f"No rollout is checked for {some_of(of_argo)}, because Argo Rollouts releases are not modelled."
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
         yield f"Recovery is not checked for {some_of(jobs, MAX_JOBS)}, because a Job does not have to run again."
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
         yield f"Recovery is not checked for {some_of(bare)}, because nothing replaces a pod that has no controller."
+
+
+def _why_no_rollout(workload: str) -> str:
+    """Why `questions_of` has no rollout for a workload."""
+    kind = Ref.named(workload).kind
+    if kind in ("StatefulSet", "DaemonSet"):
+        return "the update strategy is OnDelete"
+    return "the Deployment is paused" if kind == "Deployment" else f"a {kind} does not update its pods"
 
 
 def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Request) -> Iterator[str]:

@@ -325,7 +325,7 @@ def extent(outcome: ReportData) -> str:
         walks, seen = counted(result.coverage.walks, "random run"), counted(result.coverage.seen, "state")
         return f"{walks}, {seen} in {result.seconds:.1f} s"
     if result.cells and not result.explorations and result.verdict is Verdict.REFUTED:
-        return "nothing, because simulations had already refuted everything that was to be checked"
+        return "only sample runs, because these showed the failure before the exhaustive search began"
     beyond = f", {result.beyond:,} of them just beyond the constraint," if result.beyond else ""
     found = f"{counted(result.states, 'state')}{beyond} in {result.seconds:.1f} s"
     if outcome.cut == ALL_DECIDED:

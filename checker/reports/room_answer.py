@@ -274,19 +274,19 @@ def _counted(outcome: ReportData) -> str:
     room, inputs = outcome.subject.room, outcome.subject.inputs
     assert inputs is not None
     if room is None and (inputs.applied[0].status.pods or inputs.topology.status.pods):
-        return "This counts the pods of the checked workloads, and the others that the dump shows."
+        return "The capacity check counts the pods of the checked workloads, and the others that the dump shows."
     if room is None:
-        return "This counts only the pods of the manifests."
+        return "The capacity check counts only the pods of the manifests."
     own = counted(room.own_pods, "pod")
     size = f", with autoscaled workloads at {_SIZES.get(room.size, 'any size')}" if room.size else ""
     if room.other_pods:
-        text = f"This counts the {own} of the checked workloads{size}, and {counted(room.other_pods, 'other pod')}"
-        text += f" that only {'uses' if room.other_pods == 1 else 'use'} up capacity."
+        others = counted(room.other_pods, "other pod")
+        text = f"The capacity check counts the {own} of the checked workloads{size}, and {others}."
     elif room.has_placement:
-        text = f"This counts the {own} of the dump's workloads{size}."
+        text = f"The capacity check counts the {own} of the dump's workloads{size}."
     else:
-        text = f"This counts only the {own} of the manifests{size}."
-        text += " To count the other pods on your nodes, use a dump or --live."
+        text = f"The capacity check counts only the {own} of the manifests{size}."
+        text += " To count the other pods on your nodes too, use --live or the output of kubectl get."
     if inputs.applied[0].status.inventory.lacks_pods:
         text += " The dump may lack pods of other namespaces."
     if room.closed:

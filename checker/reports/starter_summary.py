@@ -47,10 +47,9 @@ def source_lines(file: Path, trial: Trial, alone: Mapping[Entry, Sequence[Render
 
 def _stand_in_lines(units: Sequence[Rendered]) -> Iterator[str]:
     """The published charts for which local ones were rendered. Only the user knows whether they are the same."""
-    if pairs := dict.fromkeys(
-        f"{each.published} is the same as {each.shown}" for unit in units for each in unit.stand_ins
-    ):
-        yield f"Assumed: The published chart {listed(pairs, MAX_NAMES)}. If it is not, add that folder to `exclude`."
+    if pairs := dict.fromkeys(f'{each.shown} for "{each.published}"' for unit in units for each in unit.stand_ins):
+        yield f"A local chart is checked in place of the published chart of the same name: {listed(pairs, MAX_NAMES)}."
+        yield "If these are different charts, list the folder under `exclude`, and download the other with --fetch."
 
 
 def obstacle_lines(trial: Trial) -> list[str]:

@@ -72,6 +72,28 @@ def test_recreate_comes_with_its_first_step(check: Check) -> None:
     assert [check("--event=rollout", *with_disk(strategy=each))[0] for each in (NO_SURGE, RECREATE)] == [0, 0]
 
 
+@pytest.mark.parametrize(("spec", "name"), [({}, "default"), ({"storageClassName": "fast"}, "fast")])
+def test_the_option_for_local_disks_can_be_copied(check: Check, spec: dict[str, str], name: str) -> None:
+    """The assumption about disks names the user's StorageClass, and with its option the rollout no longer hangs."""
+    claim, option = disk(), f"--set storage_classes={name}=local"
+    objects = workload(pod=mounts("data")), claim | {"spec": claim["spec"] | spec}
+
+    code, said = check("--event=rollout --try-fixes=off", *objects)
+
+    assert (code, f"If they are local disks, add {option}." in said) == (1, True)
+    assert check(f"--event=rollout {option}", *objects)[0] == 0
+
+
+def test_each_missing_rollout_has_its_own_reason(check: Check) -> None:
+    """The report says which field keeps each workload from rolling out."""
+    by_hand = workload("db", kind="StatefulSet", updateStrategy={"type": "OnDelete"})
+
+    _, said = check("--event=rollout", workload(), workload("held", paused=True), by_hand)
+
+    assert "No rollout is checked for db, because the update strategy is OnDelete." in said
+    assert "No rollout is checked for held, because the Deployment is paused." in said
+
+
 @pytest.mark.parametrize(("strategy", "steps"), [({}, STEPS), ({"rollingUpdate": {"maxSurge": 1}}, None)])
 def test_the_drill_has_the_step_where_it_is_needed(strategy: Any, steps: str | None) -> None:
     """A rolling update that the manifest has written is removed by every tool."""

@@ -284,7 +284,7 @@ def test_a_likely_leader_limits_only_its_own_cell(run):
         ("Deployment/declared", "control-plane-away"): "REFUTED",
     }
     assert "but flagged is assumed" in found["text"]
-    assert "likely may write Leases" in found["text"]
+    assert "likely might exit while the API server is down" in found["text"]
     assert "mount" not in found["text"]
 
 

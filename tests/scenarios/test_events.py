@@ -129,7 +129,7 @@ def test_invented_nodes_raise_no_alarm(run, name):
     found = run(f"{EXPLORE} --event all", *SOUND[name])
 
     assert found["code"] == 0, found["screen"]
-    assert "one spare worker node per zone and node pool" in found["screen"]
+    assert "enough nodes to lose one in each zone and node pool" in found["screen"]
 
 
 def test_described_nodes_keep_their_size(run):

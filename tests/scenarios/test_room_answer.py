@@ -96,7 +96,7 @@ def test_the_margin_holds() -> None:
     _, screen, data = checked([asking("web", "800m"), asking("mail", "800m")], nodes(2))
 
     assert screen.startswith(
-        f"{YES}, even if resource requests grow by 25%. This counts only the 2 pods of the manifests"
+        f"{YES}, even if resource requests grow by 25%. The capacity check counts only the 2 pods of the manifests"
     )
     assert data["room"]["margin"] == {"percent": 25, "in_every_placement": True}
     assert [checked([asking("web", cpu), asking("mail", cpu)], nodes(2)).exit_code for cpu in (1, "1040m")] == [0, 1]

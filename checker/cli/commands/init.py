@@ -211,7 +211,12 @@ def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool, has_r
     options = f"-f {shlex.quote(Path(relative_path(folder, root)).as_posix())}"
     file.parent.mkdir(parents=True, exist_ok=True)
     _create(file, workflow_text(options, has_commands=has_commands, has_events=has_events, has_remotes=has_remotes))
-    _say([f"Wrote {file}. In that file, replace OWNER with the GitHub account that hosts your copy of clusterproof."])
+    _say(
+        [
+            f"Wrote {file}, which uses the action OWNER/clusterproof.",
+            "  Push or fork clusterproof's repository to GitHub, and replace OWNER with the account that has it.",
+        ]
+    )
 
 
 def _create(file: Path, text: str) -> None:

@@ -5,7 +5,8 @@ docs/inputs.md has their table. Stored traces name only what the user gave, so t
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+import shlex
+from collections.abc import Collection, Iterator, Sequence
 from itertools import count
 
 import attrs
@@ -42,8 +43,9 @@ from clusterproof.checker.inputs.clusters.invention_limits import (
 from clusterproof.checker.inputs.clusters.parameters import SIZES, copy_of_node, worker_name
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.release import Release
-from clusterproof.checker.inputs.targets.request import SPARE_WORKERS, Request
+from clusterproof.checker.inputs.targets.request import SPARE_WORKERS, STORAGE_CLASSES, Request
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.storage import DEFAULT_CLASS_NAME
 from clusterproof.models.kubernetes.api.topology import HOSTNAME, REGION, ZONE
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
@@ -145,14 +147,14 @@ def _with_nodes(inputs: Inputs, request: Request) -> Inputs:
     topology, applied = inputs.topology, inputs.applied
     manifests = with_autoscaled_replicas(applied[0])
     sizes = [resource for key, resource in SIZES.items() if key in request.settings]
-    assumed = [] if sizes else ["unlimited capacity"]
+    assumed = [] if sizes else ["nodes of unlimited size"]
     if not request.cluster:
         topology = min(_candidates(inputs, request, manifests), key=lambda each: _missing_workers(each, manifests))
         if any(wanted_labels(manifests)):
             assumed.append("the node labels that pods need")
         if "workers" not in request.settings and request.is_on(SPARE_WORKERS, default=True):
             topology = _with_spares(topology)
-            assumed.append("one spare worker node per zone and node pool")
+            assumed.append("enough nodes to lose one in each zone and node pool")
         zones = {node.labels[ZONE] for node in topology.nodes if ZONE in node.labels}
         if zones and "zones" not in request.settings:
             assumed.insert(0, counted(len(zones), "zone"))
@@ -235,11 +237,8 @@ def _with_storage(inputs: Inputs, release: Release) -> Inputs:
         lines.append(
             f"These volumes are in no manifest, and are assumed to be mountable on any number of nodes: {names}."
         )
-    if any(assumed_disks(each, manifests, topology) for each in workloads_of(manifests)):
-        lines.append(
-            "Volumes of an unknown StorageClass are assumed to be network disks. For local disks, "
-            "add --set storage_classes=default=local, or write your class in place of default."
-        )
+    if classes := [name for each in workloads_of(manifests) for name in assumed_disks(each, manifests, topology)]:
+        lines.append(_unknown_classes(classes))
     assumed = (*map(SpecificAssumption, lines), *inputs.assumed)
     return attrs.evolve(inputs, applied=(manifests, *inputs.applied[1:]), topology=topology, assumed=assumed)
 
@@ -256,3 +255,16 @@ def _without_unread_claims(inputs: Inputs) -> Inputs:
         return inputs
     invented = (*inputs.invented, *limits_of_claims(first, (), unread))
     return attrs.evolve(inputs, applied=(with_each_workload(first, without), *later), invented=invented)
+
+
+def _unknown_classes(classes: Sequence[str | None]) -> str:
+    """The assumption about some StorageClasses, with an option to copy for the first. None is the default class."""
+    first, *others = dict.fromkeys(classes)
+    named = "the default StorageClass" if first is None else f"the StorageClass {first}"
+    option = f"--set {shlex.quote(f'{STORAGE_CLASSES}={first or DEFAULT_CLASS_NAME}=local')}"
+    if others:
+        return (
+            f"Volumes of {len(others) + 1} unknown StorageClasses are assumed to be network disks. "
+            f"If, for example, {named} provides local disks, add {option}."
+        )
+    return f"Volumes of {named} are assumed to be network disks. If they are local disks, add {option}."

@@ -206,9 +206,9 @@ def _read_version(nodes: tuple[Fields, ...]) -> str:
 def node_size(nodes: Sequence[NodeSpec]) -> str:
     """The resources of each node in words: `4 cores and 8 GiB`; `2 to 4 cores` if nodes differ."""
     sizes = []
-    for name, size, unit in (("cpu", 1000, "cores"), ("memory", 2**30, "GiB")):
+    for name, size, singular, plural in (("cpu", 1000, "core", "cores"), ("memory", 2**30, "GiB", "GiB")):
         found = sorted({node.allocatable[name] for node in nodes if name in node.allocatable})
         if found:
             amounts = dict.fromkeys(f"{round(amount / size, 1):g}" for amount in (found[0], found[-1]))
-            sizes.append(f"{' to '.join(amounts)} {unit}")
+            sizes.append(f"{' to '.join(amounts)} {singular if [*amounts] == ['1'] else plural}")
     return " and ".join(sizes)

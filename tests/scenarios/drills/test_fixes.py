@@ -120,7 +120,7 @@ def test_a_daemon_set_that_stops_everywhere() -> None:
 
     assert (kind, fix["what_to_do"]) == (
         "no-surge",
-        "Replace the pod of one node at a time: set maxSurge to 0 and maxUnavailable to 1.",
+        "Stop the old pod first, on one node at a time: set maxSurge to 0 and maxUnavailable to 1.",
     )
     assert ({*events_of(fix)}, fix["question"]) == (
         {"bad-release", "rollout"},

@@ -23,6 +23,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.drills import Drill, drill, drill_cells, workers
 
 from clusterproof.checker.cli import main
+from clusterproof.models.kubernetes.explain.catalogue.rollouts import WHY_TWO_STEPS
 
 CRASH = "container-crash"
 WITH_DISK = disk(), app("web", pod=mounts("data"))
@@ -74,7 +75,8 @@ def test_volume_of_one_node() -> None:
 
     [question] = found.data["questions"]
     assert found.cell("web", "rollout")["outcome"] == "unfinished"
-    assert (question["what_to_do"], found.data["changes"]) == (f"Stop the old pod first: {question['steps']}.", [])
+    assert question["what_to_do"] == f"Stop the old pod first: {question['steps']}. {WHY_TWO_STEPS}"
+    assert found.data["changes"] == []
 
 
 PINNED = app("web", pod={"nodeSelector": {HOSTNAME: "worker-1"}})

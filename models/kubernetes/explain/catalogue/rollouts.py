@@ -12,6 +12,7 @@ from clusterproof.models.kubernetes.setup.workloads import replicas_of
 
 _SIDE_BY_SIDE = "old and new pods can safely run side by side"
 _START_FIRST = "Start the new pod first: set maxSurge to 1 and maxUnavailable to 0."
+WHY_TWO_STEPS = "Only Recreate waits until the old pod is gone, but the API server may refuse it in one step."
 
 
 def start_first(target: Target) -> Fix | None:
@@ -50,7 +51,7 @@ def stop_first(target: Target) -> Fix | None:
     """Stop the old pod before the new one starts. For a single pod this is the strategy Recreate."""
     workload, action, condition = target.workload, "Stop an old pod before a new pod starts", ""
     if isinstance(workload, api.DaemonSet) and workload.strategy == "RollingUpdate":
-        action = "Replace the pod of one node at a time"
+        action = "Stop the old pod first, on one node at a time"
         if workload.max_unavailable not in (0, 1, "0%"):  # some must all change at once
             condition = _SIDE_BY_SIDE
     elif not isinstance(workload, api.Deployment):
@@ -70,7 +71,10 @@ def recreate(target: Target) -> Fix:
     """Give a Deployment the strategy Recreate."""
     found = spec_fix(target, {"strategy": {"type": "Recreate", "rollingUpdate": None}})
     pods = "pod" if replicas_of(target.workload) == 1 else "pods"
-    return with_outage(target, found, f"Stop the old {pods} first: {found.steps or 'use the strategy Recreate'}.")
+    what_to_do = f"Stop the old {pods} first: {found.steps or 'use the strategy Recreate'}."
+    if found.steps:
+        what_to_do += f" {WHY_TWO_STEPS}"
+    return with_outage(target, found, what_to_do)
 
 
 def with_outage(target: Target, fix: Fix, what_to_do: str) -> Fix:

@@ -30,7 +30,7 @@ def start_in_parallel(target: Target) -> Fix | None:
         return None
     return spec_fix(target, {"podManagementPolicy": "Parallel"}).saying(
         "Set podManagementPolicy to Parallel, so that all pods are created at once.",
-        "you can delete the StatefulSet and create it again",
+        "your release process allows you to recreate the StatefulSet by hand",
     )
 
 
