@@ -82,9 +82,10 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     manifests = plan.whole.described.applied[0]
     rolled = {each.workload for each in questions_of(plan.request, manifests) if each.start == ROLLOUT}
     of_argo = [*map(full_name, rollouts_in(manifests))]
-    others = [
-        name for name in workloads if name not in (*rolled, *of_argo) and Ref.named(name).kind not in UNASKED_KINDS
-    ]
+    # If only rollouts are checked, a workload without one is in no group, and must not go unmentioned.
+    unplanned = {*map(full_name, workloads_of(manifests))} - {name for e in plan.all_groups for name in e.workloads}
+    unrolled = sorted({*workloads, *unplanned} - {*rolled, *of_argo})
+    others = [name for name in unrolled if Ref.named(name).kind not in UNASKED_KINDS]
     if any(ROLLOUT in each.starts for each in events_of(plan.request)):
         for why, names in grouped((_why_no_rollout(name), name) for name in others).items():
             yield f"No rollout is checked for {some_of(names)}, because {why}."
