@@ -133,3 +133,13 @@ def test_a_new_budget_changes_the_cell_of_a_tied_pod() -> None:
     changed, same = (upgraded([*own, *others], "--from=old.yaml") for others in (BLOCKING, MENDED))
 
     assert (cell_of(changed), cell_of(changed, "mail")[0], cell_of(same)[0]) == (LIMITED, "unchanged", "unchanged")
+
+
+def test_a_proved_sibling_of_a_refuted_workload_names_the_drain() -> None:
+    """The pods of mail may keep web from its only worker, and may themselves have to wait for the uncordon."""
+    siblings = [PINNED, workload("mail", replicas=2, pod=apart("web"))]
+
+    found = [upgraded([*siblings, *others], "--workload=mail") for others in (BLOCKING, MENDED)]
+
+    assert [cell_of(each)[0] for each in found] == ["REFUTED", "REFUTED"]
+    assert [cell_of(each, "mail") for each in found] == [LIMITED, PLAIN]
