@@ -23,7 +23,7 @@ from support.kubernetes.builder import (
 from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import event_search
+from clusterproof.checker.recovery import event_search, large_searches
 from clusterproof.checker.recovery.room import drains
 
 pytestmark = pytest.mark.slow
@@ -143,3 +143,23 @@ def test_a_proved_sibling_of_a_refuted_workload_names_the_drain() -> None:
 
     assert [cell_of(each)[0] for each in found] == ["REFUTED", "REFUTED"]
     assert [cell_of(each, "mail") for each in found] == [LIMITED, PLAIN]
+
+
+@pytest.mark.parametrize(
+    ("own", "wanted"),
+    [
+        ([asking("web", "100m", 4, pool="a")], ("simulated", ["large-search", "drain-of-others"])),
+        ([asking("web", "400m", 4), asking("mail", "1500m", pool="b")], ("UNDETERMINED", [])),
+    ],
+    ids=["tied", "without room"],
+)
+def test_a_large_search_needs_the_drain_too(
+    monkeypatch: pytest.MonkeyPatch, own: list[Object], wanted: tuple[str, list[str]]
+) -> None:
+    """The simulation of web lacks the budget of api, so web must not pass only because its search is too large."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 20)
+    Path("large.yaml").write_text("large_searches: simulate\n")
+
+    found = [upgraded([*own, *others], "large.yaml", "--workload=web") for others in (BLOCKING, [workload("api")])]
+
+    assert [cell_of(each) for each in found] == [wanted, ("simulated", ["large-search"])]

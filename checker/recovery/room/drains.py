@@ -18,7 +18,7 @@ from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import DRAIN, Question
 from clusterproof.checker.recovery.room.shared_drains import SharedDrains, lacks_room
-from clusterproof.checker.results.cell import EventCell, joined_cell
+from clusterproof.checker.results.cell import SIMULATED, EventCell, joined_cell
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.scheduler import Scheduler
@@ -77,17 +77,18 @@ class _Drains:
         return _has_interrupt(self.results)
 
     def judged(self, search: EventSearch) -> EventResult:
-        """The result of a search of the drain, with what the other groups mean for its proofs."""
-        result, group = self.results[search], search.group
-        proved = _proved_rows(result)
-        if not proved or _is_whole_cluster(search):
+        """The result of a search of the drain, with what the other groups mean for the rows that have passed."""
+        # The simulation that stands in for a large search also uncordons without waiting for other groups.
+        result, group = self.results[search].simulated or self.results[search], search.group
+        passed = _passed_rows(result)
+        if not passed or _is_whole_cluster(search):
             return result
         # The guarantee about a server assumes the uncordon, just as the server's own proof does.
         guards = group.guards if result.lifted else group.modelled_guards  # the other waits have kept their limits
         needed = (group, *(each.server for each in guards))
         suspects = [name for name in self._suspects if name not in group.workloads]
         near = {each: names for each in needed if (names := self.shared.may_wait_for(each, suspects))}
-        rows = {each: own for each in near if (own := self._waiting_rows(search, each, proved))}
+        rows = {each: own for each in near if (own := self._waiting_rows(search, each, passed))}
         if not rows:
             return result
         holding, limited = self._doubts
@@ -121,14 +122,14 @@ class _Drains:
         limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others), advice=advice)
         return EventCell(workload=row, event=self.drain.event, limits=(limit,))
 
-    def _waiting_rows(self, search: EventSearch, needed: WorkloadGroup, proved: list[str]) -> list[str]:
-        """The proved rows of a search that may need the uncordon because of a group: their own, or a server."""
+    def _waiting_rows(self, search: EventSearch, needed: WorkloadGroup, passed: list[str]) -> list[str]:
+        """The passed rows of a search that may need the uncordon because of a group: their own, or a server."""
         if lacks_room(needed) or self.shared.may_be_tied_under_load(needed):
-            return proved
+            return passed
         movable = self._without_uncordon(needed)
         if needed is search.group:
-            return [row for row in proved if row not in movable]
-        return [] if movable.issuperset(needed.workloads) else proved
+            return [row for row in passed if row not in movable]
+        return [] if movable.issuperset(needed.workloads) else passed
 
     def _without_uncordon(self, group: WorkloadGroup) -> set[str]:
         """The workloads of a group that are proved even if the drained worker stays cordoned."""
@@ -139,7 +140,7 @@ class _Drains:
             search = EventSearch(plan=plan, group=alone, question=self.drain, unanswered=(), has_uncordon=False)
             (found,) = attrs.evolve(quiet, bounds=with_allowance(quiet.bounds)).run([search], lambda *_: None)
             self._is_interrupted = found.is_stopped_by(StoppedBy.USER)
-            self._movable[key] = set(_proved_rows(found))
+            self._movable[key] = set(_passed_rows(found))
         return self._movable.get(key, set())
 
     @cached_property
@@ -192,6 +193,7 @@ def _is_whole_cluster(search: EventSearch) -> bool:
     return not search.plan.all_groups
 
 
-def _proved_rows(result: EventResult) -> list[str]:
-    parts = grouped((each.key, each) for each in result.cells)
-    return [key[0] for key, own in parts.items() if joined_cell(key, own).verdict is Verdict.PROVED]
+def _passed_rows(result: EventResult) -> list[str]:
+    """The rows that are proved, or only simulated. The result of a search itself has none of the latter."""
+    cells = (joined_cell(key, own) for key, own in grouped((each.key, each) for each in result.cells).items())
+    return [each.workload for each in cells if each.verdict is Verdict.PROVED or each.word == SIMULATED]
