@@ -7,6 +7,7 @@ from collections.abc import Mapping
 
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.fixes import fix_rows
+from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Change, Starved, Trace, TraceStep, Why, Witness
@@ -144,7 +145,7 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     brief: leave out the violating objects if the system explains in words what happened.
     """
     why = trace.why or Why(says=trace.says)
-    says = [printable(_expectation(why))] if why.says else []
+    says = [_expectation(why)] if why.says else []
     details = [f"  {witness_text(witness)}" for witness in why.witnesses]
     details += [f"  {printable(note)}" for note in why.notes]
     if brief and why.happened:
@@ -161,7 +162,8 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
 
 def _expectation(why: Why) -> str:
     """A built-in claim as a sentence. Its own text is a key in stored files. A user's claim stays as it was written."""
-    return with_full_stop(why.says[0].upper() + why.says[1:]) if why.failure else why.says
+    says = printable(why.says)
+    return with_full_stop(says[0].upper() + says[1:]) if why.failure else Verbatim(says)
 
 
 def what_happened(why: Why) -> tuple[str, ...]:

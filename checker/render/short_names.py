@@ -21,6 +21,12 @@ _PARTS = re.compile(f"{_LABEL}|{_QUOTED}|{_OPTION}|{_COMMAND}|(?P<word>{_WORD})"
 """Only a whole word can be a reference. The other parts are matched so that the words in them stay as they are."""
 
 
+class Verbatim(str):
+    """A line with the user's own words, in which no reference is shortened."""
+
+    __slots__ = ()
+
+
 @frozen
 class ShortNames:
     """What sentences call the objects of a cluster. Without any objects, every text stays as it is."""
@@ -48,7 +54,9 @@ class ShortNames:
         >>> names.sentence("Job/shop/mail: Job/shop/mail needs Service/shop/mail.")
         'Job/shop/mail: mail needs Service mail.'
         """
-        return _PARTS.sub(self._replacement, text) if self.by_reference and "/" in text else text
+        if isinstance(text, Verbatim) or not (self.by_reference and "/" in text):
+            return text
+        return _PARTS.sub(self._replacement, text)
 
     def _replacement(self, part: re.Match[str]) -> str:
         if part["word"] is None:

@@ -18,6 +18,7 @@ from clusterproof.checker.inputs.targets.errors import Place, UsageError, unknow
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.startup import duration_seconds
+from clusterproof.checker.render.short_names import Verbatim
 from clusterproof.checker.reports.answers import Answer, name_of
 from clusterproof.checker.results.codes import ACCEPTABLE, CODES
 from clusterproof.data_classes import frozen
@@ -218,4 +219,4 @@ def accepted_lines(answers: Sequence[Answer]) -> Iterator[str]:
         name = f"the outage in {answer.name}" if (answer.about, answer.name) in stuck else answer.question
         alike.setdefault((answer.about, answer.note), {})[name] = None
     for (about, note), names in alike.items():
-        yield f"{f'{about}: ' if about else ''}{', '.join(names)}, {note}"
+        yield Verbatim(f"{f'{about}: ' if about else ''}{', '.join(names)}, {note}")

@@ -71,5 +71,5 @@ class Terminal:
         for heading, lines in parts:
             for number, line in enumerate(filter(None, lines)):
                 inner = len(line) - len(line.lstrip(" "))  # an indented line keeps its indentation when it is wrapped
-                text = printable(self.names.sentence(line[inner:]))
+                text = printable(self.names.sentence(line)[inner:])
                 yield from self.row("" if number else heading, text, column + inner, indent=2)

@@ -131,3 +131,15 @@ def test_the_view_unpacks_as_in_its_first_release(tmp_path):
         yield claim(web == WorkloadState(rebuilt) and web.running == sum(pod.running for pod in pods), "it is rebuilt")
 
     assert check(system_of(tmp_path, workload("web"), properties=[unpacks])).exit_code() == 0
+
+
+def test_an_own_claim_keeps_its_references(tmp_path):
+    """Only the sentences of clusterproof get short names."""
+
+    @always
+    def serves(own: WorkloadState) -> Claims:
+        """Does not hold for one pod."""
+        yield claim(own.ready >= 1, "a pod of Deployment/db is ready")
+
+    with pytest.raises(PropertyFailed, match=r"expected +a pod of Deployment/db is ready"):
+        check(system_of(tmp_path, *TWO, properties=[about("Deployment/db")(serves)]), properties=["serves"])

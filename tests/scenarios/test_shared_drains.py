@@ -163,3 +163,12 @@ def test_a_large_search_needs_the_drain_too(
     found = [upgraded([*own, *others], "large.yaml", "--workload=web") for others in (BLOCKING, [workload("api")])]
 
     assert [cell_of(each) for each in found] == [wanted, ("simulated", ["large-search"])]
+
+
+@pytest.mark.parametrize("more", [[], ["-v"]])
+def test_the_reason_of_an_acceptance_stays_as_written(more: list[str]) -> None:
+    """The limit calls api by its short name, and the user's own words do not."""
+    found = upgraded([PINNED, *BLOCKING], "--accept=api:upgrade because we stop Deployment/api by hand", *more)
+
+    assert "accepted: we stop Deployment/api by hand" in found.screen
+    assert "not to be blocked by api." in found.screen
