@@ -190,7 +190,7 @@ def _others(outcome: ReportData) -> Iterator[str]:
     if outcome.result.coverage is not None:
         unbroken = properties(len(verdicts) - len(failed), "other" if failed else "")
         text = f"The random search found no counterexample to {unbroken}. This is not a proof."
-        if outcome.cut.endswith(FIRST_REFUTATION):
+        if FIRST_REFUTATION in outcome.cut:
             text = f"--stop-at-first ended the search before it had checked {unbroken}."
         yield from outcome.terminal.row("", text, 0) if len(verdicts) > len(failed) else ()
     elif not verdicts:

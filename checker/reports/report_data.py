@@ -18,6 +18,7 @@ from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, SIMULATED
+from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.results.stop_reason import ALL_DECIDED
 from clusterproof.checker.results.trace import Trace
@@ -146,7 +147,7 @@ class ReportData:
         reasons += ["some steps could not be followed" for pool in pools if isinstance(pool, UnsupportedStep)]
         if not any(reasons):  # only the first look at the whole took place, and that proves nothing
             reasons = [one.reason for one in result.properties if one.verdict is Verdict.UNDETERMINED]
-        return "; ".join(dict.fromkeys(filter(None, reasons))) or ALL_DECIDED
+        return joined_reasons(str(each) for each in reasons if each) or ALL_DECIDED
 
     def command_line(self, *more: str) -> str:
         """The command line that repeats the run, with these arguments added."""

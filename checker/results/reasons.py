@@ -1,7 +1,6 @@
 """The reason for a verdict: a text for people that keeps its parts, so that no report has to take it apart."""
 
-from collections.abc import Iterable
-from functools import reduce
+from collections.abc import Iterable, Sequence
 from typing import Self
 
 NO_CLAIM = "made no claim"
@@ -53,22 +52,22 @@ def joined_reasons(reasons: Iterable[str]) -> str:
 
     >>> joined_reasons([joined_reasons(["too deep", Hint("write less")]), "", "too deep", "too wide"])
     'too deep; too wide\n  write less'
-    >>> joined_reasons(["too deep", "A is unknown.", "B is unknown."])
-    'too deep. A is unknown. B is unknown.'
+    >>> joined_reasons(["A is unknown.", "too deep", "B is unknown.", "too wide"])
+    'too deep; too wide. A is unknown. B is unknown.'
     """
     parts = tuple(dict.fromkeys(part for each in reasons for part in parts_of(each)))
     if len(parts) == 1:
         return parts[0]
     hints = "".join(f"\n  {each}" for each in parts if isinstance(each, Hint))
-    text = reduce(_followed_by, (each for each in parts if not isinstance(each, Hint)), "")
+    text = _in_one_text([each for each in parts if not isinstance(each, Hint)])
     return _Joined(text + hints, parts) if parts else ""
 
 
-def _followed_by(text: str, part: str) -> str:
-    """Semicolons separate phrases, and full stops separate whole sentences."""
-    if not text or text.endswith("."):
-        return f"{text} {part}" if text else part
-    return f"{text}. {part}" if part.endswith(".") else f"{text}; {part}"
+def _in_one_text(parts: Sequence[str]) -> str:
+    """Semicolons separate the phrases. Whole sentences come last, because a phrase cannot follow a full stop."""
+    phrases = "; ".join(each for each in parts if not each.endswith("."))
+    sentences = " ".join(each for each in parts if each.endswith("."))
+    return ". ".join(filter(None, (phrases, sentences)))
 
 
 def parts_of(reason: str) -> tuple[str, ...]:

@@ -17,7 +17,7 @@ from clusterproof.checker.reports.findings import findings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.coverage import PROVES_NOTHING
-from clusterproof.checker.results.reasons import StatesSeen, parts_of
+from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import BoundReached
 from clusterproof.checker.results.trace import Trace
@@ -134,8 +134,8 @@ def _judged(
     else:
         parts = parts_of(next((one.reason for one in own if one.reason), ""))
         effect, named = Effect.UNDECIDED, []
-        reason = "; ".join(
-            f"the search stopped at {each}" if isinstance(each, BoundReached) else each
+        reason = joined_reasons(
+            f"the search stopped at {each}" if isinstance(each, BoundReached) else str(each)
             for each in parts
             if not isinstance(each, StatesSeen)
         )

@@ -172,3 +172,12 @@ def test_the_reason_of_an_acceptance_stays_as_written(more: list[str]) -> None:
 
     assert "accepted: we stop Deployment/api by hand" in found.screen
     assert "not to be blocked by api." in found.screen
+
+
+def test_a_bound_comes_before_the_sentences() -> None:
+    """The row `searched` joins the sentences about the drain with the bound that has stopped the search of api."""
+    own = [asking("web", "1500m"), asking("mail", "1500m")]
+
+    found = upgraded([*own, workload("api", replicas=3), budget("api")], "--bound=states=40")
+
+    assert "(incomplete: the bound of 40 states. A pod may not fit on any node" in found.screen
