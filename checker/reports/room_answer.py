@@ -24,7 +24,7 @@ from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.limits import LimitKind
-from clusterproof.wording import counted, listed, series
+from clusterproof.wording import counted, series, some_of
 
 AS_PLACED = "while the pods are where the dump shows them"
 MAX_NAMES = 3
@@ -111,8 +111,7 @@ def _a_worker(outcome: ReportData) -> str:
 
 
 def _names(workloads: Sequence[str]) -> str:
-    distinct = [*dict.fromkeys(workloads)]
-    return series(distinct) if len(distinct) <= MAX_NAMES else listed(distinct, MAX_NAMES)
+    return some_of(dict.fromkeys(workloads), MAX_NAMES)
 
 
 def _without_the_question(outcome: ReportData) -> str:
