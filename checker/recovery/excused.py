@@ -92,7 +92,7 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
         if of_argo:
             yield f"No rollout is checked for {some_of(of_argo)}, because Argo Rollouts releases are not modelled."
     if jobs := [name for name in workloads if Ref.named(name).kind in JOB_KINDS]:
-        yield f"Recovery is not checked for {some_of(jobs, MAX_JOBS)}, because a Job does not have to run again."
+        yield f"Jobs and CronJobs are not checked for recovery: {some_of(jobs, MAX_JOBS)}."
     if bare := [name for name in workloads if Ref.named(name).kind == "Pod"]:
         yield f"Recovery is not checked for {some_of(bare)}, because nothing replaces a pod that has no controller."
 

@@ -70,7 +70,7 @@ class Playback:
             runs = ((size, self._runs[cover]) for cover, size in SIMULATED_SIZES.items() if cover in self._runs)
             simulated = {getattr(sizes, size) for size, run in runs if run.is_deployed and not run.unfinished}
             if others := sorted(simulated - {sizes.min}):
-                line += f" It was also simulated with {series(map(str, others))} pods."
+                line += f" With {series(map(str, others))} pods, it was only tested by simulated runs."
             yield SpecificAssumption(line)
 
     def _left_of(self, record: Simplification, question: Question) -> Iterator[Simplification]:

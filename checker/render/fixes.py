@@ -54,7 +54,7 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     runs = "random runs of the same events"
     text = {
         Effect.PROVED: f"With {change}, {property_name} is PROVED{whose}{_reservations(trial, property_name)}",
-        Effect.NOT_FOUND: f"With {change}, {runs} did not refute {property_name}{whose}. {trial.reason}",
+        Effect.NOT_FOUND: f"With {change}, {runs} found no violation of {property_name}{whose}. {trial.reason}",
         Effect.REFUTED: f"With {change}, {refuted} still REFUTED{reason}",
         Effect.HARM: f"Do not make {change}, because {refuted} then REFUTED{reason}",
         Effect.UNDECIDED: f"With {change}, {property_name} is not decided{reason}",

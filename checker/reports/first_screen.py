@@ -42,6 +42,7 @@ MAX_ASSUMED = 3
 MAX_FREQUENCIES = 10
 MAX_ROWS = 15
 MAX_NEXT_STEPS = 2
+UNTIL_SIMULATED = "only until a simulation showed the failure"
 
 _BOUNDS: Mapping[StoppedBy | None, str] = {
     StoppedBy.STATES: "states",
@@ -325,9 +326,11 @@ def extent(outcome: ReportData) -> str:
         walks, seen = counted(result.coverage.walks, "random run"), counted(result.coverage.seen, "state")
         return f"{walks}, {seen} in {result.seconds:.1f} s"
     if result.cells and not result.explorations and result.verdict is Verdict.REFUTED:
-        return "only sample runs, because these showed the failure before the exhaustive search began"
+        return UNTIL_SIMULATED
     beyond = f", {result.beyond:,} of them just beyond the constraint," if result.beyond else ""
     found = f"{counted(result.states, 'state')}{beyond} in {result.seconds:.1f} s"
+    if result.cells and not result.states and result.verdict is Verdict.REFUTED and outcome.cut:
+        found = UNTIL_SIMULATED
     if outcome.cut == ALL_DECIDED:
         return f"{found}, until every property was decided"
     if outcome.cut:

@@ -44,12 +44,11 @@ def basis_in_plain_words(result: CheckResult, *, is_cluster: bool) -> Iterator[s
     parts = ["a model of Kubernetes" if is_cluster else "the specification"]
     if any(each.basis is Basis.PROMISE for each in result.reductions):
         parts.append("your promise of symmetry")
-    text = series(parts)
-    if result.reductions:
-        text += "; equivalent cases were skipped"
-        if result.audit is not None and _has_ended_well(result.audit):
-            text += f" (cross-checked by {counted(result.audit.runs, 'random run')})"
-    yield text
+    if result.reductions and result.audit is not None and _has_ended_well(result.audit):
+        parts.append(f"an optimized search, whose result {counted(result.audit.runs, 'random run')} confirmed")
+    elif result.reductions:
+        parts.append("an optimized search")
+    yield series(parts)
 
 
 def _has_ended_well(audit: Audit) -> bool:

@@ -285,7 +285,7 @@ def _counted(outcome: ReportData) -> str:
         text = f"The capacity check counts the {own} of the dump's workloads{size}."
     else:
         text = f"The capacity check counts only the {own} of the manifests{size}."
-        text += " To count the other pods on your nodes too, use --live or the output of kubectl get."
+        text += " To also count the other pods on your nodes, check the running cluster with --live."
     if inputs.applied[0].status.inventory.lacks_pods:
         text += " The dump may lack pods of other namespaces."
     if room.closed:

@@ -47,9 +47,10 @@ def source_lines(file: Path, trial: Trial, alone: Mapping[Entry, Sequence[Render
 
 def _stand_in_lines(units: Sequence[Rendered]) -> Iterator[str]:
     """The published charts for which local ones were rendered. Only the user knows whether they are the same."""
-    if pairs := dict.fromkeys(f'{each.shown} for "{each.published}"' for unit in units for each in unit.stand_ins):
-        yield f"A local chart is checked in place of the published chart of the same name: {listed(pairs, MAX_NAMES)}."
-        yield "If these are different charts, list the folder under `exclude`, and download the other with --fetch."
+    stand_ins = (each for unit in units for each in unit.stand_ins)
+    if pairs := dict.fromkeys(f'{each.shown} contains the published chart "{each.published}"' for each in stand_ins):
+        yield f"The check assumes that {listed(pairs, MAX_NAMES)}."
+        yield "If that is a different chart, add its folder to `exclude` in clusterproof.yaml."
 
 
 def obstacle_lines(trial: Trial) -> list[str]:

@@ -89,7 +89,7 @@ def test_assumed_nodes_grow_with_the_size_and_given_ones_limit_the_proof(run):
 
     shown, output = run("check --event rollout", *objects)
     assert shown == "PROVED"
-    assert "checked with 1 pod, the minimum of its autoscaler. It was also simulated with 3" in output
+    assert "checked with 1 pod, the minimum of its autoscaler. With 3 pods, it was only tested by simulated" in output
 
     shown, output = run("check --event rollout --workers 3", *objects)
     assert shown == "PROVED, but"

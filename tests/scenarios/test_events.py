@@ -187,7 +187,7 @@ def test_the_screen_repeats_nothing_and_drops_nothing(run):
 
     assert re.search(" a is assumed .* The same applies to b", screen)
     assert screen.count("although it elects a leader") == 1
-    assert "checked for once, because a Job does not have to run again" in screen
+    assert "Jobs and CronJobs are not checked for recovery: once." in screen
     assert "Job/once -" not in screen
 
 
@@ -260,7 +260,7 @@ def test_an_event_also_strikes_after_the_runs_of_a_cron_job(run):
     found = run(f"{EXPLORE} --examples 1 --event upgrade --try-fixes on", *objects)
 
     assert found["code"] == 1
-    assert re.search("exclude the pods of Jobs.* tried .*did not refute", found["screen"]), found["screen"]
+    assert re.search("exclude the pods of Jobs.* tried .*found no violation of", found["screen"]), found["screen"]
 
 
 def test_one_accepted_cause_of_a_blocked_drain_leaves_the_other(run):
@@ -275,7 +275,9 @@ def test_excused_workloads_are_named(run):
     found = run("check --event worker-lost", workload(pod=mounts("data")), disk(), bare_pod("alone"))
 
     assert cells(found) == {("web", "worker-lost"): "PROVED", ("alone", "worker-lost"): None}
-    assert "may wait web may not recover until the lost node returns, because a volume is still" in found["screen"]
+    assert (
+        "may wait Pods of web may stay down until the lost node returns, because a volume is still" in found["screen"]
+    )
     assert "checked for alone, because nothing replaces" in found["screen"]
 
 

@@ -131,8 +131,8 @@ def choices(deployed: Deployed) -> Iterator[str]:
     others = [each for each in deployed.environments if each != deployed.environment]
     read: list[str] = []  # one text, because a full screen shows only the first
     if deployed.guessed_in is not None:
-        how = f"To declare what you deploy, run `{_init(deployed.guessed_in)}`."
-        read.append(f"Guessed what is deployed: {_guess(deployed)} (drill --list-units). {how}")
+        how = f"To review them, run `drill --list-units`. To declare them, run `{_init(deployed.guessed_in)}`."
+        read.append(f"The sources that you deploy are a guess: {_guess(deployed)}. {how}")
     running = (e for e in deployed.units if any(one.keys("spec", "selector") for one in e.resources))  # no app of apps
     if len(apart := {e.destination: e.unit.name for e in running if e.unit.applied_by == "argocd"}.values()) > 1:
         read.append(f"Applications with different destinations ({listed(apart)}) are treated as one cluster.")
@@ -152,11 +152,11 @@ def choices(deployed: Deployed) -> Iterator[str]:
             f"Assumed that {url} is this repository, because {path} exists here. "
             "If it is not, add the objects with that URL to `exclude`."
         )
-    defaults = ["the chart's defaults"] if any(each.has_default_values for each in charts) else []
+    defaults = ["their default values"] if any(each.has_default_values for each in charts) else []
     if charts and deployed.declaration is None:
-        yield f"Values: {listed([*defaults, *values])} (--values FILE)."
+        yield f"Charts were rendered with {listed([*defaults, *values])}. To use other values, add --values FILE."
     elif bare := [_name(each.unit) for each in charts if each.has_default_values]:
-        yield f"Values: the chart's defaults for {listed(bare)} (`values` in the check file)."
+        yield f"Default values were used for {listed(bare)}. To use others, set `values` in the check file."
     skipped = {why: [unit.name for unit, each in deployed.skipped.items() if each is why] for why in Skipped}
     if variants := skipped[Skipped.VARIANT]:
         yield f"Not read, as they seem to be alternatives: {listed(variants, 2)} (--environment PATH)."

@@ -210,7 +210,7 @@ def test_a_file_with_only_answers(drill):
     write({OWN: "accept: any<=for good", "k8s/web.yaml": workload("web")})
     code, text = drill(event="container-crash")
 
-    assert (code, "Guessed what is deployed: k8s" in text) == (0, True)
+    assert (code, "that you deploy are a guess: k8s" in text) == (0, True)
 
 
 @pytest.mark.slow

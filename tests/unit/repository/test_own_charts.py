@@ -248,4 +248,4 @@ def test_init_names_the_assumption(run):
     """The user who corrects the file learns that a local chart was taken for the published one."""
     write(own() | release())
 
-    assert 'in place of the published chart of the same name: charts/shop for "shop 1.0.0".' in run("init")[1]
+    assert 'The check assumes that charts/shop contains the published chart "shop 1.0.0".' in run("init")[1]

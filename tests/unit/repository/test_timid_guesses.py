@@ -31,7 +31,7 @@ def test_a_mistake_in_a_side_file(drill):
     write({"k8s/app/web.yaml": workload("web", 2), "k8s/old/bad.yaml": workload("bad", -1), ".git/config": ""})
     code, text = drill("-f", ".")
 
-    assert (code, "k8s/old/bad.yaml:6: spec.replicas" in text, "Guessed what is deployed" in text) == (0, True, True)
+    assert (code, "k8s/old/bad.yaml:6: spec.replicas" in text, "that you deploy are a guess" in text) == (0, True, True)
     assert drill("-f", "k8s")[0] == 3
 
 

@@ -75,7 +75,7 @@ def _why_not_followed(webhook: Webhook, manifests: api.Manifests) -> str | None:
     if service is None:
         return f"although no manifest defines its Service {service_of(webhook)}"
     if webhook.conditional:
-        return "even while the webhook is down, because its matchConditions are not evaluated"
+        return "even while the webhook is down, because clusterproof cannot evaluate its matchConditions"
     if (idle := scaled_to_zero(manifests)) and any(
         full_name(each) in idle for each in selected(service, WorkloadIndex(workloads_of(manifests)))
     ):

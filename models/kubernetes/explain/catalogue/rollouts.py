@@ -12,7 +12,7 @@ from clusterproof.models.kubernetes.setup.workloads import replicas_of
 
 _SIDE_BY_SIDE = "old and new pods can safely run side by side"
 _START_FIRST = "Start the new pod first: set maxSurge to 1 and maxUnavailable to 0."
-WHY_TWO_STEPS = "Only Recreate waits until the old pod is gone, but the API server may refuse it in one step."
+WHY_TWO_STEPS = "The first step is needed because the API server may reject a direct switch to Recreate."
 
 
 def start_first(target: Target) -> Fix | None:
