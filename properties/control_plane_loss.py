@@ -85,7 +85,7 @@ def excused_workloads(scope: ClusterScope) -> Iterator[SpecificAssumption]:
     nodes = [node for n, node in scope.nodes.items() if n in scope.control_planes]
     for pool in pod_pools(scope):
         if any(may_run_on(each.spec, node) for each in pool.templates for node in nodes):
-            yield SpecificAssumption(f"pods of {pool.name} on a stopped control-plane node need not survive")
+            yield SpecificAssumption(f"Pods of {pool.name} need not survive on a stopped control-plane node.")
 
 
 def _is_to_stop(c: Cluster, p: PodId) -> bool:

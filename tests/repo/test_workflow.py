@@ -372,7 +372,7 @@ def test_from_init_to_the_fix(checkout: Checkout, tmp_path: Path, monkeypatch: p
     assert main(["check", "--from", sound, "--out", "../traces", "--try-fixes=off", "--cores=1"]) == 1
     assert main(["pin", str(next(tmp_path.glob("traces/*.json"))), "tests"]) == 0
     (test,) = (v for k, v in runpy.run_path(str(next(repository.glob("tests/*.py")))).items() if k.startswith("test_"))
-    with pytest.raises(PropertyFailed, match="forbids the eviction"):
+    with pytest.raises(PropertyFailed, match=r"forbids\s+the\s+eviction"):
         test()
 
     commit(repository, budget=as_text(budget(maxUnavailable=1)))

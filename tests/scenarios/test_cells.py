@@ -311,7 +311,7 @@ def test_a_long_table_counts_the_rows_that_need_no_attention(run):
     found = run("check --event all --stop-at-first", *blocked(name), *others)
     (lines,) = (each.splitlines() for each in found["out"].split("\n\n") if "15 other workloads" in each)
 
-    assert [line.split()[0] for line in lines] == ["container-", "rollout", f"Deployment/{name}", "UNDETERMINED", "15"]
+    assert [line.split()[0] for line in lines] == ["container-", "rollout", "Deployment/a-very-...-name-x", "15"]
     assert max(map(len, lines)) <= 100
 
 

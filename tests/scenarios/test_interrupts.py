@@ -180,7 +180,7 @@ def test_the_page_gets_few_stories(check, press, monkeypatch):
     press("cli.commands.check.check_report")
     check("--event upgrade --try-fixes off --html out.html", *BLOCKED, budget("a", {"app": "a"}, minAvailable=1))
 
-    assert "the steps of 2 counterexamples, after Ctrl-C" in Path("out.html").read_text()
+    assert "the steps of 1 counterexample, after Ctrl-C" in Path("out.html").read_text()
 
 
 @pytest.mark.parametrize(

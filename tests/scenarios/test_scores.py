@@ -82,7 +82,7 @@ def test_replicas_that_prefer_company(capsys: pytest.CaptureFixture[str]) -> Non
     code, _ = check("highest-score", TOGETHER)
 
     assert code == 1
-    assert "web-a, web-b run on kind-worker" in capsys.readouterr().out
+    assert "web-a, web-b run on kind-worker" in " ".join(capsys.readouterr().out.split())
 
 
 @pytest.mark.parametrize("scheduler", ["highest-score", "any-feasible-node"])

@@ -214,7 +214,7 @@ def _write_workflow(folder: Path, *, has_commands: bool, has_events: bool, has_r
     _say(
         [
             f"Wrote {file}, which uses the action OWNER/clusterproof.",
-            "  Push or fork clusterproof's repository to GitHub, and replace OWNER with the account that has it.",
+            "  Push a copy of clusterproof's repository to GitHub, and replace OWNER with the account that has it.",
         ]
     )
 

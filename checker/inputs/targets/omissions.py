@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from clusterproof.assumption_kinds import SourceAssumption
 from clusterproof.checker.inputs.targets.errors import UsageError, shown
-from clusterproof.wording import counted, listed
+from clusterproof.wording import counted, listed, some_of
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
@@ -189,7 +189,10 @@ def _effects(objects: Sequence[tuple[Rendered, LookedUp]]) -> str:
     """What a `lookup` without an answer may do to some objects, the missing ones first."""
     missing = (f"the {each.kind} of {_template(unit, each)}" for unit, each in objects if not each.name)
     given = sorted(f"{each.kind}/{each.name}" for _, each in objects if each.name)
-    names = {"leave out": listed(dict.fromkeys(missing), MAX_UNITS), "change": listed(dict.fromkeys(given), MAX_UNITS)}
+    names = {
+        "leave out": some_of(dict.fromkeys(missing), MAX_UNITS),
+        "change": some_of(dict.fromkeys(given), MAX_UNITS),
+    }
     return ", and ".join(f"{verb} {text}" for verb, text in names.items() if text)
 
 

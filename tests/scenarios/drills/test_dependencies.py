@@ -93,7 +93,7 @@ def test_a_dependent_points_at_the_fix_of_its_service() -> None:
 
     web, db = found.data["findings"]
     assert db["change"]
-    assert (web["change"], web["line"]) == (f"for db: {db['change']}", db["line"])
+    assert (web["change"], web["line"]) == (f"db: {db['change']}", db["line"])
 
 
 def test_the_fix_of_a_service_ends_the_outage_of_those_that_probe_it() -> None:

@@ -129,9 +129,9 @@ def test_an_invented_name_of_a_pod_is_not_printed() -> None:
     bare = thing("Pod", "solo", spec={"containers": [{"name": "main", "image": "solo:1", **huge}]})
     pending = drill_cells("worker-lost", app("web", huge, replicas=2), bare, options="--set node_cpu=2 -v")
 
-    assert "forbids the eviction of a pod of db (" in blocked.said
-    assert "2 pods of web fit no node" in pending.said
-    assert "solo fits no node" in pending.said
+    assert "forbids the eviction of a pod of db. The budget" in blocked.said
+    assert "2 pods of web cannot be scheduled" in pending.said
+    assert "solo cannot be scheduled" in pending.said
 
 
 def test_namesakes_are_told_apart() -> None:

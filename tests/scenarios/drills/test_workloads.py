@@ -161,7 +161,7 @@ def test_annotations_without_effect() -> None:
     notes = "\n".join(drill_cells(CRASH, app("web", marks=said(need="db", quorum="majority")), db).data["notes"])
 
     assert "Did you mean clusterproof/needs?" in notes
-    assert "quorum has no effect on a Deployment. It belongs on a StatefulSet" in notes
+    assert "quorum has no effect on a Deployment. Move the annotation to a StatefulSet" in notes
     assert "quorum has no effect on pods" in notes
 
 

@@ -72,11 +72,11 @@ def test_a_finding_is_shown_on_its_line(repository: Path, capsys: pytest.Capture
     assert captured.err == (
         "::error file=k8s/cart.yaml,line=5,title=cart has 1 replica::container crash: down for 10s "
         "(with fix: stays up). Affects Service/cart. "
-        "Fix: run two pods\n"
+        "Fix: Run two pods.\n"
     )
     text = (repository / "summary.md").read_text()
     assert text.startswith("from another step\n### clusterproof drill: 1 finding\n")
-    assert "| k8s/cart.yaml:5 | cart has 1 replica: cart is down for 10s when a container crashes | run two" in text
+    assert "| k8s/cart.yaml:5 | cart has 1 replica: cart is down for 10s when a container crashes | Run two" in text
     assert "error[single-replica]: cart has 1 replica" in text
 
 

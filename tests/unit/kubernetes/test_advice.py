@@ -117,7 +117,8 @@ ADVICE = {
     ),
     "a volume that the new pod cannot have": Advice(
         (claim(), deployment(strategy="{}", spec=USED, container=PROBE)),
-        "then use the strategy Recreate without rollingUpdate. web will be down during each rollout, and will stay "
+        "then use the strategy Recreate without rollingUpdate. The first step is needed because the API server may "
+        "reject a direct switch to Recreate. web will be down during each rollout, and will stay "
         "down if a rollout fails. The patch is spec.strategy: {type: Recreate, rollingUpdate: null}.",
         (claim(), deployment(strategy=RECREATE, spec=USED, container=PROBE)),
         {**ROLLOUT, "workers": 2},

@@ -143,7 +143,7 @@ def test_a_trace_of_a_chart_is_rendered_again(monkeypatch, capsys):
         ("namePrefix: a-\nnamespace: shop\n", "Built with kustomize and drilled again: all changes work."),
         (
             "replicas:\n- {name: web, count: 1}\n",
-            "prod/kustomization.yaml:3 sets it after the component, so make the change there.",
+            "so make it in prod/kustomization.yaml:3, which overrides the component. Run two pods.",
         ),
     ],
 )

@@ -53,7 +53,7 @@ def require_pinned(trace, flawed, *consent):
     """Assert that the test of a trace fails until a file is mended."""
     assert main(["pin", trace, "tests", *consent]) == 0
     (test,) = (v for k, v in runpy.run_path(str(next(Path("tests").glob("*.py")))).items() if k.startswith("test_"))
-    with pytest.raises(PropertyFailed, match="forbids the eviction"):
+    with pytest.raises(PropertyFailed, match=r"forbids\s+the\s+eviction"):
         test()
     Path(flawed).write_text(Path(flawed).read_text().replace(BLOCKING, "minAvailable: 0\n"))
     test()

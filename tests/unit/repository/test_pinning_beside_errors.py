@@ -44,7 +44,7 @@ def test_it_fails_for_the_flaw_and_passes_once_mended(files):
     """It runs from any folder, and a budget that can no longer be read is no fix."""
     test = pinned(files)
 
-    with pytest.raises(PropertyFailed, match="forbids the eviction"):
+    with pytest.raises(PropertyFailed, match=r"forbids\s+the\s+eviction"):
         test()
     write({"k8s/budget.yaml": budget(2, "v1beta1")})
     with pytest.raises(UsageError, match=r"budget\.yaml"):
@@ -59,7 +59,7 @@ def test_a_known_error_excuses_no_namesake():
     test = pinned({"k8s/old.yaml": budget(2, "v1beta1")})
     Path("k8s/old.yaml").unlink()
 
-    with pytest.raises(PropertyFailed, match="forbids the eviction"):
+    with pytest.raises(PropertyFailed, match=r"forbids\s+the\s+eviction"):
         test()
     write({"k8s/budget.yaml": budget(2, "v1beta1")})
     with pytest.raises(UsageError, match=r"budget\.yaml"):

@@ -51,7 +51,7 @@ def test_an_object_of_a_packed_subchart_is_named(run):
     write(chart("../db", "db") | {"../db/templates/web.yaml": asking} | {f"../db/{k}": v for k, v in HELPERS.items()})
     subprocess.run(["helm", "package", "../db", "-d", "charts"], check=True, capture_output=True)
     write(chart(".", more="dependencies: [{name: db, version: 1.0.0, alias: store, condition: store.enabled}]"))
-    assert "which may change Deployment/db, Service/db nodes:" in run(*CHECK, "-f", ".")[1]
+    assert "which may change db and Service db. The cluster" in run(*CHECK, "-f", ".")[1]
     write({"values.yaml": "{web: {replicas: 1}, store: {enabled: false}}"})
     assert "lookup" not in run(*CHECK, "-f", ".", "-v")[1]
 
@@ -60,7 +60,7 @@ def test_passwords_and_unused_helpers_stay_off_the_first_screen(run):
     """A Secret is named only with -v, and a named template that nothing includes is not."""
     write(chart(".") | HELPERS | {"templates/secret.yaml": SECRET})
     assert "lookup" not in run(*CHECK, "-f", ".")[1]
-    assert "finds no earlier passwords, which may change Secret/key" in run(*CHECK, "-f", ".", "-v")[1]
+    assert "finds no earlier passwords, which may change Secret key" in run(*CHECK, "-f", ".", "-v")[1]
 
 
 # ---------------------------------------------------------------- revisions
