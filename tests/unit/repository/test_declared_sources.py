@@ -36,7 +36,7 @@ def test_the_file_replaces_every_guess(drill, pods, monkeypatch):
 
     for words in ((), ("-f", "."), (".",), (OWN,), ("-f", OWN), (OWN, "-f", ".")):
         assert pods(*words) == {"web": 2}
-    assert "Guessed" not in drill()[1]
+    assert "are a guess" not in drill()[1]
     monkeypatch.chdir("k8s")
     assert pods() == {"web": 2}
 
