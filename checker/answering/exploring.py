@@ -21,9 +21,7 @@ from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.reports.expected import ExpectedFindings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.result import CheckResult
-from clusterproof.checker.results.stop_reason import (
-    StopReason,
-)
+from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.confirming import NOT_CONFIRMED
 from clusterproof.checker.running.joined_properties import with_whole_bound
