@@ -5,6 +5,7 @@ from __future__ import annotations
 from enum import Enum
 
 from clusterproof.data_classes import frozen
+from clusterproof.wording import capitalized
 
 
 class Effect(Enum):
@@ -142,7 +143,7 @@ class Limit:
 
     def __str__(self) -> str:
         text = self.kind.sentence  # a name at its beginning keeps its case
-        return self._completed(text[0].upper() + text[1:])
+        return self._completed(capitalized(text))
 
     def after_a_comma(self) -> str:
         """The same sentences, of which the first continues another one."""

@@ -54,6 +54,15 @@ def with_object(name: str, object_name: str) -> str:
     return f"{name} [{object_name}]" if object_name else name
 
 
+def capitalized(text: str) -> str:
+    """The text with a capital as its first letter. Unlike `str.capitalize`, it leaves the other letters alone.
+
+    >>> capitalized("the CPU of web")
+    'The CPU of web'
+    """
+    return text[0].upper() + text[1:]
+
+
 def with_full_stop(text: str) -> str:
     """A sentence that ends with a quote, which may have its own full stop."""
     return f"{text.removesuffix('.')}."

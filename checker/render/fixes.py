@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect, Trial
 from clusterproof.suggested_changes import SuggestedChange
-from clusterproof.wording import listed, series, some_of
+from clusterproof.wording import listed, series, some_of, with_full_stop
 
 FIX, TRIED, UNTRIED, NO_FIX = "fix", "tried", "untried", "no fix"
 NONE_WORKS = "No working fix was found. This is what was tried:"
@@ -50,7 +50,7 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
     if trial.events:
         whose += f" after {series(trial.events)}"
     refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""
-    reason = f": {trial.reason.removesuffix('.')}." if trial.reason else "."
+    reason = f": {with_full_stop(trial.reason)}" if trial.reason else "."
     runs = "random runs of the same events"
     text = {
         Effect.PROVED: f"With {change}, {property_name} is PROVED{whose}{_reservations(trial, property_name)}",
@@ -67,7 +67,7 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
 
 def _reservations(trial: Trial, property_name: str) -> str:
     """The end of the sentence on a proof, and the sentences on what the proof leaves open."""
-    sentences = [f"{trial.reason.removesuffix('.')}."] if trial.reason else []
+    sentences = [with_full_stop(trial.reason)] if trial.reason else []
     if trial.properties:
         others = "anything else" if property_name in trial.properties else listed(trial.properties, MAX_NAMES)
         sentences.append(f"The trial could not decide whether the fix breaks {others}.")

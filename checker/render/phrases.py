@@ -12,7 +12,7 @@ from clusterproof.checker.render.shortages.text import shortage_lines
 from clusterproof.checker.results.codes import UNKNOWN_CAUSE
 from clusterproof.checker.results.trace import DRILL, ERROR_KIND, Change, Starved, Trace, TraceStep, Why, Witness
 from clusterproof.data_classes import frozen
-from clusterproof.wording import counted, with_full_stop, with_object
+from clusterproof.wording import capitalized, counted, with_full_stop, with_object
 
 SAFETY_KINDS = frozenset({"always", "step"})
 RUN_KIND = "run"
@@ -163,7 +163,7 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
 def _expectation(why: Why) -> str:
     """A built-in claim as a sentence. Its own text is a key in stored files. A user's claim stays as it was written."""
     says = printable(why.says)
-    return with_full_stop(says[0].upper() + says[1:]) if why.failure else Verbatim(says)
+    return with_full_stop(capitalized(says)) if why.failure else Verbatim(says)
 
 
 def what_happened(why: Why) -> tuple[str, ...]:

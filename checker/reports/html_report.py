@@ -39,7 +39,7 @@ from clusterproof.checker.search.replay.replay import MAX_RUNS
 from clusterproof.groups import grouped
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Bounds
-from clusterproof.wording import counted, listed
+from clusterproof.wording import capitalized, counted, listed
 
 MAX_OBJECTS = 4
 MAX_STORIES = 6
@@ -155,7 +155,7 @@ def _headline_of_cells(outcome: ReportData) -> str:
         if names := {f"{each.about} after {each.after}" if each.after else str(each): None for each in found}:
             return f"{words}: {listed(names, MAX_OBJECTS)}."
     limits = ", with the limitations below the table" if outcome.has_limits else ""
-    reason = f"{outcome.exit_reason[0].upper()}{outcome.exit_reason[1:]}{limits}"
+    reason = f"{capitalized(outcome.exit_reason)}{limits}"
     return f"{'; '.join([reason, *outcome.exit_counts])}."
 
 

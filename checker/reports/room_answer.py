@@ -24,7 +24,7 @@ from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.data_classes import frozen
 from clusterproof.limits import LimitKind
-from clusterproof.wording import counted, series, some_of
+from clusterproof.wording import capitalized, counted, series, some_of
 
 AS_PLACED = "while the pods are where the dump shows them"
 MAX_NAMES = 3
@@ -69,11 +69,7 @@ def room_answer(outcome: ReportData) -> RoomAnswer | None:
     if not subject.request.events or (not searched and _is_partial(outcome)):
         return None
     can_lose, words = _answer(outcome, searched)
-    return RoomAnswer(can_lose, f"{_capitalized(words)}.", _counted(outcome))
-
-
-def _capitalized(words: str) -> str:
-    return words[0].upper() + words[1:]
+    return RoomAnswer(can_lose, f"{capitalized(words)}.", _counted(outcome))
 
 
 def _is_partial(outcome: ReportData) -> bool:
@@ -190,7 +186,7 @@ def _remedy(trace: Trace, pool: str) -> str:
     numbers = tried or {shortage.like: shortage.at_least}
     more = series(_more_nodes(number, like) for like, number in numbers.items())
     is_enough = bool(tried) and trial is not None and trial.effect is Effect.PROVED
-    return f"{_capitalized(pool)} needs {'' if is_enough else 'at least '}{more}"
+    return f"{capitalized(pool)} needs {'' if is_enough else 'at least '}{more}"
 
 
 def _more_nodes(number: int, like: str) -> str:

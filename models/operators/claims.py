@@ -23,7 +23,7 @@ from clusterproof.models.operators.steps.environment import is_at_rest
 from clusterproof.models.operators.world import World
 from clusterproof.signatures import signature_of
 from clusterproof.system import BrokenClaim, Diagnosis
-from clusterproof.wording import counted, limited
+from clusterproof.wording import capitalized, counted, limited
 
 Invariant = Callable[..., object]
 
@@ -162,7 +162,7 @@ class Properties:
                 is_true = name != "comes-to-rest" if world is None else not violations_of(world)
             yield claim(is_true, says)
 
-        holds.__doc__ = f"{says[0].upper()}{says[1:]}."
+        holds.__doc__ = f"{capitalized(says)}."
         self._checks[name] = violations_of
         return evolve(kind(holds), called=name)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from clusterproof.checker.results.shortage import PODS, FilledNode, Shortage
-from clusterproof.wording import counted, listed, series
+from clusterproof.wording import capitalized, counted, listed, series
 
 MAX_NAMES = 3
 MEBIBYTE, GIBIBYTE = 2**20, 2**30
@@ -49,7 +49,7 @@ def shortage_title(shortage: Shortage) -> str:
     text = f"{lack} for {counted(len(shortage.waiting), 'pod')}"
     if away := [each.name for each in shortage.nodes if each.closed and each.name in shortage.struck]:
         return f"Without {listed(away, MAX_NAMES)}, {text}"
-    return text[0].upper() + text[1:]
+    return capitalized(text)
 
 
 def shortage_lines(shortage: Shortage) -> list[str]:

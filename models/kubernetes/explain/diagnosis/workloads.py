@@ -18,7 +18,7 @@ from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.workload_scopes import ControllerRevisionScope, JobScope, ReplicaSetScope
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
-from clusterproof.wording import counted, series
+from clusterproof.wording import capitalized, counted, series
 
 _WORKLOADS = tuple(FIELDS.values())
 
@@ -132,8 +132,7 @@ def pods_text(c: Cluster, pods: Sequence[PodId]) -> str:
 
 def pods_as_subject(c: Cluster, pods: Sequence[PodId]) -> str:
     """The same at the beginning of a sentence."""
-    text = pods_text(c, pods)
-    return text[0].upper() + text[1:]
+    return capitalized(pods_text(c, pods))
 
 
 def about_pod(c: Cluster, p: PodId, code: str | None, happened: str, *changes: str) -> Diagnosis:
