@@ -180,6 +180,11 @@ class CheckFile(pytest.File):
         """The traces and pictures of the result, saved."""
         return write_flaws(self.result, self._directory() or folder_of_test())
 
+    @cached_property
+    def repeated(self) -> dict[int, Trace]:
+        """The `repeated_traces` of the result, which all its tests share."""
+        return repeated_traces(self.result.properties)
+
     def _directory(self) -> Path | None:
         out = out_folder(self.config)
         return out and out / file_stem(self.nodeid)
@@ -246,7 +251,7 @@ class PropertyItem(FileItem):
         saved = saved_text(trace, self.parent.evidence, has_commands=True)
         names = short_names_of(self.parent.subject, [trace])
         if trace.shortage is None:
-            shown = repeated_traces(self.parent.result.properties).get(id(trace))
+            shown = self.parent.repeated.get(id(trace))
             return (
                 f"{repetition_text(trace, shown)}\n" if shown else trace_text(trace, "", WIDTH, names=names)
             ) + saved

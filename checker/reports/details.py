@@ -11,7 +11,6 @@ from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps, why_so_many
 from clusterproof.checker.reports.coverage_rows import coverage_rows
 from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
-from clusterproof.checker.reports.findings import repeated_traces
 from clusterproof.checker.reports.first_screen import extent
 from clusterproof.checker.reports.mistakes import mistake_sections
 from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, reductions_by_basis, with_caveats
@@ -76,11 +75,10 @@ def _summary(result: CheckResult) -> str:
 def _stories(outcome: ReportData) -> Iterator[str]:
     """The counterexamples, and then the runs that broke nothing, if they were requested."""
     result, width, names = outcome.result, outcome.terminal.width, outcome.terminal.names
-    repeated = repeated_traces(result.properties)
     for one in result.properties:
         if one.verdict is Verdict.REFUTED:
             for trace in one.traces:
-                if first := repeated.get(id(trace)):
+                if first := outcome.repeated.get(id(trace)):
                     yield repetition_text(trace, first)
                 else:
                     yield trace_text(trace, outcome.replay_command(trace), width, names=names).rstrip("\n")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from attrs import Factory, evolve
@@ -33,16 +33,16 @@ class Evidence:
     """Whether a file could not be written."""
 
 
-def distinct_traces(result: CheckResult) -> list[Trace]:
-    """The traces of a result, with only one for each flaw."""
-    repeated = repeated_traces(result.properties)
+def distinct_traces(result: CheckResult, repeated: Collection[int]) -> list[Trace]:
+    """The traces of a result, with only one for each flaw. repeated: its `repeated_traces`."""
     return [each for each in result.traces if id(each) not in repeated]
 
 
 def write_flaws(result: CheckResult, directory: Path, others: Iterable[Path] = ()) -> Evidence:
     """Write one trace for each flaw of a result. others: see `write_evidence`."""
-    evidence = write_evidence(distinct_traces(result), directory, others)
-    files, repeated = evidence.traces, repeated_traces(result.properties)
+    repeated = repeated_traces(result.properties)
+    evidence = write_evidence(distinct_traces(result, repeated), directory, others)
+    files = evidence.traces
     shared = {key: files[id(first)] for key, first in repeated.items() if id(first) in files}
     return evolve(evidence, traces={**files, **shared})
 

@@ -22,7 +22,7 @@ from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.change_diffs import snippet_of, with_diffs
 from clusterproof.checker.reports.event_table import meaning, qualifications, table_rows
-from clusterproof.checker.reports.findings import Finding, findings, repeated_traces
+from clusterproof.checker.reports.findings import Finding, findings
 from clusterproof.checker.reports.first_screen import extent, properties
 from clusterproof.checker.reports.proof_basis import audit_lines, reductions_by_basis, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
@@ -90,7 +90,7 @@ def check_document(outcome: ReportData) -> Document:
 
     found = findings(outcome.result.properties)
     found += (Finding(trace.property_name, trace.says, (), (trace,)) for trace in outcome.result.error_traces)
-    repeated = repeated_traces(outcome.result.properties)
+    repeated = outcome.repeated
     of_cells = {cell: repeated.get(id(trace), trace) for cell, trace in _traces_of_cells(outcome).items()}
     traces = (*(trace for finding in found for trace in _shown_traces(finding)), *of_cells.values())
     stories, untold = _stories([repeated.get(id(each), each) for each in traces], story_of)

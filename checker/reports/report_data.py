@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -14,6 +15,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, distinct_traces, trace_names
 from clusterproof.checker.reports.expected import JudgedResult
+from clusterproof.checker.reports.findings import repeated_traces
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.reports.words import WITHOUT_RECOVERY, command_of, file_command
@@ -153,12 +155,18 @@ class ReportData:
         """The command line that repeats the run, with these arguments added."""
         return command_of(self.asked, self.command, *self.more, *more)
 
+    @cached_property
+    def repeated(self) -> dict[int, Trace]:
+        """The `repeated_traces` of the result."""
+        return repeated_traces(self.result.properties)
+
     def replay_command(self, trace: Trace) -> str:
         """The command that replays a trace. If the trace has no file, a command that writes it comes first."""
         path, target = self.evidence.traces.get(id(trace)), self.subject.request.target
         if path is not None:
             return file_command("replay", path, target)
-        name = next(name for each, name in trace_names(distinct_traces(self.result)) if each is trace)
+        distinct = distinct_traces(self.result, self.repeated)
+        name = next(name for each, name in trace_names(distinct) if each is trace)
         return f"{self.command_line('--out', 'traces')}; {file_command('replay', Path('traces', name), target)}"
 
     def exit_line(self) -> str:
