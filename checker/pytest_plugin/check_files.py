@@ -120,7 +120,7 @@ class CheckFile(pytest.File):
             raise self.CollectError(message_and_code(error)[0]) from None
         if self.request.drill is None:
             yield from gap_items(self, omission_gaps(subject.omitted))
-        for name, text in subject.without_object(each.prop.name for each in property_instances).items():
+        for name, text in self._without_object([each.prop.name for each in property_instances]).items():
             gap = Gap(kind="no answer", about=name, text=text, fails=not self.request.allow_undetermined)
             yield from gap_items(self, [gap])
         if self.request.events:
@@ -129,6 +129,15 @@ class CheckFile(pytest.File):
         for name, object_name in dict.fromkeys(instance.key for instance in property_instances):
             shown = f"{name}[{object_name}]" if object_name else name
             yield PropertyItem.from_parent(self, name=printable(shown), key=(name, object_name))
+
+    def _without_object(self, answered: list[str]) -> dict[str, str]:
+        """The system of a subject with events has objects only if a property is added to recovery."""
+        if self.request.events:
+            from clusterproof.checker.recovery.plan import EventPlan  # noqa: PLC0415  (loads the model)
+
+            if not EventPlan.of(self.subject).additions.properties:
+                return {}
+        return self.subject.without_object(answered)
 
     def _event_items(self) -> Iterator[pytest.Item]:
         from clusterproof.checker.recovery.cells import cells_of  # noqa: PLC0415  (loads the simulator)

@@ -50,8 +50,8 @@ def played_alone(
     """
     if simulation.subject.unstarted or not simulation.subject.system.is_timed:
         return
-    is_named = bool(plan.request.properties)
-    always = simulation.broken_by(Scenario(), judges_steps=is_named)
+    asks_more = plan.additions.properties
+    always = simulation.broken_by(Scenario(), judges_steps=asks_more)
     if simulation.failure:
         return
     yield from ((None, simulation.result(each)) for each in always)
@@ -64,7 +64,7 @@ def played_alone(
         for move, starts_late in product(_moves(question, player), player.late_starts):
             if not may_play(question):
                 break
-            judges_steps = is_named or question.start == OUTAGE
+            judges_steps = asks_more or question.start == OUTAGE
             found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=judges_steps)
             known.update(each.instance.key for each in found)
             own = (each for each in found if dashed(each.instance.prop.name) in asked)  # not those of other events

@@ -160,14 +160,14 @@ class _Scenarios:
         simulation = simulation_of(self.plan, group, preparation, times=MAX_MOVES)
         if simulation.subject.unstarted:
             return
-        is_named, known = bool(self.plan.request.properties), {one.key for one in earlier}
+        asks_more, known = self.plan.additions.properties, {one.key for one in earlier}
 
         def broken_by(drawn: tuple[Scenario, int]) -> list[Counterexample]:
             """A scenario judges only the properties of its own events."""
             scenario, placement = drawn
             actions = {move.action for move in scenario.moves}
             asked = self.plan.properties_for(group, [each for each in group.questions if action_of(each) in actions])
-            broken = simulation.broken_by(scenario, known, placement, judges_steps=is_named)
+            broken = simulation.broken_by(scenario, known, placement, judges_steps=asks_more)
             return [each for each in broken if dashed(each.instance.prop.name) in asked]
 
         found = minimal_failure(

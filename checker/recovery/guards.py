@@ -206,7 +206,7 @@ class Guards:
         if not (proof.answers_in_the_end and proof.limits <= guarding and all(e.is_plain for e in own.values())):
             return False
         if (key := (server.objects, server.questions)) not in self._playbacks:
-            self._playbacks[key] = Playback.of(self.plan, server, self.may_go_on)
+            self._playbacks[key] = Playback.of(self.guarantees.plan, server, self.may_go_on)
         playback = self._playbacks[key]
 
         def is_answered(record: Simplification) -> bool:

@@ -12,8 +12,8 @@ from typing import Any
 import attrs
 
 from clusterproof.checker.check.obligations import Obligations
-from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
@@ -32,7 +32,7 @@ MAX_ADDED_STATES = 100_000
 
 def _has_allowance(request: Request) -> bool:
     """Whether the setting applies. The simulations need a clock, and play no fault or action that the user names."""
-    has_more = request.actions or upgrades_of(request) or any(each.budget for each in request.faults.values())
+    has_more = Additions.of(request).has_further_events
     is_played = bool(request.events) and not has_more and request.settings.get("timing") != "untimed"
     return request.simulates_large_searches and is_played
 

@@ -19,6 +19,7 @@ from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import OWN, OWN_NODES, ROOM, SPARE_WORKERS, Request
+from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.beside_the_dump import records_of_the_dump
 from clusterproof.checker.recovery.plan import WorkloadGroup
 from clusterproof.checker.recovery.questions import (
@@ -63,7 +64,8 @@ def simplifications_of(whole: WholeCluster, request: Request, group: WorkloadGro
     yield from _nodes_under_load(whole, group)
     yield from _spare_workers(whole, request, group)
     yield from records_of_the_dump(whole, group)
-    if asks_for_convergence(request):
+    # A guarantee about the group rests on its convergence, even if the user names only another part of recovery.
+    if asks_for_convergence(request) or not Additions.of(request).properties:
         guesses = (each for name in in_the_model for each in whole.facts.guessed_waits.get(name, ()))
         yield from (record for each in guesses for record in _guess(each, group))
 
@@ -100,7 +102,7 @@ def _other_sizes(whole: WholeCluster, request: Request, group: WorkloadGroup) ->
 def _at_size(
     whole: WholeCluster, request: Request, group: WorkloadGroup, run: Cover, search: Cover | None
 ) -> Iterator[Simplification]:
-    """search: None if the user has named properties, which need not hold at another size."""
+    """search: None if the user has added properties, which need not hold at another size."""
     size = SIMULATED_SIZES[run]
     pods, advice = pods_at(group, size), f"To check that size, add --set autoscaled={size}."
     yield unplayed(run, group.workloads, f"with {pods}, {UNFINISHED}", advice)

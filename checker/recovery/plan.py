@@ -13,6 +13,7 @@ from clusterproof.checker.inputs.clusters.subjects import subject_in
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
@@ -152,6 +153,11 @@ class EventPlan:
         return subject.plan
 
     @property
+    def additions(self) -> Additions:
+        """What its request adds to plain recovery."""
+        return Additions.of(self.request, self.whole.own)
+
+    @property
     def searched(self) -> list[WorkloadGroup]:
         """The groups to simulate and search. Idle ones count if there are no others, so that there is a verdict."""
         return [each for each in self.groups if not each.is_idle] or [*self.groups]
@@ -160,6 +166,10 @@ class EventPlan:
         """The plan with some of its questions."""
         kept = ((group, tuple(each for each in group.questions if keep(group, each))) for group in self.groups)
         return attrs.evolve(self, groups=tuple(attrs.evolve(group, questions=own) for group, own in kept if own))
+
+    def with_default_question(self) -> Self:
+        """The plan that asks for all of recovery and nothing else, whichever properties the user has named."""
+        return attrs.evolve(self, request=attrs.evolve(self.request, properties=(), own_properties=()))
 
     def portable(self) -> Self:
         """The same plan for another machine: see `Search`."""

@@ -28,11 +28,11 @@ from clusterproof.checker.inputs.targets.request import (
     PLACEMENT,
     ROOM,
     SHARED,
-    UPGRADES,
     Request,
 )
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.excused import excused_lines
 from clusterproof.checker.recovery.group_keys import GroupKeys
 from clusterproof.checker.recovery.guarded_groups import name_of_need, with_guards
@@ -84,8 +84,7 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     if not questions:
         why = "no workload has a rollout: each is paused, has the strategy OnDelete, or is of another kind"
         raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
-    is_single = _has_single_events(request) and not (request.own_properties or preparation.own)
-    request = request_about_quotas(request, inputs, has_single_events=is_single)
+    request = request_about_quotas(request, inputs, has_single_events=Additions.of(request, preparation.own).is_plain)
     whole = WholeCluster.of(inputs, with_questions(request, ()), preparation)
     plan, cluster, groups = _whole_plan(whole, title, request, questions)
     subject = attrs.evolve(
@@ -153,12 +152,13 @@ def _omits_recovery(request: Request, questions: Sequence[Question]) -> bool:
 
 
 def _description(cluster: CheckedCluster, request: Request, plan: EventPlan) -> Subject:
-    """What reports say about the cluster. Only a named property needs its objects, which show if it is about any."""
+    """What reports say about the cluster. Only an added property needs its objects, which show if it is about any."""
     largest = max((each.inputs.topology for each in plan.groups), key=lambda each: len(each.nodes), default=None)
     if plan.room is not None or plan.whole.dumped.staying:  # the user knows the nodes as they are written
         largest = as_described(plan.whole.inputs.topology)
         cluster = _on_nodes(cluster, largest)
-    subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if request.properties else cluster.described()
+    needs_objects = plan.additions.properties
+    subject = cluster.subject(Preparation(bounds=Bounds(states=0))) if needs_objects else cluster.described()
     asked = {question.event for group in plan.groups for question in group.questions}
     events = ", ".join(each.name for each in events_of(request) if each.name in asked or not each.is_for_cycles)
     scope = scope_line(largest or cluster.inputs.topology, cluster.whole.facts.scope, events=events)
@@ -181,7 +181,7 @@ def _divided(
         return cluster, ()
     if request.settings.get(ROOM) == OWN:
         cluster = _on_nodes(cluster, with_unlimited_capacity(whole.inputs.topology, cluster.inputs.applied[0]))
-    if not _has_single_events(request):
+    if not Additions.of(request, whole.own).is_plain:  # the guarantees of `guards.py` cover nothing more
         return cluster, cluster.groups(for_proofs=True)
     waits = [each for each in whole.facts.waits if each.can_be_proved] if request.is_on(SETTING) else []
     groups = _groups_without(cluster, waits)
@@ -208,7 +208,7 @@ def _plan(
         by_size = sorted(groups, key=lambda each: len(each.objects) + each.pods)
         divided = [tuple(sorted(each.objects)) for each in by_size if not each.objects <= cluster.whole.stand_ins]
     whole, by_objects = cluster.whole, {tuple(sorted(e.objects)) if len(groups) > 1 else (): e for e in groups}
-    waits = whole.facts.waits if _has_single_events(request) else {}
+    waits = whole.facts.waits if Additions.of(request, whole.own).is_plain else {}
     planned: list[WorkloadGroup] = []
     needs: dict[tuple[str, ...], list[OneWayNeed]] = {}
     for objects in divided:
@@ -220,12 +220,6 @@ def _plan(
     if room is not None:
         guarded = tuple(with_room_of_guards(room, each) for each in guarded)
     return EventPlan(title=cluster.title, request=request, whole=whole, groups=guarded, room=room)
-
-
-def _has_single_events(request: Request) -> bool:
-    """Whether each search asks for the recovery of a deployed cluster from one event, as `guards.py` requires."""
-    is_plain = not (request.properties or request.faults or request.actions or UPGRADES in request.settings)
-    return is_plain and request.settings.get("start", "deployed") == "deployed"
 
 
 def with_its_guards(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
@@ -279,18 +273,15 @@ def planned_group(
         needed=needed_workloads(constants) if len(workloads) > 1 else {},
         exceeds_the_model=exceeds,
     )
-    is_smallest, names_recovery = (
-        fixed_size(asked) == "min",
-        any(means_recovery(e, request) for e in request.properties),
-    )
-    if is_smallest or (names_recovery and not request.actions and AUTOSCALED not in request.settings):
+    additions, is_smallest = Additions.of(request, whole.own), fixed_size(asked) == "min"
+    names_recovery = any(means_recovery(each, request) for each in request.properties)
+    if is_smallest or (names_recovery and not additions.actions and AUTOSCALED not in request.settings):
         sizes = {name: whole.sizes[name] for name in workloads if name in whole.sizes}
         group = attrs.evolve(group, sizes=sizes, has_smallest_size=is_smallest)
     group = attrs.evolve(group, simplifications=tuple(simplifications_of(whole, asked, group)))
     if room is not None:
         group = with_settled_room(room, group)
-    is_plain = not (request.properties or request.faults or request.actions)
-    return attrs.evolve(group, is_idle=is_plain and _has_only_harmless_jobs(group, whole))
+    return attrs.evolve(group, is_idle=not additions.may_concern_jobs and _has_only_harmless_jobs(group, whole))
 
 
 def _model_of(inputs: Inputs, scope: Scope, *, may_exceed: bool) -> tuple[ClusterScope, bool]:
@@ -322,7 +313,7 @@ def _changed_subject(
     changed, before = patched_objects(changes), {each.objects for each in plan.groups}
     # A fix that breaks a cycle must still pass the event, and all workloads of the cycle with it.
     touched = [each for each in plan.groups if not each.objects or not changed.isdisjoint(each.objects)]
-    if not request.properties:
+    if not plan.additions.properties:
         added = {each.event: None for group in touched for each in group.questions if each.is_added}
         request = attrs.evolve(request, events=(*request.events, *added))
     subject = events_subject(plan.title, request, attrs.evolve(preparation, inputs=patched, own=plan.whole.own))

@@ -127,7 +127,7 @@ class Playback:
         if cover is not Cover.WRITTEN_RUN or group.has_smallest_size:
             settings[AUTOSCALED] = SIMULATED_SIZES[cover]
         if cover is not Cover.WRITTEN_RUN and not group.has_smallest_size:  # only recovery is asked at other sizes
-            plan = attrs.evolve(plan, request=attrs.evolve(plan.request, properties=(), own_properties=()))
+            plan = plan.with_default_question()
         return played(plan.altered(settings), group, self.may_go_on)
 
     def _judge(self, run: Played, size: str) -> None:

@@ -103,7 +103,8 @@ class _Simulations:
 
     def prepared(self, plan: EventPlan, bounds: Bounds) -> tuple[EventPlan, list[EventSearch]]:
         """The plan that allows for the guards of its groups, and all its searches. bounds: those of the user."""
-        guarantees = Guarantees(plan, self.scheduler)
+        # A client needs its server to recover, even if the user asks only whether drains end.
+        guarantees = Guarantees(plan.with_default_question(), self.scheduler)
         plan = Guards(plan, guarantees, lambda: self.scheduler.limit.left(SIMULATED_SHARE) != 0).divided_plan()
         if guarantees.is_interrupted:
             self.interrupted.append(True)

@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.targets.request import (
     Request,
 )
 from clusterproof.checker.inputs.targets.resolving import is_cluster
+from clusterproof.checker.recovery.additions import Additions, named_events
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, waits_for_deletion
@@ -66,7 +67,7 @@ def events_of(request: Request) -> list[Event]:
             raise UsageError.at(place, f"only a drill has {name}; write one of {', '.join(CHECKED_EVENTS)}, or all")
         if name not in (ALL_EVENTS, *CHECKED_EVENTS):
             raise unknown("event", name, (ALL_EVENTS, *CHECKED_EVENTS), place)
-    return [each for each in CHECKED_EVENTS.values() if each.name in names or ALL_EVENTS in names]
+    return named_events(request)
 
 
 def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Question]:
@@ -110,21 +111,37 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
             named = faults.get(question.start, FaultChoice(budget=0))
             if named.budget != "unbounded":
                 faults[question.start] = attrs.evolve(named, budget=named.budget + times)
-    if not (request.properties or request.actions):  # which may be about an autoscaler, or change the size
+    if not Additions.of(request).needs_autoscalers:
         settings.setdefault(AUTOSCALED, "min")
     if request.drill is not None and request.drill.storage_classes:  # traces keep the settings, but not the drill
         declared = ",".join(f"{name}={kind}" for name, kind in request.drill.storage_classes.items())
         settings.setdefault(STORAGE_CLASSES, declared)
-    recovery = [CONVERGE]
-    if UPGRADES in settings or any(each.action == DRAIN for each in actions):
-        recovery.append(drain_is_not_blocked.name)
-    if OUTAGE in faults and faults[OUTAGE].budget:
-        recovery.append(SURVIVE)
-    properties = tuple(each for each in request.properties if not means_recovery(each, request))
-    if properties != request.properties or not properties:
-        properties = tuple(dict.fromkeys([*recovery, *properties]))
+    starts = [*(name for name, each in faults.items() if each.budget), *(each.action for each in actions)]
+    properties = _properties_under(request, [*starts, DRAIN] if UPGRADES in settings else starts)
     if questions and all(each.is_added for each in questions):
         request, properties = attrs.evolve(request, own_properties=()), (CONVERGE,)
     return attrs.evolve(
         request, events=(), faults=faults, actions=tuple(actions), settings=settings, properties=properties
     )
+
+
+def _properties_under(request: Request, starts: Sequence[str]) -> tuple[str, ...]:
+    """The properties of a search in which some faults and commands may happen."""
+    recovery = _default_properties(starts)
+    named = tuple(each for each in request.properties if not means_recovery(each, request))
+    if named != request.properties or not named:
+        named = tuple(dict.fromkeys([*recovery, *named]))
+    if Additions.of(request).properties:
+        return named
+    # The property of another event says nothing here, and would only keep the fast engine from this search.
+    of_all = _default_properties([start for each in named_events(request) for start in each.starts])
+    return tuple(each for each in named if dashed(each) in recovery or dashed(each) not in of_all) or named
+
+
+def _default_properties(starts: Sequence[str]) -> list[str]:
+    names = [CONVERGE]
+    if DRAIN in starts:
+        names.append(drain_is_not_blocked.name)
+    if OUTAGE in starts:
+        names.append(SURVIVE)
+    return names

@@ -10,7 +10,8 @@ from support.harness.effort import is_thorough
 from support.kubernetes.builder import HOSTNAME, apart, app, as_text, budget, quota, webhook, with_metadata, workload
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import event_search, guarantees, planning
+from clusterproof.checker.recovery import event_search, guarantees
+from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.plan import Promise
 from clusterproof.models.kubernetes import one_way_needs
 
@@ -101,7 +102,7 @@ def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
     if is_brief:
         return
 
-    monkeypatch.setattr(planning, "_has_single_events", lambda _: False)
+    monkeypatch.setattr(Additions, "is_plain", False)
     joined = {row: each for row, each in cells(name).items() if each["verdict"] != "UNDETERMINED"}
 
     assert "Deployment/web" in joined

@@ -27,7 +27,7 @@ from support.kubernetes.builder import (
 )
 
 from clusterproof.checker.cli import main
-from clusterproof.checker.recovery import planning
+from clusterproof.checker.recovery.additions import Additions
 
 pytestmark = pytest.mark.slow
 
@@ -165,7 +165,7 @@ def test_the_joined_search_agrees(cells, monkeypatch, name):
     event, objects, web, _ = INPUTS[name]
     divided = cells(event, objects, "--set", "dependencies=on")
 
-    monkeypatch.setattr(planning, "_has_single_events", lambda _: False)
+    monkeypatch.setattr(Additions, "is_plain", False)
     joined = cells(event, objects, "--set", "dependencies=on")
 
     assert divided == joined

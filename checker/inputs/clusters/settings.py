@@ -127,7 +127,7 @@ _EVENTS = (
     Setting(
         requests.AUTOSCALED,
         _one_of((*Sizes._fields, BY_DEMAND)),
-        f"`min`, or `{BY_DEMAND}` if you name an action or a property",
+        f"`min`, or `{BY_DEMAND}` if you name an action or add a property",
         f"The size at which autoscaled workloads are searched. `{BY_DEMAND}` keeps the autoscaler in the search.",
     ),
     Setting(

@@ -13,7 +13,8 @@ from clusterproof.checker.inputs.clusters.inputs import reads_dumped_state
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
-from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN, ROOM, SHARED, UPGRADES, Request
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN, ROOM, SHARED, Request
+from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.questions import LOSS, Question, with_questions
 from clusterproof.checker.recovery.room.bound import Start
 from clusterproof.checker.recovery.room.load import Load
@@ -75,10 +76,10 @@ def _has_sized_nodes(whole: WholeCluster) -> bool:
 
 def _has_one_event(whole: WholeCluster, request: Request) -> bool:
     """Whether each search begins in a deployed cluster, has one event, and may leave out the other groups."""
-    has_more = request.faults or request.actions or UPGRADES in request.settings or whole.own or request.own_properties
+    additions = Additions.of(request, whole.own)
+    is_covered = additions.has_plain_runs and not additions.own_properties
     may_divide = request.reductions and request.sliced is not False and not request.group
-    is_deployed = request.settings.get("start", "deployed") == "deployed"
-    return may_divide and is_deployed and not has_more and request.choice(ROOM, OWN, SHARED) == OWN
+    return may_divide and is_covered and request.choice(ROOM, OWN, SHARED) == OWN
 
 
 def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -> RoomSummary:

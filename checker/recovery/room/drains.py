@@ -16,7 +16,7 @@ from clusterproof.checker.recovery.cells import owners_in, workloads_behind
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.questions import DRAIN, Question
+from clusterproof.checker.recovery.questions import DRAIN, Question, with_questions
 from clusterproof.checker.recovery.room.shared_drains import SharedDrains, lacks_room
 from clusterproof.checker.results.cell import SIMULATED, EventCell, joined_cell
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
@@ -26,7 +26,7 @@ from clusterproof.data_classes import define
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.properties.nodes import drain_is_not_blocked
-from clusterproof.wording import some_of
+from clusterproof.wording import dashed, some_of
 
 Results = Mapping[EventSearch, EventResult]
 
@@ -137,6 +137,8 @@ class _Drains:
         if key not in self._movable and not self._is_interrupted:
             alone = attrs.evolve(group, promises={})
             plan, quiet = self.shared.plan, self.scheduler.quiet()
+            if not plan.additions.properties:  # the group may be a server, whose pods must come back
+                plan = plan.with_default_question()
             search = EventSearch(plan=plan, group=alone, question=self.drain, unanswered=(), has_uncordon=False)
             (found,) = attrs.evolve(quiet, bounds=with_allowance(quiet.bounds)).run([search], lambda *_: None)
             self._is_interrupted = found.is_stopped_by(StoppedBy.USER)
@@ -147,7 +149,9 @@ class _Drains:
     def _unsearched(self) -> list[WorkloadGroup]:
         """A selection may have left a group out, and named properties may lack the one about drains."""
         plan = self.shared.plan
-        searched = {name for each in self.results for name in each.group.workloads if not plan.request.properties}
+        asked = map(dashed, with_questions(plan.request, [self.drain]).properties)
+        is_answered = drain_is_not_blocked.name in asked and not plan.additions.properties
+        searched = {name for each in self.results for name in each.group.workloads if is_answered}
         return self.shared.holders(each for each in plan.all_groups if not searched.issuperset(each.workloads))
 
     @cached_property
@@ -163,7 +167,7 @@ class _Drains:
         if self._is_interrupted:
             return _Doubts(self._suspects, [])
         plan, groups = self.shared.plan, (attrs.evolve(each, questions=(self.drain,)) for each in self._unsearched)
-        others = attrs.evolve(plan, request=attrs.evolve(plan.request, properties=()), groups=tuple(groups))
+        others = attrs.evolve(plan.with_default_question(), groups=tuple(groups))
         found = self.search_others(others)
         self._is_interrupted = _has_interrupt(found)
         return self._doubts_in({**self.results, **found})

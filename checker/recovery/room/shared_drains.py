@@ -48,7 +48,7 @@ class SharedDrains:
         """Whether the rules or the volumes of a group may allow a new pod only the drained worker."""
         request = self.plan.request
         has_sizes = self.plan.whole.request.nodes or not SIZES.keys().isdisjoint(request.settings)
-        if request.faults or request.actions or (has_sizes and self.plan.room is None):
+        if self.plan.additions.has_further_events or (has_sizes and self.plan.room is None):
             return True  # nothing has counted what else may close a node
         return _has_tied_pod(self._load, group) or self.may_be_tied_under_load(group)
 
