@@ -1,0 +1,117 @@
+"""Naming the properties that events have anyway changes no model."""
+
+from __future__ import annotations
+
+import json
+
+import attrs
+import pytest
+from support.kubernetes.builder import (
+    HOSTNAME,
+    app,
+    as_text,
+    autoscaler,
+    budget,
+    job,
+    quota,
+    requests,
+    webhook,
+    workload,
+)
+
+from clusterproof import always
+from clusterproof.checker.cli import main
+from clusterproof.checker.recovery.additions import Additions
+from clusterproof.checker.recovery.guarantees import _ServerSearch
+from clusterproof.checker.testing.building import source_of
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.testing import system_from
+
+CONVERGE, DRAINS, SURVIVE = "replicas-converge", "drain-is-not-blocked", "running-workloads-survive-control-plane-loss"
+GUARD = webhook("gate", objectSelector={"matchLabels": {"app": "web"}})
+AUTOSCALED = workload("web", requests(cpu="100m"), replicas=2), autoscaler(1, 3)
+SIMPLIFIED = [app("gate"), *AUTOSCALED, GUARD, job("once"), quota({"pods": "1000"})]
+PINNED = {"nodeSelector": {HOSTNAME: "worker-1"}}
+
+
+def plan_of(*properties):
+    source = source_of(system_from(manifests=SIMPLIFIED, events="all", properties=properties))
+    return source.subject(source.preparation()).plan
+
+
+def models_of(plan):
+    return [
+        (e.objects, e.is_idle, [one.limit for one in e.simplifications], plan.request_for(e, e.questions).settings)
+        for e in plan.groups
+    ]
+
+
+@pytest.fixture
+def drained(tmp_path):
+    """Return a function that gives the cell of Deployment/web in a drain, with one named property."""
+
+    def checked(name, *objects):
+        file, out = tmp_path / "app.yaml", tmp_path / "out.json"
+        file.write_text(as_text(*objects))
+        words = f"--event upgrade --property {name} --cores 1 --try-fixes off".split()
+        main(["check", "-f", str(file), "--json", str(out), *words])
+        return next(each for each in json.loads(out.read_text())["cells"] if each["workload"] == "Deployment/web")
+
+    return checked
+
+
+@pytest.mark.parametrize(
+    "names", [[CONVERGE], [DRAINS], [SURVIVE], ["replicas_converge", DRAINS], ["recovery", DRAINS]]
+)
+def test_default_names_change_no_model(names):
+    """The groups, their simplifications and their settings are those of the default question."""
+    assert models_of(plan_of(*names)) == models_of(plan_of())
+
+
+def test_all_default_names_ask_the_default_questions():
+    """No search gets the property of another event."""
+    named, plain = plan_of(CONVERGE, DRAINS, SURVIVE), plan_of()
+    for group in plain.groups:
+        for question in group.questions:
+            assert named.properties_for(group, [question]) == plain.properties_for(group, [question])
+
+
+def test_another_property_is_an_addition():
+    """It may be about the quota, which then joins all workloads."""
+    assert len(plan_of("recovery", "service-available").groups) == 1
+
+
+def test_an_own_property_with_a_default_name_is_an_addition():
+    """A test's own property may read anything, whatever it is called."""
+
+    @always
+    def recovery(c: Cluster) -> bool:
+        return bool(c.nodes)
+
+    request = attrs.evolve(plan_of().request, properties=("recovery",))
+    assert Additions.of(request).is_plain
+    assert Additions.of(attrs.evolve(request, own_properties=(recovery,))).properties
+
+
+@pytest.mark.slow
+def test_a_named_drain_is_blocked_at_the_smallest_size(drained):
+    """The budget keeps the only pod at the autoscaler's minimum."""
+    assert drained(DRAINS, *AUTOSCALED, budget(minAvailable=1))["verdict"] == "REFUTED"
+
+
+@pytest.mark.slow
+def test_a_guarantee_asks_the_whole_question(drained, monkeypatch):
+    """The drain of the server ends, but its pod needs the uncordon, which the client's budget then prevents."""
+    asked, run = [], _ServerSearch.run
+    monkeypatch.setattr(_ServerSearch, "run", lambda self, *rest: asked.append(self.plan.request) or run(self, *rest))
+
+    assert drained(DRAINS, app("gate", pod=PINNED), workload(replicas=2), budget(), GUARD)["verdict"] == "REFUTED"
+    assert {each.properties for each in asked} == {()}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", [CONVERGE, DRAINS, "recovery"])
+def test_the_drains_of_other_groups_are_still_searched(drained, name):
+    """A pod that needs the uncordon has a limit while another workload blocks the drain."""
+    cell = drained(name, workload(pod=PINNED), workload("b"), budget("b", minAvailable=1))
+    assert "drain-of-others" in [each["code"] for each in cell["limits"]]
