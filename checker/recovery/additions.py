@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Event
 from clusterproof.checker.inputs.targets.request import ALL_EVENTS, RECOVERY, Request
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.properties.control_plane_loss import SURVIVE
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
@@ -37,6 +38,8 @@ class Additions:
     """Drains beside the event, from the setting `upgrades`."""
     other_start: bool
     """Initial states other than all placements of the deployed cluster."""
+    unknown_events: bool
+    """An event whose fault does not declare its reach. It may take any nodes, and connect any workloads."""
 
     @classmethod
     def of(cls, request: Request, own_actions: Collection[object] = ()) -> Self:
@@ -50,6 +53,7 @@ class Additions:
             actions=bool(request.actions),
             drains=upgrades_of(request) > 0,
             other_start=request.settings.get("start", "deployed") != "deployed",
+            unknown_events=not all(EFFECTS[each].is_known for each in named_starts(request)),
         )
 
     @property
@@ -59,8 +63,8 @@ class Additions:
 
     @property
     def has_plain_runs(self) -> bool:
-        """Whether each run begins in a deployed cluster, and has nothing but one event."""
-        return not (self.has_further_events or self.own_components or self.other_start)
+        """Whether each run begins in a deployed cluster, and has nothing but one event with known effects."""
+        return not (self.has_further_events or self.own_components or self.other_start or self.unknown_events)
 
     @property
     def is_plain(self) -> bool:
@@ -75,10 +79,20 @@ class Additions:
     @property
     def may_concern_jobs(self) -> bool:
         """Whether a group that has only Jobs needs a search, although no Job has to run again."""
-        return self.properties or self.faults or self.actions
+        return self.properties or self.faults or self.actions or self.unknown_events
 
 
 def named_events(request: Request) -> list[Event]:
     """The events that a request names, in the order of the columns. Wrong names are ignored."""
     names = {*map(dashed, request.events)}
     return [each for each in CHECKED_EVENTS.values() if each.name in names or ALL_EVENTS in names]
+
+
+def named_starts(request: Request) -> list[str]:
+    """The faults and commands that start these events."""
+    return [start for each in named_events(request) for start in each.starts]
+
+
+def may_divide(request: Request) -> bool:
+    """Whether independent groups may be searched one at a time."""
+    return request.reductions and request.sliced is not False and not Additions.of(request).unknown_events

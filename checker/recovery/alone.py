@@ -9,7 +9,7 @@ from typing import Any
 from clusterproof import Action
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.questions import LOSS, OUTAGE, ROLLOUT, Question
+from clusterproof.checker.recovery.questions import ROLLOUT, Question
 from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.checker.running.simulation import Simulation, with_sampled_start
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario, ScenarioPlayer
@@ -36,7 +36,7 @@ def one_placement(seconds: float | None = None) -> Preparation:
 
 def action_of(question: Question) -> Action[Any]:
     """The action of the model that starts an event."""
-    if question.start == ROLLOUT:
+    if question.workload:
         return next(each.action for each in COMMANDS[ROLLOUT].steps if each.kind == Ref.named(question.workload).kind)
     return {**FAULTS, **USER_ACTIONS}[question.start]
 
@@ -56,15 +56,16 @@ def played_alone(
         return
     yield from ((None, simulation.result(each)) for each in always)
     broken: dict[tuple[str, str], set[PropertyKey]] = {}
+    questions = filter(plan.can_decide, group.questions)
     # A rollout takes the most steps. A failure although the worker returns says more than one without it.
-    for question in sorted(group.questions, key=lambda each: (each.start == ROLLOUT, each.start == LOSS)):
+    for question in sorted(questions, key=lambda each: (each.effects.rolls_out, each.effects.loses_a_worker)):
         known = broken.setdefault(question.column, {each.instance.key for each in always})
         asked = plan.properties_for(group, [question])
         player = simulation.player()
         for move, starts_late in product(_moves(question, player), player.late_starts):
             if not may_play(question):
                 break
-            judges_steps = asks_more or question.start == OUTAGE
+            judges_steps = asks_more or question.effects.stops_the_control_plane
             found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=judges_steps)
             known.update(each.instance.key for each in found)
             own = (each for each in found if dashed(each.instance.prop.name) in asked)  # not those of other events

@@ -16,7 +16,7 @@ from clusterproof.checker.recovery.cells import cells_of
 from clusterproof.checker.recovery.group_keys import GroupKeys
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.proving import check_events
-from clusterproof.checker.recovery.questions import DRAIN, Question
+from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.shared_drains import SharedDrains
 from clusterproof.checker.recovery.selection import with_only_cells
 from clusterproof.checker.reports.baseline import EarlierFindings
@@ -92,7 +92,7 @@ class EarlierVersion:
             """A changed group may also hold up the drain that another group, or one of its servers, waits for."""
             needed = (group, *(each.server for each in group.guards))
             return group in changed or (
-                question.start == DRAIN and any(drains.may_wait_for(e, holding) for e in needed)
+                question.effects.drains and any(drains.may_wait_for(e, holding) for e in needed)
             )
 
         return {*cells_of(plan)} - {*cells_of(plan.only(is_changed))}

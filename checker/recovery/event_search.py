@@ -13,6 +13,7 @@ from clusterproof.checker.inputs.clusters.subjects import chosen_properties
 from clusterproof.checker.inputs.targets.division import with_only_groups_of
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.recovery.additions import may_divide
 from clusterproof.checker.recovery.cells import Owners, owners_in, repeats, with_cells, workloads_behind
 from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.impossible import limits_of_event
@@ -48,6 +49,9 @@ from clusterproof.properties.own import workload_of
 from clusterproof.system import Bounds
 
 EXCEEDS_THE_MODEL = StopReason("There are too many pods or objects for this command. Use clusterproof drill instead.")
+UNKNOWN_EFFECTS = StopReason(
+    "This event can be checked only on your own nodes, and without further faults. Add --nodes FILE, and name no fault."
+)
 TOO_LARGE = (StoppedBy.STATES, StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.OTHER)
 """The last is also the reason if not even the placements were found."""
 
@@ -112,6 +116,8 @@ class EventSearch:
             return self._without_system(())
         if self.group.exceeds_the_model:
             return self.skipped(EXCEEDS_THE_MODEL)
+        if not self.plan.can_decide(self.question):
+            return self.skipped(UNKNOWN_EFFECTS)
         if self.too_late:
             return self.skipped(self.too_late)
         search = self
@@ -123,7 +129,7 @@ class EventSearch:
     def searched(self, check: OneCheck, bounds: Bounds, progress: ShowProgress, delays: Delay) -> EventResult:
         """Search the model of its group once. delays: what its guards may do to it."""
         request = self.request
-        separate = request.reductions and request.sliced is not False
+        separate = may_divide(self.plan.request)
         preparation = Preparation(bounds=bounds, separate_groups=separate, known_models=self.plan.known_models)
         subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         system = subject.system if self.has_uncordon else without_uncordon(subject.system)

@@ -12,7 +12,6 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.recovery.plan import EventPlan, Promise
 from clusterproof.checker.recovery.questions import (
     JOB_KINDS,
-    LOSS,
     ROLLOUT,
     UNASKED_KINDS,
     events_of,
@@ -22,6 +21,7 @@ from clusterproof.checker.recovery.questions import (
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import Excuse, excuses
@@ -47,9 +47,14 @@ def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
             if not waiting:
                 continue
             request = plan.request_for(group, [question])
-            if LOSS in request.faults and request.faults[LOSS].budget and CONVERGE in map(dashed, request.properties):
+            if _budgets_of_losses(request) and CONVERGE in map(dashed, request.properties):
                 rows = (row for row in group.rows(question) if row in waiting and row not in without_pods)
                 yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+
+
+def _budgets_of_losses(request: Request) -> list[int | str]:
+    """How often each fault that loses a worker may happen, unless it never does."""
+    return [each.budget for name, each in request.faults.items() if each.budget and EFFECTS[name].loses_a_worker]
 
 
 def _without_pods(plan: EventPlan) -> set[str]:
@@ -76,11 +81,11 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     if CONVERGE not in map(dashed, request.properties):
         return
     losing = [each.constants for each in plan.groups if each.scope.may_wait_for_a_worker()]
-    if LOSS in request.faults and losing:
+    if _budgets_of_losses(request) and losing:
         yield from _after_a_loss(plan, losing, request)
     workloads = sorted({name for each in plan.groups for name in each.workloads})
     manifests = plan.whole.described.applied[0]
-    rolled = {each.workload for each in questions_of(plan.request, manifests) if each.start == ROLLOUT}
+    rolled = {each.workload for each in questions_of(plan.request, manifests) if each.effects.rolls_out}
     of_argo = [*map(full_name, rollouts_in(manifests))]
     # If only rollouts are checked, a workload without one is in no group, and must not go unmentioned.
     unplanned = {*map(full_name, workloads_of(manifests))} - {name for e in plan.all_groups for name in e.workloads}
@@ -110,7 +115,7 @@ def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Requ
     found = sorted(each for scope in scopes for each in _excuses_in(scope).items() if each[0] not in without_pods)
     for excuse, names in grouped((excuse, name) for name, excuse in found).items():
         yield DetailLine(f"{', '.join(names)} may wait until a lost node returns, because {excuse}.")
-    if request.faults[LOSS].budget != 1 or scopes[0].user.drains:
+    if _budgets_of_losses(request) != [1] or scopes[0].user.drains:
         yield "While a second node is lost or being drained, no workload is required to recover."
     if shared := shared_control_planes(scopes[0]):
         yield f"The loss of a worker node that also runs the control plane is not checked ({some_of(shared)})."

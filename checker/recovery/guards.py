@@ -19,12 +19,13 @@ from clusterproof.checker.recovery.guarded_groups import Objects, rows_of
 from clusterproof.checker.recovery.plan import EventPlan, Guard, Promise, WorkloadGroup
 from clusterproof.checker.recovery.planning import joined_group, with_its_guards
 from clusterproof.checker.recovery.playback import Playback
-from clusterproof.checker.recovery.questions import CRASH, DRAIN, LOSS, OUTAGE, REBOOT, ROLLOUT, Question
+from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.simplifications import SEARCHED_SIZES, Simplification
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped, reachable
 from clusterproof.models.kubernetes import one_way_needs
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.components.effects import Reach
 from clusterproof.models.kubernetes.one_way_needs import Delay, OneWayNeed, Wait, stops_running_pods
 from clusterproof.properties.excuses import excuses
 
@@ -76,7 +77,7 @@ class Guards:
             together = with_its_guards(self.plan, attrs.evolve(group, questions=others))
             waiting = {each: Promise(waiting=_waiting(group, outages[each])) for each in others}
             yield attrs.evolve(together, promises=waiting)
-        for drain in (each for each in group.questions if each.start == DRAIN):
+        for drain in (each for each in group.questions if each.effects.drains):
             for need, objects in group.drain_blockers.items():
                 if self._may_need_the_uncordon(group, need, drain, outages[drain], is_optional=False):
                     yield joined_group(self.plan, attrs.evolve(group, questions=(drain,)), objects, [need])
@@ -84,7 +85,7 @@ class Guards:
     def _promise(self, group: WorkloadGroup, question: Question, outages: dict[Guard, _Outage]) -> Promise:
         """Several guards may have one limit, which only all of them together lift."""
         answered = {each.limit for each in outages} - {each.limit for each, own in outages.items() if not own.is_plain}
-        if question.start == DRAIN:
+        if question.effects.drains:
             held = group.unmodelled_blockers
             standing = (e for e in held if self._may_need_the_uncordon(group, e, question, outages, is_optional=True))
             answered |= {*held.values()} - {held[each] for each in standing}
@@ -165,13 +166,13 @@ class Guards:
         waits = {each: outage for each, outage in own.items() if isinstance(each.need, Wait)}
         if _spares(question, guard, at_rest) and _stays_ready(waits) and not _must_join(waits):
             # The client of a wait is plain only if its server also recovers. A rollout strikes the client alone.
-            asked = question if isinstance(need, Wait) and question.start != ROLLOUT else None
+            asked = question if isinstance(need, Wait) and not question.effects.rolls_out else None
             own_delays = _delays([*own.values()]) if asked else Delay.NONE
             prove = partial(self.guarantees.of, server, need, asked, own_delays, is_optional=not guard.is_modelled)
             return _Outage(_Away.NEVER, is_plain=self._is_plain(server, question, prove, own))
-        delays = one_way_needs.delays_by(need, client.constants, is_drain=question.start == DRAIN)
+        delays = one_way_needs.delays_by(need, client.constants, is_drain=question.effects.drains)
         # Running pods must stay ready without the control plane, and the end of a run does not show that.
-        if is_cycle or delays is None or (question.start == OUTAGE and stops_running_pods(need)):
+        if is_cycle or delays is None or (question.effects.stops_the_control_plane and stops_running_pods(need)):
             return _Outage()
         return self._passing_outage(guard, server, question, waiting, delays)
 
@@ -180,13 +181,13 @@ class Guards:
     ) -> _Outage:
         """The outage of a server that an event may take down, if it is proved to come back."""
         own, is_optional = self._outages_of(server, question, waiting), not guard.is_modelled
-        if question.start == ROLLOUT or _must_join(own):
+        if question.effects.rolls_out or _must_join(own):
             return _Outage()
         own_delays = _delays([*own.values()])
         prove = partial(self.guarantees.of, server, guard.need, question, own_delays, is_optional=is_optional)
         if not prove().answers_in_the_end:
             return _Outage()
-        may_be_held = question.start == DRAIN and guard.holds_drains
+        may_be_held = question.effects.drains and guard.holds_drains
         if may_be_held and self._may_need_the_uncordon(server, guard.need, question, own, is_optional=is_optional):
             return _Outage()
         may_wait = _is_excused(guard, question) or any(e.away is _Away.WITH_THE_LOST_WORKER for e in own.values())
@@ -252,17 +253,17 @@ def _waiting(group: WorkloadGroup, outages: dict[Guard, _Outage]) -> frozenset[s
 
 def _spares(question: Question, guard: Guard, at_rest: Guarantee) -> bool:
     """Whether a server answers whenever its client needs it during an event."""
-    if question.start in (DRAIN, LOSS, REBOOT):
+    if question.effects.takes_a_worker:
         return at_rest.outlasts_any_worker
-    if question.start == OUTAGE:
+    if question.effects.stops_the_control_plane:
         return one_way_needs.outlasts_the_control_plane(guard.server.constants)
-    if question.start == CRASH:  # it strikes a single pod, and a client at rest needs a server only for its probes
+    if question.effects.reach is Reach.ONE_CONTAINER:  # a client at rest needs a server only for its probes
         return not stops_running_pods(guard.need)
-    return question.start == ROLLOUT  # that of the client
+    return question.effects.rolls_out  # that of the client
 
 
 def _is_excused(guard: Guard, question: Question) -> bool:
     """Whether its proof would hold although it stays down."""
     scope = guard.server.constants
     serving = one_way_needs.serving_workloads(scope, guard.need)
-    return question.start == LOSS and any(not serving.isdisjoint(excuses(scope, n)) for n in scope.nodes)
+    return question.effects.loses_a_worker and any(not serving.isdisjoint(excuses(scope, n)) for n in scope.nodes)

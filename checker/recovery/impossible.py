@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.recovery.alone import action_of
 from clusterproof.checker.recovery.excused import shared_control_planes
 from clusterproof.checker.recovery.questions import Question
@@ -19,7 +18,9 @@ def limits_of_event(question: Question, result: CheckResult, first: Cluster) -> 
     Without a pod that must come back, as in a workload that is scaled to zero, there is nothing to strike.
     """
     idle = (*result.never_struck, *result.never_fired)
-    if CHECKED_EVENTS[question.event].strikes == "worker" and (spared := shared_control_planes(first.scope)):
+    effects = question.effects
+    may_fail_a_worker = (effects.takes_a_worker and not effects.drains) or not effects.is_known
+    if may_fail_a_worker and (spared := shared_control_planes(first.scope)):
         detail = "the loss of a worker node that also runs the control plane"
         yield from (Limit(LimitKind.UNMODELLED_INPUT, name, detail) for name in spared)
     elif result.exhaustive and str(action_of(question)) in idle and _has_replicas(first):

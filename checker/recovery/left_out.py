@@ -8,7 +8,6 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.assumed_labels import pod_counts, topology_keys_of
 from clusterproof.checker.inputs.clusters.autoscaled import at_fixed_size
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Kind
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Purpose, service_name
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
 from clusterproof.checker.inputs.clusters.facts.scalers import scaled_to_zero
@@ -23,10 +22,6 @@ from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.beside_the_dump import records_of_the_dump
 from clusterproof.checker.recovery.plan import WorkloadGroup
 from clusterproof.checker.recovery.questions import (
-    DRAIN,
-    LOSS,
-    OUTAGE,
-    ROLLOUT,
     Question,
     asks_for_convergence,
 )
@@ -35,6 +30,7 @@ from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.needs import ANNOTATION
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.components.effects import Reach
 from clusterproof.models.kubernetes.decisions.scheduler import may_run_on
 from clusterproof.models.kubernetes.explain.catalogue.refusals import anew
 from clusterproof.models.kubernetes.setup.constants.cluster_scope import build_scope
@@ -46,8 +42,6 @@ from clusterproof.wording import counted, listed, series
 
 FEWEST_WORKERS = 2
 """Nobody needs to be told that recovery takes a second worker."""
-NEED_ROOM = (ROLLOUT, DRAIN, LOSS)
-"""The faults and commands after which a pod needs another place."""
 UNFINISHED = "because that simulation did not finish"
 
 
@@ -107,7 +101,7 @@ def _at_size(
     pods, advice = pods_at(group, size), f"To check that size, add --set autoscaled={size}."
     yield unplayed(run, group.workloads, f"with {pods}, {UNFINISHED}", advice)
     yield from _quotas_at(whole, request, group, size)
-    starts = tuple(each.start for each in group.questions if each.start != OUTAGE)
+    starts = tuple(each.start for each in group.questions if not each.effects.stops_the_control_plane)
     if starts and search and _placement_matters(whole, request, group):
         record = unplayed(search, group.workloads, f"with {pods} for every way to place them on the nodes", advice)
         yield attrs.evolve(record, starts=starts)
@@ -204,7 +198,7 @@ def _nodes_under_load(whole: WholeCluster, group: WorkloadGroup) -> Iterator[Sim
 def _spare_workers(whole: WholeCluster, request: Request, group: WorkloadGroup) -> Iterator[Simplification]:
     """The search has a spare worker in each zone and pool."""
     workers = len(workers_of(group.inputs.topology.nodes))
-    starts = tuple(each.start for each in group.questions if each.start in NEED_ROOM)
+    starts = tuple(each.start for each in group.questions if each.effects.may_need_a_spare_worker)
     if workers <= FEWEST_WORKERS or not starts:
         return
     fewer = len(workers_of(_topology_with(whole, request, SPARE_WORKERS).nodes))
@@ -233,10 +227,9 @@ def _guess(guess: GuessedWait, group: WorkloadGroup) -> Iterator[Simplification]
 
 
 def _may_stop_all(question: Question, guess: GuessedWait) -> bool:
-    event = CHECKED_EVENTS[question.event]
     if replicas_of(guess.workload) == 1:
-        return event.kind is not Kind.CONTROL_PLANE
-    return event.takes_a_worker or event.is_for_cycles
+        return not question.effects.stops_the_control_plane
+    return question.effects.reach not in (Reach.CONTROL_PLANE, Reach.ONE_CONTAINER, Reach.ONE_WORKLOAD)
 
 
 def _limit_of(guess: GuessedWait) -> Limit:

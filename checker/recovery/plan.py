@@ -162,6 +162,13 @@ class EventPlan:
         """The groups to simulate and search. Idle ones count if there are no others, so that there is a verdict."""
         return [each for each in self.groups if not each.is_idle] or [*self.groups]
 
+    def can_decide(self, question: Question) -> bool:
+        """Whether runs of a question say anything about the user's cluster.
+
+        Nodes are assumed only for known effects, and the excuses for a named fault would also cover an unknown one.
+        """
+        return question.effects.is_known or (bool(self.whole.request.nodes) and not self.additions.faults)
+
     def only(self, keep: Callable[[WorkloadGroup, Question], bool]) -> Self:
         """The plan with some of its questions."""
         kept = ((group, tuple(each for each in group.questions if keep(group, each))) for group in self.groups)

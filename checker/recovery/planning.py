@@ -32,7 +32,7 @@ from clusterproof.checker.inputs.targets.request import (
 )
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
-from clusterproof.checker.recovery.additions import Additions
+from clusterproof.checker.recovery.additions import Additions, may_divide
 from clusterproof.checker.recovery.excused import excused_lines
 from clusterproof.checker.recovery.group_keys import GroupKeys
 from clusterproof.checker.recovery.guarded_groups import name_of_need, with_guards
@@ -176,8 +176,7 @@ def _divided(
     """The cluster in which some events may happen, and its independent groups; none if it must stay whole."""
     with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
     cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
-    may_divide = request.reductions and request.sliced is not False and not request.group
-    if not may_divide:
+    if request.group or not may_divide(request):
         return cluster, ()
     if request.settings.get(ROOM) == OWN:
         cluster = _on_nodes(cluster, with_unlimited_capacity(whole.inputs.topology, cluster.inputs.applied[0]))

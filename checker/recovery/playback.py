@@ -17,9 +17,9 @@ from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import wit
 from clusterproof.checker.inputs.clusters.facts.dependencies.peers import GuessedWait
 from clusterproof.checker.inputs.clusters.invention_limits import GIVE_WORKERS
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN_NODES, SPARE_WORKERS
-from clusterproof.checker.recovery.left_out import NEED_ROOM, pods_at
+from clusterproof.checker.recovery.left_out import pods_at
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.questions import OUTAGE, Question
+from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.simplifications import SIMULATED_SIZES, Cover, Simplification
 from clusterproof.checker.recovery.variants import Failure, Played, played
 from clusterproof.data_classes import define
@@ -105,13 +105,15 @@ class Playback:
     def _play_all(self) -> None:
         covers = {each.cover for each in self.group.simplifications}
         # An outage of the control plane replaces no pods, and judging each of its steps is costly.
-        questions = [each for each in self.group.questions if each.start != OUTAGE]
+        questions = [each for each in self.group.questions if not each.effects.stops_the_control_plane]
         for cover, size in SIMULATED_SIZES.items():
             if cover in covers:
                 self._runs[cover] = self._as_written(cover, questions)
                 self._judge(self._runs[cover], size)
         if Cover.RUN_WITHOUT_SPARES in covers:
-            group = attrs.evolve(self.group, questions=tuple(each for each in questions if each.start in NEED_ROOM))
+            group = attrs.evolve(
+                self.group, questions=tuple(each for each in questions if each.effects.may_need_a_spare_worker)
+            )
             plan = self.plan.altered({SPARE_WORKERS: "off"})
             self._runs[Cover.RUN_WITHOUT_SPARES] = played(plan, group, self.may_go_on)
         for record in self.group.simplifications:

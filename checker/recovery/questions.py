@@ -21,16 +21,18 @@ from clusterproof.checker.inputs.targets.request import (
     Request,
 )
 from clusterproof.checker.inputs.targets.resolving import is_cluster
-from clusterproof.checker.recovery.additions import Additions, named_events
+from clusterproof.checker.recovery.additions import Additions, named_events, named_starts
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.check_scope import EFFECTS
+from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, waits_for_deletion
 from clusterproof.properties.control_plane_loss import SURVIVE
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed
 
-# The faults and commands among `Event.starts` that have a rule of their own. Any other needs no entry.
+# Names among `Event.starts`, for writing requests and records. An argument reads `Question.effects` instead.
 ROLLOUT, DRAIN = "rollout", "drain"
 CRASH, LOSS, REBOOT, OUTAGE = "crash-container", "crash-node", "reboot-node", "stop-control-plane"
 JOB_KINDS = ("Job", "CronJob")
@@ -49,6 +51,11 @@ class Question:
     """The workload of a rollout."""
     is_added: bool = False
     """Whether `all` has added it for circular waits. It asks only that replicas converge, within an allowance."""
+
+    @property
+    def effects(self) -> Effects:
+        """What its fault or command declares."""
+        return EFFECTS[self.start]
 
     @property
     def column(self) -> tuple[str, str]:
@@ -134,7 +141,7 @@ def _properties_under(request: Request, starts: Sequence[str]) -> tuple[str, ...
     if Additions.of(request).properties:
         return named
     # The property of another event says nothing here, and would only keep the fast engine from this search.
-    of_all = _default_properties([start for each in named_events(request) for start in each.starts])
+    of_all = _default_properties(named_starts(request))
     return tuple(each for each in named if dashed(each) in recovery or dashed(each) not in of_all) or named
 
 
@@ -142,6 +149,6 @@ def _default_properties(starts: Sequence[str]) -> list[str]:
     names = [CONVERGE]
     if DRAIN in starts:
         names.append(drain_is_not_blocked.name)
-    if OUTAGE in starts:
+    if any(EFFECTS[each].stops_the_control_plane for each in starts if each in EFFECTS):  # a name may be wrong
         names.append(SURVIVE)
     return names

@@ -14,6 +14,7 @@ from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.data_classes import frozen
 from clusterproof.limits import Effect, Limit
+from clusterproof.models.kubernetes.check_scope import EFFECTS
 
 
 class Cover(Enum):
@@ -52,7 +53,7 @@ class Simplification:
     rows: tuple[str, ...]
     """The workloads whose cells it concerns."""
     starts: tuple[str, ...] = ()
-    """The faults and commands under which it matters; empty for all."""
+    """The faults and commands under whose effects it matters; empty for all. Unknown effects may include these."""
     questions: tuple[Question, ...] = ()
     """The questions for which it matters; empty for all."""
     omitted: tuple[object, ...] = ()
@@ -61,7 +62,9 @@ class Simplification:
     def concerns(self, question: Question) -> bool:
         """Whether it matters for a question."""
         is_asked = not self.questions or question in self.questions
-        return is_asked and (not self.starts or question.start in self.starts)
+        if not self.starts or not question.effects.is_known:
+            return is_asked
+        return is_asked and any(question.effects == EFFECTS[each] for each in self.starts)
 
 
 def limited_cells(unanswered: Iterable[Simplification], question: Question, rows: Iterable[str]) -> Iterator[EventCell]:

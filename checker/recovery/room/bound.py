@@ -11,17 +11,16 @@ from collections.abc import Iterator, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 
-from clusterproof.checker.inputs.clusters.facts.dependencies.checks import LOSE_ALL_PODS
-from clusterproof.checker.recovery.questions import DRAIN, LOSS, REBOOT, ROLLOUT
+from clusterproof.checker.recovery.questions import DRAIN
 from clusterproof.checker.recovery.room.load import Free, Load, take
 from clusterproof.checker.recovery.room.pods import Pods, reach_of
+from clusterproof.models.kubernetes.check_scope import EFFECTS
+from clusterproof.models.kubernetes.components.effects import Absence, Effects, Reach
 from clusterproof.models.kubernetes.decisions.scheduling.filling import may_fill
 from clusterproof.models.kubernetes.state.names import NodeId
 
-NO_EVENT = ""
+NO_EVENT = Effects(Reach.NOTHING, keeps_pods=True)
 """In the place of a fault or a command, for a pod that comes by itself: at the first deployment, or from a Job."""
-STRIKING = (DRAIN, LOSS, REBOOT)
-"""The faults and commands that take a worker away."""
 _ANY_WORKER = "any worker"
 """No node has such a name."""
 
@@ -45,25 +44,27 @@ class _Situation(NamedTuple):
     parts: Sequence[Sequence[str]] = ()
 
 
-def is_replaced(pods: Pods, event: str) -> bool:
-    """Whether an event that is not about one workload may give it new pods. event: the fault or the command."""
-    if pods.kind == "Pod" or event not in (*STRIKING, LOSE_ALL_PODS):
+def is_replaced(pods: Pods, event: Effects) -> bool:
+    """Whether an event that is not about one workload may give it new pods."""
+    assert event.is_known, "the room is counted only for known effects"
+    if pods.kind == "Pod" or not (event.takes_a_worker or event.reach is Reach.ALL_PODS):
         return False
     if pods.is_daemon_set:
-        return event == LOSE_ALL_PODS
-    return pods.kind != "StatefulSet" or event != LOSS  # it waits until the kubelet confirms the end of its pod
+        return event.reach is Reach.ALL_PODS
+    # A StatefulSet waits until the kubelet confirms the end of its pod.
+    return pods.kind != "StatefulSet" or not event.loses_a_worker
 
 
-def has_room(load: Load, pods: Pods, event: str, start: Start, further: int | None = None) -> bool:
+def has_room(load: Load, pods: Pods, event: Effects, start: Start, further: int | None = None) -> bool:
     """Whether a new pod has room on some node whenever its other filters allow any. True is a proof.
 
     further: how many pods the workload may have beside those at rest. By default, as many as the event causes.
     """
     if further is None:
         # From a dump, the old pods count where they are, so all new ones come on top.
-        is_doubled = event == ROLLOUT and (pods.update.overlaps or start is Start.THE_DUMP)
+        is_doubled = event.rolls_out and (pods.update.overlaps or start is Start.THE_DUMP)
         further = pods.count if is_doubled else 0
-    if start is Start.EVERY_PLACEMENT or event == LOSE_ALL_PODS:
+    if start is Start.EVERY_PLACEMENT or event.reach is Reach.ALL_PODS:
         situations = [_anywhere(load, pods, event)]
     else:
         situations = [*_from_the_dump(load, pods, event)]
@@ -84,18 +85,18 @@ def has_first_places(load: Load, daemon_set: Pods) -> bool:
 def may_need_its_node(load: Load, pods: Pods) -> bool:
     """Whether its rules may allow a new pod only the node that a drain has closed, whatever the room."""
     closed = sum(load.pods[name].at_rest for name in pods.rivals if name in load.pods) - (pods.name in pods.rivals)
-    return is_replaced(pods, DRAIN) and any(len(part) - closed <= 1 for part in pods.parts)
+    return is_replaced(pods, EFFECTS[DRAIN]) and any(len(part) - closed <= 1 for part in pods.parts)
 
 
-def _anywhere(load: Load, pods: Pods, event: str) -> _Situation:
+def _anywhere(load: Load, pods: Pods, event: Effects) -> _Situation:
     loose = Counter({each: each.count for each in load.movable})
-    return _Situation(load.empty, loose, _ANY_WORKER if event in STRIKING else "", pods.parts)
+    return _Situation(load.empty, loose, _ANY_WORKER if event.takes_a_worker else "", pods.parts)
 
 
-def _from_the_dump(load: Load, pods: Pods, event: str) -> Iterator[_Situation]:
+def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[_Situation]:
     """Only the pods of the struck worker move. A Job may also start a pod in the place of one that has ended."""
     loose = Counter({each: each.count if each.ends else each.unplaced for each in load.movable})
-    if event not in STRIKING:
+    if not event.takes_a_worker:
         yield _Situation(load.free_now, loose, parts=pods.parts)
         return
     is_anywhere = loose[pods] > 0
@@ -104,7 +105,7 @@ def _from_the_dump(load: Load, pods: Pods, event: str) -> Iterator[_Situation]:
             continue
         leaving = [(each, requests) for each, requests in load.on_node[n] if is_replaced(each, event)]
         free = {**load.free_now, n: Counter(load.free_now[n])}
-        if event == DRAIN:  # its pods are gone before the uncordon. After a reboot, they may still be terminating.
+        if event.drains:  # its pods are gone before the uncordon. After a reboot, they may still be terminating.
             for _, requests in leaving:
                 take(free[n], requests, times=-1)
         parts = pods.parts if is_anywhere else [[m for m in each if _is_near(load, pods, m, n)] for each in pods.parts]
@@ -118,7 +119,7 @@ def _is_near(load: Load, pods: Pods, n: str, home: str) -> bool:
     return not used or any(usable)
 
 
-def _may_lack_room(load: Load, pods: Pods, event: str, now: _Situation, further: int) -> bool:
+def _may_lack_room(load: Load, pods: Pods, event: Effects, now: _Situation, further: int) -> bool:
     """If the other filters allow any node of a part, they allow all but the struck one and one for each rival pod."""
     rivals = [load.pods[name] for name in pods.rivals if name in load.pods]
     closed = sum(each.at_rest for each in rivals)
@@ -131,7 +132,8 @@ def _may_lack_room(load: Load, pods: Pods, event: str, now: _Situation, further:
         left, copies = len(nodes) - closed - (now.struck == _ANY_WORKER), 1
         if left < 1:  # the only node that is allowed may be the struck one, once it is back
             nodes, left = [*part], 1
-            copies = 2 if event == REBOOT and now.struck == _ANY_WORKER else 1  # its old pods are still terminating
+            if event.absence is Absence.FOR_A_WHILE and now.struck == _ANY_WORKER:
+                copies = 2  # its old pods are still terminating
         others = [(each.requests, copies * number) for each, number in loose.items() if each.may_be_on(nodes)]
         if may_fill([now.free[n] for n in nodes], left, pods.requests, others):
             return True

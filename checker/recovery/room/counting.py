@@ -14,8 +14,8 @@ from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN, ROOM, SHARED, Request
-from clusterproof.checker.recovery.additions import Additions
-from clusterproof.checker.recovery.questions import LOSS, Question, with_questions
+from clusterproof.checker.recovery.additions import Additions, may_divide
+from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.bound import Start
 from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.pods import PodsReader
@@ -78,8 +78,7 @@ def _has_one_event(whole: WholeCluster, request: Request) -> bool:
     """Whether each search begins in a deployed cluster, has one event, and may leave out the other groups."""
     additions = Additions.of(request, whole.own)
     is_covered = additions.has_plain_runs and not additions.own_properties
-    may_divide = request.reductions and request.sliced is not False and not request.group
-    return may_divide and is_covered and request.choice(ROOM, OWN, SHARED) == OWN
+    return is_covered and may_divide(request) and not request.group and request.choice(ROOM, OWN, SHARED) == OWN
 
 
 def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -> RoomSummary:
@@ -87,7 +86,7 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
     load, topology = room.load, whole.inputs.topology
     workers, unhealthy = workers_of(topology.nodes), unhealthy_nodes(topology)
     own = (each for each in load.pods.values() if not (each.is_stand_in or each.ends))
-    loss = next((each for each in questions if each.start == LOSS), None)
+    loss = next((each for each in questions if each.effects.loses_a_worker), None)
     return RoomSummary(
         workers=len(workers),
         closed=tuple(n for n in workers if n in unhealthy or load.scope.nodes[n].unschedulable),

@@ -16,7 +16,7 @@ from clusterproof.checker.recovery.cells import owners_in, workloads_behind
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.questions import DRAIN, Question, with_questions
+from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.shared_drains import SharedDrains, lacks_room
 from clusterproof.checker.results.cell import SIMULATED, EventCell, joined_cell
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason
@@ -38,7 +38,7 @@ def with_drains_of_others(
 
     search_others: searches groups that are not reported.
     """
-    drained = {search: result for search, result in results.items() if search.question.start == DRAIN}
+    drained = {search: result for search, result in results.items() if search.question.effects.drains}
     if not drained:
         return [*results.values()]
     drains = _Drains(

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.checker.recovery.plan import WorkloadGroup
-from clusterproof.checker.recovery.questions import DRAIN, ROLLOUT, Question
-from clusterproof.checker.recovery.room.bound import STRIKING, Start, has_room, may_need_its_node
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.bound import Start, has_room, may_need_its_node
 from clusterproof.checker.recovery.room.settling import Room, Settlement, gets_new_pods
 from clusterproof.checker.recovery.simplifications import Cover, Simplification
 from clusterproof.limits import Limit, LimitKind
@@ -54,7 +54,7 @@ def advice_for(room: Room) -> str:
 def with_room_of_guards(room: Room, group: WorkloadGroup) -> WorkloadGroup:
     """A guarantee is proved on the server alone. So a client that a search would join to it has only its room."""
     servers = [name for each in group.modelled_guards for name in each.server.workloads]
-    settled = {each: room.settle(servers, each) for each in group.questions if servers and each.start != ROLLOUT}
+    settled = {each: room.settle(servers, each) for each in group.questions if servers and not each.effects.rolls_out}
     records = (no_room(room, group, question, each.lacking) for question, each in settled.items() if each.lacking)
     return attrs.evolve(group, simplifications=(*group.simplifications, *records))
 
@@ -82,7 +82,7 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
     others += (each.workload for each in staying if Ref.named(each.workload).kind == "Pod")
     own = (room.load.pods[name] for name in group.workloads if name in room.load.pods)
     may_wait = found.may_wait or found.lacking or any(may_need_its_node(room.load, each) for each in own)
-    if question.start == DRAIN and others and may_wait:  # no model has their budgets
+    if question.effects.drains and others and may_wait:  # no model has their budgets
         limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others))
         yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads, questions=(question,))
 
@@ -118,8 +118,8 @@ def _at_the_largest_size(
     largest = {name: each.max for name, each in group.sizes.items() if each.written < each.max}
     load = room.load.with_counts(largest)
     for name in (each for each in group.workloads if each in largest and each in load.pods):
-        moving = (each for each in settled if each.start in STRIKING or each.workload == name)
-        if short := tuple(e for e in moving if not has_room(load, load.pods[name], e.start, settled[e].start)):
+        moving = (each for each in settled if each.effects.takes_a_worker or each.workload == name)
+        if short := tuple(e for e in moving if not has_room(load, load.pods[name], e.effects, settled[e].start)):
             detail = f"with {counted(largest[name], 'pod')}, for which the nodes may not have enough capacity"
             advice = "To check that size, add --set autoscaled=max."
             limit = Limit(LimitKind.NOT_PLAYED_BACK, name, detail, advice=advice)

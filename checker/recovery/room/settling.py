@@ -8,10 +8,9 @@ from typing import NamedTuple
 
 import attrs
 
-from clusterproof.checker.recovery.questions import LOSS, ROLLOUT, Question
+from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.bound import (
     NO_EVENT,
-    STRIKING,
     Start,
     has_first_places,
     has_room,
@@ -23,6 +22,7 @@ from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.checker.recovery.room.way_back import WayBack
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
+from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.properties.excuses import own_excuse
 
@@ -46,7 +46,7 @@ class Room:
     """As in `WayBack`."""
     size: str
     """The value of the setting `autoscaled` at which the pods are counted."""
-    _bounds: dict[tuple[Pods, str, Start, str], bool] = attrs.field(init=False, factory=dict)
+    _bounds: dict[tuple[Pods, Effects, Start, str], bool] = attrs.field(init=False, factory=dict)
 
     def settle(self, workloads: Collection[str], question: Question) -> Settlement:
         """The answer for the most placements."""
@@ -57,12 +57,12 @@ class Room:
 
     def settle_from(self, workloads: Collection[str], question: Question, start: Start) -> Settlement:
         """The answer for some placements."""
-        own, event = [self.load.pods[name] for name in workloads if name in self.load.pods], question.start
+        own, event = [self.load.pods[name] for name in workloads if name in self.load.pods], question.effects
         lacking, may_wait = [*self._not_running(own, start)], False
         for pods in (each for each in own if gets_new_pods(each, question)):
-            if self._has_room(pods, question, start):
+            if self._has_room(pods, event, start, question.workload):
                 continue
-            if event == LOSS and self._may_wait_for_its_worker(pods):
+            if event.loses_a_worker and self._may_wait_for_its_worker(pods):
                 may_wait = True
             elif any(self.way_back.broken_premises(pods, event, start)):
                 lacking.append(pods)
@@ -94,7 +94,7 @@ class Room:
         return frozenset(each for each in (*dumped, *best_deployment(self.load).left) if each.nodes and not each.ends)
 
     def _fits_at_rest(self, pods: Pods, start: Start) -> bool:
-        return self._has_room(pods, Question("", NO_EVENT), start)
+        return self._has_room(pods, NO_EVENT, start)
 
     def _short(self, start: Start) -> list[Pods]:
         """The workloads that may lack room before any event."""
@@ -108,15 +108,15 @@ class Room:
         if short := self._short(start):
             yield from (each for each in own if each in short or self.may_lack_first_place(each))
 
-    def _has_room(self, pods: Pods, question: Question, start: Start) -> bool:
-        """The bound. A Job may start a pod at any time, also beside the new pods of a rollout."""
-        key = pods, question.start, start, question.workload if pods.ends else ""
+    def _has_room(self, pods: Pods, event: Effects, start: Start, rolled: str = "") -> bool:
+        """The bound. A Job may start a pod at any time, also beside the new pods of the workload that is rolled out."""
+        key = pods, event, start, rolled if pods.ends else ""
         if key not in self._bounds:
-            load, events = self.load, [question.start]
+            load, events = self.load, [event]
             if pods.ends:
-                events = [NO_EVENT, question.start] if question.start in STRIKING else [NO_EVENT]
-                if question.workload in load.pods:
-                    load = load.with_surge_of(load.pods[question.workload])
+                events = [NO_EVENT, event] if event.takes_a_worker else [NO_EVENT]
+                if rolled in load.pods:
+                    load = load.with_surge_of(load.pods[rolled])
             self._bounds[key] = all(has_room(load, pods, each, start) for each in events)
         return self._bounds[key]
 
@@ -135,20 +135,21 @@ class Room:
         # With ample room, the only victims are the pods that a rule avoids, and these are in the preemptor's group.
         if self.load.is_ample:
             return []
+        event = question.effects
         found = [each for each in self._short(start) if each in self.load.preempting]
         for pods in (each for each in self.load.pods.values() if each in self.load.preempting):
             if not (gets_new_pods(pods, question) or pods in self.waiting):
                 continue
             related = (self.load.pods[name] for name in pods.related if name in self.load.pods)
             avoids_lower = any(each.pod.spec.priority < pods.pod.spec.priority for each in related)
-            may_lack_room = gets_new_pods(pods, question) and not self._has_room(pods, question, start)
-            if avoids_lower or (may_lack_room and any(self.way_back.broken_premises(pods, question.start, start))):
+            may_lack_room = gets_new_pods(pods, question) and not self._has_room(pods, event, start, question.workload)
+            if avoids_lower or (may_lack_room and any(self.way_back.broken_premises(pods, event, start))):
                 found.append(pods)
         return found
 
 
 def gets_new_pods(pods: Pods, question: Question) -> bool:
     """Whether a pod of a workload may need a node during a question's event."""
-    if question.start == ROLLOUT:
+    if question.effects.rolls_out:
         return pods.ends or pods.name == question.workload
-    return pods.ends or is_replaced(pods, question.start)
+    return pods.ends or is_replaced(pods, question.effects)

@@ -7,7 +7,6 @@ from functools import cached_property
 
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
-from clusterproof.checker.recovery.questions import DRAIN
 from clusterproof.checker.recovery.room.bound import may_need_its_node
 from clusterproof.checker.recovery.room.counting import load_of
 from clusterproof.checker.recovery.room.load import Load
@@ -24,7 +23,7 @@ class SharedDrains:
 
     def holders(self, groups: Iterable[WorkloadGroup]) -> list[WorkloadGroup]:
         """Those of some groups that may hold up a drain."""
-        drained = (group for group in groups if any(each.start == DRAIN for each in group.questions))
+        drained = (group for group in groups if any(each.effects.drains for each in group.questions))
         return [*filter(self.may_hold, drained)]
 
     def may_hold(self, group: WorkloadGroup) -> bool:
@@ -66,7 +65,7 @@ class SharedDrains:
 
 def lacks_room(group: WorkloadGroup) -> bool:
     """Whether the pods of other groups may leave one of its pods only the drained worker."""
-    return any(each.start == DRAIN for each in group.waits_for_room)
+    return any(each.effects.drains for each in group.waits_for_room)
 
 
 def _has_tied_pod(load: Load, group: WorkloadGroup) -> bool:

@@ -10,13 +10,13 @@ from math import inf
 import attrs
 
 from clusterproof.checker.inputs.clusters.placement import Placement
-from clusterproof.checker.recovery.questions import DRAIN, ROLLOUT
-from clusterproof.checker.recovery.room.bound import STRIKING, is_replaced
+from clusterproof.checker.recovery.room.bound import is_replaced
 from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.packing import Packing, as_written, best_deployment, by_scores, size_of
 from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.state.names import NodeId
 
 MAX_BINDINGS = 40_000
@@ -52,7 +52,7 @@ class Suspects:
             left = frozenset((*packing.left, pods))
             yield Suspect(placement=packing.placement(), left=left, moving=frozenset([pods]))
 
-    def after(self, pods: Pods, event: str) -> Iterator[Suspect]:
+    def after(self, pods: Pods, event: Effects) -> Iterator[Suspect]:
         """The usual placements first, and then some that are made to leave no gap for a workload."""
         if not _is_followed(pods, event):
             return
@@ -60,17 +60,17 @@ class Suspects:
             if pods in packing.left:
                 continue
             homes = [n for n in dict.fromkeys(packing.nodes_of(pods)) if self.load.scope.is_worker(NodeId(n))]
-            if event == ROLLOUT:
+            if event.rolls_out:
                 yield from _in_a_rollout(packing, pods)
             else:  # a budget waits on a node with several of its pods
                 for n in sorted(homes, key=packing.nodes_of(pods).count, reverse=True):
                     yield from _without_a_worker(packing, pods, event, n)
 
-    def as_dumped(self, pods: Pods, event: str) -> Iterator[Suspect]:
+    def as_dumped(self, pods: Pods, event: Effects) -> Iterator[Suspect]:
         """The event as it strikes a workload where the dump has it, whatever the room."""
         if not _is_followed(pods, event):
             return
-        for n in [""] if event == ROLLOUT else sorted(pods.homes, key=pods.nodes.__contains__):
+        for n in [""] if event.rolls_out else sorted(pods.homes, key=pods.nodes.__contains__):
             yield _suspect(self._best, self._best, [pods], n)
 
     @cached_property
@@ -85,7 +85,7 @@ class Suspects:
     def _sizes(self) -> dict[Pods, float]:
         return {each: size_of(self.load, each) for each in self.load.movable}
 
-    def _placements(self, pods: Pods, event: str) -> Iterator[Packing]:
+    def _placements(self, pods: Pods, event: Effects) -> Iterator[Packing]:
         """The pods of a dump stay where they are. The orders are always the same, so the answer is, too."""
         yield self._best
         start = Packing.of_dump(self.load)
@@ -93,21 +93,21 @@ class Suspects:
         for seed in range(min(max(MAX_BINDINGS // effort, MIN_ORDERS), MAX_ORDERS) if effort else 0):
             chance, packing = random.Random(seed), start.copy()  # noqa: S311  (a sample, not a secret)
             home = chance.choice(sorted(pods.nodes)) if pods.nodes else ""
-            if event != ROLLOUT:
+            if not event.rolls_out:
                 own = [each for each in packing.left if each is pods]
-                packing.place(own[: 2 if event == DRAIN else 1], partial(_at_home, home))
+                packing.place(own[: 2 if event.drains else 1], partial(_at_home, home))
             # Large pods first leave the fewest without a node. Later orders are mixed more.
             sizes = [(-self._sizes[each] * (1 + chance.random() * min(seed, 3)), each) for each in packing.left]
             order = [each for _, each in sorted(sizes, key=lambda pair: pair[0])]
-            prefer = partial(_closing, pods, "" if event == ROLLOUT else home)
+            prefer = partial(_closing, pods, "" if event.rolls_out else home)
             packing.place(order, partial(_at_home, home) if pods.is_daemon_set else prefer)
             if len(packing.left) <= len(self._best.left):
                 yield packing
 
 
-def _is_followed(pods: Pods, event: str) -> bool:
+def _is_followed(pods: Pods, event: Effects) -> bool:
     """Whether a suspect can be made for an event."""
-    return event == ROLLOUT or (event in STRIKING and is_replaced(pods, event))
+    return event.rolls_out or (event.takes_a_worker and is_replaced(pods, event))
 
 
 def _at_home(home: str, _packing: Packing, _pods: Pods, n: str) -> bool:
@@ -139,7 +139,7 @@ def _in_a_rollout(before: Packing, pods: Pods) -> Iterator[Suspect]:
             return
 
 
-def _without_a_worker(before: Packing, pods: Pods, event: str, struck: str) -> Iterator[Suspect]:
+def _without_a_worker(before: Packing, pods: Pods, event: Effects, struck: str) -> Iterator[Suspect]:
     """The other pods of the worker move first, and take the gaps of the victim. Only what is known exactly moves."""
     leaving = [each for each, _ in before.on_node[struck] if is_replaced(each, event) and each.is_exact]
     others = [each for each in leaving if each is not pods]

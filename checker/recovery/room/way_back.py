@@ -13,7 +13,7 @@ from functools import cached_property
 
 import attrs
 
-from clusterproof.checker.recovery.questions import DRAIN, REBOOT, ROLLOUT
+from clusterproof.checker.recovery.questions import DRAIN
 from clusterproof.checker.recovery.room.bound import Start, has_room, is_replaced
 from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.packing import Packing
@@ -21,6 +21,8 @@ from clusterproof.checker.recovery.room.pods import Pods, tells_revisions_apart
 from clusterproof.data_classes import frozen
 from clusterproof.groups import reachable
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.check_scope import EFFECTS
+from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
 from clusterproof.models.kubernetes.decisions.scheduling.node_ports import ports_conflict
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
@@ -56,11 +58,11 @@ class WayBack:
     """For each workload, those without which its pods are not admitted, scheduled or ready."""
     _drains: dict[Start, bool] = attrs.field(init=False, factory=dict)
 
-    def broken_premises(self, pods: Pods, event: str, start: Start) -> Iterator[Premise]:
+    def broken_premises(self, pods: Pods, event: Effects, start: Start) -> Iterator[Premise]:
         """The argument holds if there is none. Add no exception here to keep it applicable."""
-        spec, is_rollout, update = pods.pod.spec, event == ROLLOUT, pods.update
+        spec, is_rollout, update = pods.pod.spec, event.rolls_out, pods.update
         # A lost worker takes the old place with it. If all pods go, or a Job starts one, any place is anybody's.
-        if event not in (ROLLOUT, DRAIN, REBOOT) or pods.ends:
+        if not event.frees_old_places or pods.ends:
             yield Premise.HAS_OLD_PLACE
         # A pod that already waits may take the place for good.
         if any(not each.nodes.isdisjoint(pods.nodes) for each in self.waiting):
@@ -93,15 +95,15 @@ class WayBack:
         if is_rollout and update.surges and (pods.volumes or spec.needs):
             yield Premise.NEW_PODS_GET_READY
         # The place is free only after the uncordon, which waits for all groups. `drains.py` adds their own proofs.
-        if event == DRAIN and not self._does_the_drain_end(start):
+        if event.drains and not self._does_the_drain_end(start):
             yield Premise.DRAIN_ENDS
         # A pod with a priority does not wait, but evicts others.
         if pods in self.load.preempting and self.may_wait(pods, event):
             yield Premise.PREEMPTS_NOBODY
 
-    def may_wait(self, pods: Pods, event: str) -> bool:
+    def may_wait(self, pods: Pods, event: Effects) -> bool:
         """Whether the old place may be taken or closed when the new pod comes."""
-        return event != ROLLOUT or pods.update.overlaps or bool(self._jobs_near(pods))
+        return not event.rolls_out or pods.update.overlaps or bool(self._jobs_near(pods))
 
     def do_rules_allow_homes(self, pods: Pods) -> bool:
         """Whether the rules about other pods would let each pod of the dump have its node again."""
@@ -134,9 +136,9 @@ class WayBack:
         """Whether no pod for which a drain may wait lacks room."""
         if start not in self._drains:
             awaited = (self.load.pods[name] for name in self._awaited(start) if name in self.load.pods)
-            moving = (each for each in awaited if is_replaced(each, DRAIN))
+            moving = (each for each in awaited if is_replaced(each, EFFECTS[DRAIN]))
             is_whole = not any(each in self.waiting for selected in self._budgets for each in selected)
-            self._drains[start] = is_whole and all(has_room(self.load, each, DRAIN, start) for each in moving)
+            self._drains[start] = is_whole and all(has_room(self.load, each, EFFECTS[DRAIN], start) for each in moving)
         return self._drains[start]
 
     def _awaited(self, start: Start) -> set[str]:

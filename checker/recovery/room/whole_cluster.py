@@ -9,7 +9,7 @@ import attrs
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, DUMP, PLACEMENT, SHARED
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.planning import planned_group, with_its_guards
-from clusterproof.checker.recovery.questions import DRAIN, Question
+from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.counting import with_room
 from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.packing import Packing
@@ -75,7 +75,7 @@ def _is_complete(load: Load, questions: Sequence[Question]) -> bool:
     if not all(each.is_exact for each in load.preempting):  # in the model, it may have a place without preempting
         return False
     has_cordoned_pods = any(node.unschedulable and load.on_node[n] for n, node in load.scope.nodes.items())
-    return not (has_cordoned_pods and any(each.start == DRAIN for each in questions))
+    return not (has_cordoned_pods and any(each.effects.drains for each in questions))
 
 
 def _begins_as_dumped(room: Room, *, is_from_dump: bool) -> bool:

@@ -60,9 +60,9 @@ class Witnesses:
                 self._deployed.add(pods)
                 self._try(group, None, pods, self._suspects.before_any_event(pods), question)
             if not self._is_known(pods, question) and pods.name in self.room.settle([pods.name], question).lacking:
-                self._try(group, question, pods, self._suspects.after(pods, question.start), question)
+                self._try(group, question, pods, self._suspects.after(pods, question.effects), question)
             if self.room.is_misplaced(pods):
-                self._try(group, question, pods, self._suspects.as_dumped(pods, question.start), question)
+                self._try(group, question, pods, self._suspects.as_dumped(pods, question.effects), question)
 
     def of(self, group: WorkloadGroup, question: Question) -> list[Failure]:
         """What has been found for the cells of a question."""

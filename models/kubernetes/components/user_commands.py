@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from attrs import Factory
+
 from clusterproof import Action
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.components import (
@@ -27,6 +29,7 @@ from clusterproof.models.kubernetes.components.command_parameters import (
     TO_REVISION,
     Parameter,
 )
+from clusterproof.models.kubernetes.components.effects import Absence, Effects, Reach
 from clusterproof.models.kubernetes.manifests.limits import MAX_ROLLOUTS
 
 API_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "Job", "Pod")
@@ -74,6 +77,8 @@ class Command:
     """Whether the name of the object is optional."""
     refuses: Callable[[str, int], str] = lambda _name, _times: ""
     """Returns the error for an object's name and the command's budget; empty if the budget is allowed."""
+    effects: Effects = Factory(Effects)
+    """What it does as the start of an event."""
 
     @property
     def parameters(self) -> tuple[Parameter, ...]:
@@ -146,6 +151,7 @@ USER_COMMANDS: tuple[Command, ...] = (
                 then=(kubectl.evict, kubectl.delete_evicted, kubectl.finish_drain, kubectl.abort_drain),
             ),
         ),
+        effects=Effects(Reach.ONE_WORKER, Absence.DRAINED),
     ),
     Command(
         "exclude_from_balancers",
@@ -170,6 +176,7 @@ USER_COMMANDS: tuple[Command, ...] = (
             Step("DaemonSet", kubectl_sets.rollout_daemon_set, limits=("daemon_set_rollouts",)),
         ),
         refuses=_many_rollouts,
+        effects=Effects(Reach.ONE_WORKLOAD),
     ),
     Command(
         "rollout_undo",
