@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import attrs
+
 from clusterproof.checker.answering.choice import procedure_for
+from clusterproof.checker.answering.contradicted import with_contradictions
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.progress import ProgressLine
@@ -21,7 +24,10 @@ def check_subject(
     if subject.is_idle:
         result = CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     else:
+        contradictions = subject.contradictions
         result, subject = procedure_for(subject.request).checked(subject, check, progress, machines)
+        result = with_contradictions(result, contradictions)
+        subject = attrs.evolve(subject, contradictions=contradictions)  # a check by groups may prepare it again
     return with_whole_bound(result, subject.max_seconds), subject
 
 

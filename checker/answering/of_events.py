@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
+from clusterproof.checker.answering.contradicted import with_contradictions
 from clusterproof.checker.answering.procedure import Procedure
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Part, Preparation, Subject
@@ -51,4 +52,4 @@ class EventProcedure(Procedure):
         assert not scopes
         end = phases.at(1)
         result = explore_events(phases.subject, phases.search.until(end), phases.progress)
-        return phases.with_trials(result, end, ScenarioTrials)
+        return with_contradictions(phases.with_trials(result, end, ScenarioTrials), phases.subject.contradictions)

@@ -7,11 +7,11 @@ import attrs
 
 from clusterproof.checker.drill.drain.judging import judge_drain
 from clusterproof.checker.drill.drain.records import Drain
-from clusterproof.checker.drill.drain.snapshot import Snapshot
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.report.drain_data import acceptable_answers
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.simulate.parallel import Runner
+from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.checker.reports.acceptance import with_accepted
 

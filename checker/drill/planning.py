@@ -10,8 +10,7 @@ from clusterproof.checker.drill.outcomes.unsimulated import never_answering, too
 from clusterproof.checker.drill.plan.coverage import Coverage, coverage_of
 from clusterproof.checker.drill.plan.dependencies import drilled_dependencies, simulated_needs
 from clusterproof.checker.drill.plan.present import present_of
-from clusterproof.checker.drill.plan.real_workloads import container_uses
-from clusterproof.checker.drill.plan.running_pods import with_fixed_outsiders, with_injections, with_stand_ins
+from clusterproof.checker.drill.plan.running_pods import with_fixed_outsiders, with_unknown_owners
 from clusterproof.checker.drill.rules import certificates
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.drill.run import DrillPlan
@@ -36,6 +35,8 @@ from clusterproof.checker.inputs.clusters.inputs import (
 )
 from clusterproof.checker.inputs.clusters.node_pools import pools_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES, with_node_size
+from clusterproof.checker.inputs.clusters.present.health import container_uses
+from clusterproof.checker.inputs.clusters.present.successors import with_injections
 from clusterproof.checker.inputs.clusters.presets import DRILL, with_drill_preset, with_drill_settings
 from clusterproof.checker.inputs.clusters.traffic import traffic_of
 from clusterproof.checker.inputs.clusters.workers import zones_of
@@ -84,13 +85,13 @@ def planned_drain(request: Request) -> DrillPlan:
 
 def drilled_names(request: Request) -> set[str]:
     """The bare names of the Services and workloads, without the work of a plan. Raises like `planned_drill`."""
-    manifests = with_stand_ins(drilled_inputs(request, may_be_empty=True).applied[0], request.namespace)
+    manifests = with_unknown_owners(drilled_inputs(request, may_be_empty=True).applied[0], request.namespace)
     return {each.metadata.name for each in (*manifests.services, *workloads_of(manifests))}
 
 
 def _plan_with_real_pods(request: Request, inputs: Inputs) -> DrillPlan:
     request = attrs.evolve(request, namespace=request.namespace or inputs.applied[0].status.inventory.namespace)
-    running = with_injections(with_stand_ins(inputs.applied[0], request.namespace))
+    running = with_injections(with_unknown_owners(inputs.applied[0], request.namespace))
     return plan_of(request, attrs.evolve(inputs, applied=(running, *inputs.applied[1:])))
 
 

@@ -19,6 +19,7 @@ from clusterproof.checker.results.mistake import Consequence, Mistake
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.backends import read_backends
+from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY
 from clusterproof.models.kubernetes.manifests.routes import Route, routes
 
@@ -35,8 +36,15 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
         for rule in (wrong_selector, never_answers, *OF_ONE_VERSION)
         for note in rule.notes(facts)
         if note.severity is not Severity.QUESTION or "namespace" in note.data  # -n answers that question
+        if _is_asked_about(note, request.namespace)
     ]
     return in_order(found)
+
+
+def _is_asked_about(note: Note, namespace: str) -> bool:
+    """A dump is read with all its namespaces, also with -n."""
+    namespaces = {each.namespace for each in note.objects if each.kind not in CLUSTER_SCOPED}
+    return not namespace or not namespaces or namespace in namespaces
 
 
 def _blocks(manifests: Manifests, request: Request) -> list[Block]:

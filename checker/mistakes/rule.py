@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 import attrs
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block
-from clusterproof.checker.inputs.clusters.present import Present
+from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.mistakes.notes import Basis, Note, Severity
 from clusterproof.checker.mistakes.unread import Unread
 from clusterproof.data_classes import frozen

@@ -232,11 +232,12 @@ class PropertyItem(FileItem):
             pytest.skip(f"not checked: {next((e.result.reason for e in self._answered()), 'no property is about it')}")
         self._record(answered)
         allowed = {Verdict.PROVED, *([Verdict.UNDETERMINED] if self.parent.request.allow_undetermined else [])}
-        if failed := [one for answer, one in answered if one.verdict not in allowed and not is_expected(answer)]:
+        expected = [answer for answer, _ in answered if is_expected(answer) or answer.is_excused]
+        if failed := [one for answer, one in answered if one.verdict not in allowed and answer not in expected]:
             worst = combined(one.verdict for one in failed)
             raise PropertyFailed("\n".join(self._failure(one) for one in failed if one.verdict is worst))
-        if notes := [answer.note for answer, _ in answered if is_expected(answer)]:
-            pytest.xfail(notes[0])
+        if expected:
+            pytest.xfail(expected[0].note)
         self.parent.warn_once()
 
     def _answered(self) -> list[Answered]:

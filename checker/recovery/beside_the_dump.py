@@ -1,17 +1,15 @@
 """Records what a dump shows, and no search has.
 
-In a search, all nodes work, and the pods of other namespaces and of operators only take room.
+In a search, all nodes work, and the pods of Jobs that were not read only take room.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 
-import attrs
-
 from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.inputs import reads_dumped_state
-from clusterproof.checker.inputs.clusters.stand_ins import as_placed
+from clusterproof.checker.inputs.clusters.present.stand_ins import as_placed
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.recovery.plan import WorkloadGroup
 from clusterproof.checker.recovery.questions import LOSS
@@ -19,7 +17,7 @@ from clusterproof.checker.recovery.simplifications import Cover, Simplification
 from clusterproof.groups import grouped
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import NOT_READY, PodStatus
+from clusterproof.models.kubernetes.api.status import NOT_READY
 from clusterproof.models.kubernetes.decisions.node_lifecycle import ZoneState, compute_zone_state, zone_key
 from clusterproof.models.kubernetes.decisions.scheduler import is_constrained_by, may_run_on
 from clusterproof.models.kubernetes.setup.initial.pod_pools import PodPool, pod_pools
@@ -52,11 +50,9 @@ def _about_its_nodes(whole: WholeCluster, pool: PodPool) -> Iterator[str]:
     unhealthy = unhealthy_nodes(topology)
     if tolerated := [each.name for each in topology.nodes if each.name in unhealthy and may_run_on(pod.spec, each)]:
         yield f"run normally on the unhealthy nodes whose taints it tolerates ({some_of(tolerated)})"
-    others = (*dumped.staying, *(each.pods[0] for each in dumped.stand_ins.values()))
+    others = (*dumped.staying, *(each.pods[0] for each in dumped.stand_ins.values() if each.ends))
     if near := dict.fromkeys(each.workload[2] for each in others if is_constrained_by(pod, as_placed(each))):
         yield f"be scheduled without regard to the pods of {some_of(near)}, although scheduling rules connect them"
-    if any(_has_fewer_nodes(each, pod.spec, topology) for each in dumped.of_workload.get(pool.name, ())[:1]):
-        yield "be able to run on every node that its template allows, although its running pods are more restricted"
     if _may_lose_its_priority(whole, pool):
         yield "have the priority of its running pods, although its template has no priorityClassName"
 
@@ -68,15 +64,6 @@ def _may_lose_its_priority(whole: WholeCluster, pool: PodPool) -> bool:
         return False
     running = (each for each in whole.dumped.of_workload.get(pool.name, ()) if each.spec.priority_class_name)
     return any(each.workload not in manifests.status.workloads for each in running)
-
-
-def _has_fewer_nodes(pod: PodStatus, template: api.PodSpec, topology: api.Topology) -> bool:
-    """Whether admission has added a selector to a pod. That of a DaemonSet is always tied to its node."""
-    if pod.workload[0] == "DaemonSet":
-        return False
-    selector, affinity = pod.spec.node_selector, pod.spec.required_node_affinity
-    real = attrs.evolve(template, node_selector=selector, required_node_affinity=affinity)
-    return real != template and any(may_run_on(template, e) and not may_run_on(real, e) for e in topology.nodes)
 
 
 def _about_unknown_pods(whole: WholeCluster) -> Iterator[str]:

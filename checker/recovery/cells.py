@@ -10,6 +10,7 @@ from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.recovery.excused import excused_cells
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import UNASKED_KINDS, Question
+from clusterproof.checker.reports.verdict_answers import what_goes_wrong
 from clusterproof.checker.results.cell import CellKey, EventCell, joined_cell
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.trace import Trace
@@ -65,6 +66,7 @@ def with_cells(
 ) -> tuple[list[PropertyResult], list[EventCell]]:
     """The verdicts of a question, whose traces name their cells, and what each says about each workload."""
     rows, event = group.rows(question), question.event
+    results = [*_without_false_starts(results, group, owners)]
     results = [*_without_others(without_bystanders(results, owners), group, owners)]
     of_nodes = (one for one in results if one.object_name.startswith("Node/"))
     refuted_for_a_node = {one.name for one in of_nodes if one.verdict is Verdict.REFUTED}
@@ -83,6 +85,32 @@ def with_cells(
                 reason = _hidden_by(workloads_behind(one, owners))
                 parts.append(evolve(part, verdict=Verdict.UNDETERMINED, reason=reason))
     return results, parts
+
+
+def is_false_start(one: PropertyResult, running: Collection[str]) -> bool:
+    """Whether the model cannot start a workload, although a dump shows it to be ready and unchanged."""
+    is_refuted = one.name == CONVERGE and one.verdict is Verdict.REFUTED
+    return is_refuted and one.object_name in running and any(not each.events for each in one.traces)
+
+
+def _without_false_starts(
+    results: Sequence[PropertyResult], group: WorkloadGroup, owners: Owners
+) -> Iterator[PropertyResult]:
+    """The model lacks something that such a workload has, so none of its runs refutes anything about the workload."""
+    reasons = {one.object_name: _why_unstarted(one) for one in results if is_false_start(one, group.running)}
+    for one in results:
+        behind = workloads_behind(one, owners) if reasons and one.verdict is Verdict.REFUTED else set()
+        if behind and behind <= reasons.keys():
+            yield evolve(one, verdict=Verdict.UNDETERMINED, reason=reasons[min(behind)], traces=())
+        else:
+            yield one
+
+
+def _why_unstarted(one: PropertyResult) -> str:
+    return (
+        f"The dump shows that {one.object_name} is ready, but the model cannot start it. Either the model lacks "
+        f"something, or new pods would fail like this: {what_goes_wrong(one, one.traces[0])}."
+    )
 
 
 def _with_cells_in_traces(one: PropertyResult, rows: Sequence[str], event: str, owners: Owners) -> PropertyResult:

@@ -86,10 +86,10 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     workloads = sorted({name for each in plan.groups for name in each.workloads})
     manifests = plan.whole.described.applied[0]
     rolled = {each.workload for each in questions_of(plan.request, manifests) if each.effects.rolls_out}
-    of_argo = [*map(full_name, rollouts_in(manifests))]
+    of_argo = [*filter(plan.whole.has_row, map(full_name, rollouts_in(manifests)))]
     # If only rollouts are checked, a workload without one is in no group, and must not go unmentioned.
     unplanned = {*map(full_name, workloads_of(manifests))} - {name for e in plan.all_groups for name in e.workloads}
-    unrolled = sorted({*workloads, *unplanned} - {*rolled, *of_argo})
+    unrolled = sorted(filter(plan.whole.has_row, {*workloads, *unplanned} - {*rolled, *of_argo}))
     others = [name for name in unrolled if Ref.named(name).kind not in UNASKED_KINDS]
     if any(ROLLOUT in each.starts for each in events_of(plan.request)):
         for why, names in grouped((_why_no_rollout(name), name) for name in others).items():

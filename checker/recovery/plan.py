@@ -18,6 +18,7 @@ from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
 from clusterproof.checker.reports.shared_traces import with_relative_paths
+from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped, reachable
 from clusterproof.limits import Limit
@@ -95,6 +96,8 @@ class WorkloadGroup:
     """The questions in which its pods may have to wait until their old places are free."""
     judged_elsewhere: frozenset[str] = frozenset()
     """Workloads that a guard brings into its model, but whose cells another group decides."""
+    running: frozenset[str] = frozenset()
+    """The workloads in its model that a dump shows to be ready and unchanged."""
     exceeds_the_model: bool = False
     """Whether its workloads together have too many pods or objects for a system."""
     is_idle: bool = False
@@ -143,6 +146,8 @@ class EventPlan:
     """What answers for the other groups on described nodes. Without it, the groups cannot take each other's room."""
     all_groups: tuple[WorkloadGroup, ...] = ()
     """The groups before any selection. They still take room, and may hold up a drain."""
+    contradictions: tuple[Contradiction, ...] = ()
+    """What a dump shows to be broken now. No search knows it, so `answering/contradicted.py` limits their results."""
     known_models: KnownModels = attrs.Factory(KnownModels)
     """What its last searches in this process have left to the next ones. It changes no result."""
 

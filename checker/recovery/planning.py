@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.clusters.assumed_capacity import with_unlimited
 from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND, fixed_size
 from clusterproof.checker.inputs.clusters.cluster_facts import scope_line
 from clusterproof.checker.inputs.clusters.cluster_scope import refuse_unknown_settings
+from clusterproof.checker.inputs.clusters.comparison.blind_spots import blind_spots
 from clusterproof.checker.inputs.clusters.dumped_pods import as_described
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING
@@ -33,6 +34,7 @@ from clusterproof.checker.inputs.targets.request import (
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import Additions, may_divide
+from clusterproof.checker.recovery.broken_now import concerning_its_cells, contradictions_in
 from clusterproof.checker.recovery.excused import excused_lines
 from clusterproof.checker.recovery.group_keys import GroupKeys
 from clusterproof.checker.recovery.guarded_groups import name_of_need, with_guards
@@ -91,6 +93,12 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         with_together_lines(_description(cluster, request, plan), groups),
         room=None if plan.room is None else summary_of(plan.room, whole, questions),
         inputs=inputs,
+        blind_spots=blind_spots(
+            whole.described.applied[0],
+            whole.present,
+            drains=any(each.effects.drains for each in questions),
+            counts_room=plan.room is not None or bool(whole.request.nodes),
+        ),
         named=tuple(dict.fromkeys(dashed(each) for each in request.properties if not means_recovery(each, request))),
         omits_recovery=_omits_recovery(request, questions),
         is_emptied=preparation.had_workloads and not any(inputs.applied[0].of_kinds(*WORKLOAD_KINDS)),
@@ -122,7 +130,9 @@ def _whole_plan(
         return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
 
     plan = plan.only(is_asked)
-    return attrs.evolve(plan, all_groups=plan.groups), cluster, groups
+    plan = attrs.evolve(plan, all_groups=plan.groups)
+    plan = attrs.evolve(plan, contradictions=contradictions_in(plan))
+    return plan.only(lambda group, _: all(map(whole.has_row, group.workloads))), cluster, groups
 
 
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
@@ -130,7 +140,7 @@ def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
     excused = tuple(excused_lines(plan))
     facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
-    fields.update(plan=plan, excused=excused, facts=tuple(facts))
+    fields.update(plan=plan, excused=excused, facts=tuple(facts), contradictions=tuple(concerning_its_cells(plan)))
     return EventSubject(**fields)
 
 
@@ -252,9 +262,9 @@ def planned_group(
 ) -> WorkloadGroup:
     """The group that a request names, with the questions about it. rows: its own workloads, if not all are."""
     stop_if_overdue()
-    everything = whole.names if room is not None else whole.names | whole.stand_ins
-    workloads = tuple(name for name in sorted(request.group or everything) if is_workload(name))
-    rows = rows or [name for name in workloads if name not in whole.stand_ins]
+    workloads = tuple(name for name in sorted(request.group or whole.names) if is_workload(name))
+    # A group without any row is not reported, but it may serve another group, or hold up its drain.
+    rows = rows or [*filter(whole.has_row, workloads)] or workloads
     own = tuple(each for each in questions if not each.workload or each.workload in workloads)
     asked = with_questions(request, own)
     inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
@@ -270,6 +280,7 @@ def planned_group(
         scope=scope,
         constants=constants,
         needed=needed_workloads(constants) if len(workloads) > 1 else {},
+        running=frozenset() if fixed_size(asked) == "max" else whole.comparison.running.intersection(workloads),
         exceeds_the_model=exceeds,
     )
     additions, is_smallest = Additions.of(request, whole.own), fixed_size(asked) == "min"

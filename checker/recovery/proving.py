@@ -19,7 +19,7 @@ from clusterproof.checker.inputs.clusters.subjects import chosen_properties
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.interrupts import deferred_interrupts, immediate_interrupts, was_interrupted
 from clusterproof.checker.recovery.alone import one_placement, played_alone, simulation_of
-from clusterproof.checker.recovery.cells import joined_cells, repeats, with_one_trace_for_each_cell
+from clusterproof.checker.recovery.cells import is_false_start, joined_cells, repeats, with_one_trace_for_each_cell
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.guarantees import Guarantees
 from clusterproof.checker.recovery.guards import Guards
@@ -152,8 +152,9 @@ class _Simulations:
             return self._may_go_on() and own_limit.left(SIMULATED_SHARE) != 0
 
         def note(one: PropertyResult) -> None:
-            own_limit.note(refuted=True, resumed=False)
-            self._note(one)
+            if not is_false_start(one, group.running):
+                own_limit.note(refuted=True, resumed=False)
+                self._note(one)
 
         searches = [EventSearch(plan=plan, group=group, question=each) for each in group.questions]
         if may_go_on() and not group.exceeds_the_model:

@@ -24,6 +24,7 @@ from clusterproof.checker.inputs.targets.resolving import is_cluster
 from clusterproof.checker.recovery.additions import Additions, named_events, named_starts
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, waits_for_deletion
@@ -83,6 +84,7 @@ def questions_of(request: Request, manifests: api.Manifests) -> Iterator[Questio
     running = (each for each in manifests.deployments if not (each.paused or isinstance(each, api.Rollout)))
     sets: list[Workload] = [*manifests.stateful_sets, *manifests.daemon_sets]
     rolled = [*map(full_name, running), *(full_name(each) for each in sets if not waits_for_deletion(each))]
+    rolled = [name for name in rolled if request.namespace in ("", Ref.named(name).namespace)]
     for event in events_of(request):
         is_added = event.is_for_cycles and event.name not in map(dashed, request.events)
         if is_added and not asks_for_convergence(request):

@@ -43,6 +43,9 @@ def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
             subject.inputs.refuse_errors()  # it may be the object that was left out
         raise
     subject = with_only_mistakes(subject, lambda each: not rows.isdisjoint(each.workloads))
+    plan = EventPlan.of(subject)
+    own = tuple(each for each in plan.contradictions if not rows.isdisjoint(each.workloads))
+    subject = with_plan(subject, attrs.evolve(plan, contradictions=own))
     return with_only_cells(subject, {cell for cell in cells if cell[0] in rows})
 
 

@@ -217,6 +217,8 @@ def accepted_lines(answers: Sequence[Answer]) -> Iterator[str]:
     stuck = {(each.about, each.name) for each in answers if each.is_stuck and not each.note}
     for answer in (each for each in answers if each.note):
         name = f"the outage in {answer.name}" if (answer.about, answer.name) in stuck else answer.question
+        if answer.is_excused:  # all properties of the cell are
+            name = answer.after or name
         alike.setdefault((answer.about, answer.note), {})[name] = None
     for (about, note), names in alike.items():
         yield Verbatim(f"{f'{about}: ' if about else ''}{', '.join(names)}, {note}")

@@ -62,6 +62,8 @@ class Answer:
     """For a property in a cell, the name of the event. `about` is then the workload."""
     excuse: str = ""
     """Why the workload of a proved cell may wait for a lost worker."""
+    is_excused: bool = False
+    """Whether it lacks a verdict because something is broken now, and the user accepts that."""
     is_stuck: bool = False
     """Whether it says that the event does not end. An outage in the same event is another finding."""
     is_weakness: bool = False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from attrs import evolve
@@ -12,7 +12,8 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.verdict_answers import place_of_object, verdict_answer
 from clusterproof.checker.results.cell import SIMULATED, UNCHANGED, EventCell
-from clusterproof.checker.results.reasons import ONLY_SIMULATED
+from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.checker.results.reasons import ONLY_SIMULATED, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined
@@ -42,7 +43,7 @@ def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterat
         for part in cell.parts:
             for one in _results_of(part, by_key):
                 yield Answered(_in_cell(one, cell, part, subject, fail_on), one)
-    for one in _outside_cells(result):
+    for one in _outside_cells(result, subject.contradictions):
         yield Answered(verdict_answer(one, subject, fail_on), one)
 
 
@@ -82,11 +83,13 @@ def _unrelated(trace: Trace, workload: str, subject: Subject) -> Iterator[str]:
         yield from (str(Ref.to(budget)) for budget in budgets if not any(selects(budget, each) for each in own))
 
 
-def _outside_cells(result: CheckResult) -> Iterator[PropertyResult]:
+def _outside_cells(result: CheckResult, contradictions: Sequence[Contradiction]) -> Iterator[PropertyResult]:
     """The traces that refute no cell, and the other verdicts that are more serious than all cells of their property."""
     parts = [part for cell in result.cells for part in cell.parts]
     verdicts = grouped((part.property_name, part.verdict) for part in parts)
     failed = {(key, part.key) for part in parts if part.verdict is Verdict.REFUTED for key in part.keys}
+    texts = {each.text for each in contradictions}
+    own_verdicts = {(each.about, each.text) for each in contradictions if each.verdict}
     for one in result.properties:
         if one.verdict is Verdict.REFUTED and one.traces:
             if traces := [each for each in one.traces if failed.isdisjoint((one.key, cell) for cell in each.cells)]:
@@ -94,7 +97,9 @@ def _outside_cells(result: CheckResult) -> Iterator[PropertyResult]:
         elif one.verdict is Verdict.REFUTED:
             if all(key != one.key for key, _ in failed):
                 yield one
-        elif one.is_simulated:
-            continue  # its cells say so
+        elif (one.object_name, one.reason) in own_verdicts:
+            yield one
+        elif one.is_simulated or (parts and one.reason and texts.issuperset(parts_of(one.reason))):
+            continue  # its cells say so, or the verdict on what is broken now
         elif (own := verdicts.get(one.name)) is None or combined([*own, one.verdict]) is not combined(own):
             yield one

@@ -9,6 +9,7 @@ from clusterproof.checker.render.phrases import claim_of
 from clusterproof.checker.render.text import repetition_text, trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps, why_so_many
+from clusterproof.checker.reports.broken_now import broken_now_lines
 from clusterproof.checker.reports.coverage_rows import coverage_rows
 from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
 from clusterproof.checker.reports.first_screen import extent
@@ -45,6 +46,7 @@ def details(outcome: ReportData) -> str:
     statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
     sections = [
         [_summary(result)],
+        broken_now_lines(outcome.subject.contradictions, outcome.answers, terminal, is_whole=True),
         *mistake_sections(outcome.judgement.mistakes, terminal, failing=True, is_whole=True),
         *unrecovered_sections(outcome),
         *([story] for story in _stories(outcome)),

@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.reports.acceptance import Accepted, DrillNames, accepted_by, with_accepted
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.baseline import EarlierFindings, differences, in_cells, read_baseline, with_known
+from clusterproof.checker.reports.broken_now import with_broken_now
 from clusterproof.checker.reports.cell_answers import Answered, answers_of
 from clusterproof.checker.reports.mistakes import JudgedMistake, judged_mistakes
 from clusterproof.checker.reports.terminal import Terminal
@@ -57,7 +58,10 @@ class JudgedResult:
     @property
     def verdicts(self) -> list[Verdict | None]:
         """The verdicts for the exit code."""
-        found = [Verdict.PROVED if is_expected(answer) else one.counts_as for answer, one in self.answered]
+        found = [
+            Verdict.PROVED if is_expected(answer) or answer.is_excused else one.counts_as
+            for answer, one in self.answered
+        ]
         return [*found, *(Verdict.REFUTED for each in self.mistakes if each.fails)]
 
     @property
@@ -96,7 +100,7 @@ class ExpectedFindings:
     def judge(self, result: CheckResult, subject: Subject, fail_on: FailOn = "undetermined") -> JudgedResult:
         """The answers of a check or a random search. fail_on: as for the exit code."""
         found = [*answers_of(result, subject, fail_on)]
-        answers = [each.answer for each in found]
+        answers = [with_broken_now(each, subject.contradictions, self.accepted) for each in found]
         earlier = in_cells(self.earlier, self.refuted_earlier, answers)
         marked = evolve(self, earlier=earlier).marked(answers)
         answered = [Answered(answer, each.result) for answer, each in zip(marked, found, strict=True)]

@@ -12,6 +12,7 @@ from clusterproof.checker.render.phrases import reasons
 from clusterproof.checker.render.text import execution_lines, trace_text
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.advice import next_steps, why_so_many
+from clusterproof.checker.reports.broken_now import HEADING, broken_now_lines, is_only_broken_now
 from clusterproof.checker.reports.coverage_rows import frequency_rows
 from clusterproof.checker.reports.event_table import event_table, unrecovered_sections
 from clusterproof.checker.reports.findings import COLUMN, finding_sections, findings, headline
@@ -69,9 +70,10 @@ def first_screen(outcome: ReportData) -> str:
     runs = outcome.result.coverage.runs if outcome.result.coverage is not None else ()
     sections = [
         *([trace_text(run, "", outcome.terminal.width).rstrip()] for run in runs),
+        [*broken_now_lines(outcome.subject.contradictions, outcome.answers, outcome.terminal)],
         *failing,
         *unrecovered_sections(outcome, limit=1),
-        *finding_sections(findings(outcome.judgement.unexpected), outcome.terminal, outcome.subject.applied),
+        *_refuted(outcome),
         *_errors(outcome),
         *_undetermined(outcome),
         *warning,
@@ -85,6 +87,16 @@ def first_screen(outcome: ReportData) -> str:
 
 def _joined(sections: Iterable[Sequence[str]]) -> str:
     return "\n\n".join("\n".join(line.rstrip() for line in lines) for lines in sections if lines) + "\n"
+
+
+def _refuted(outcome: ReportData) -> Iterator[list[str]]:
+    """What the dump itself refutes has no trace, and its reason stands in the list of what is broken now."""
+    subject, terminal = outcome.subject, outcome.terminal
+    by_dump = grouped((is_only_broken_now(e.reason, subject.contradictions), e) for e in outcome.judgement.unexpected)
+    for name, objects in grouped(each.key for each in by_dump.get(True, ())).items():
+        rows = [("happened", [f"The dump shows this without any search. See {HEADING} above."])]
+        yield [*headline(terminal, Verdict.REFUTED, name, objects), *terminal.rows(rows, COLUMN)]
+    yield from finding_sections(findings(by_dump.get(False, ())), terminal, subject.applied)
 
 
 def _by_reason(outcome: ReportData, verdict: Verdict | None) -> dict[str, list[PropertyResult]]:
@@ -127,7 +139,8 @@ def _open_cells(outcome: ReportData) -> Iterator[tuple[str, list[str]]]:
     """The workloads of undecided cells. A cell with a new finding needs no word on its other properties."""
     failing = {(each.about, each.after) for each in outcome.answers if each.state == "finding"}
     found = (each for each, one in outcome.judgement.answered if one.verdict is Verdict.UNDETERMINED)
-    by_reason = grouped((_without_counts(e.text), e) for e in found if (e.about, e.after) not in failing)
+    untold = (each for each in found if not is_only_broken_now(each.text, outcome.subject.contradictions))
+    by_reason = grouped((_without_counts(e.text), e) for e in untold if (e.about, e.after) not in failing)
     for reason, own in by_reason.items():
         yield reason, [*dict.fromkeys(each.about if each.after else each.name for each in own)]
 

@@ -20,6 +20,7 @@ from clusterproof.checker.render.phrases import code_rows, reasons
 from clusterproof.checker.render.short_names import ShortNames
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.answers import is_expected
+from clusterproof.checker.reports.broken_now import is_only_broken_now
 from clusterproof.checker.reports.change_diffs import snippet_of, with_diffs
 from clusterproof.checker.reports.event_table import meaning, qualifications, table_rows
 from clusterproof.checker.reports.findings import Finding, findings
@@ -88,7 +89,8 @@ def check_document(outcome: ReportData) -> Document:
         group, drawn = trace.run.get("request", {}).get("group", ()), trace.run.get("drawn") or {}
         return trace_story(trace, outcome.replay_command(trace), compiled(tuple(group), tuple(drawn.items())))
 
-    found = findings(outcome.result.properties)
+    broken = outcome.subject.contradictions
+    found = findings(one for one in outcome.result.properties if not is_only_broken_now(one.reason, broken))
     found += (Finding(trace.property_name, trace.says, (), (trace,)) for trace in outcome.result.error_traces)
     repeated = outcome.repeated
     of_cells = {cell: repeated.get(id(trace), trace) for cell, trace in _traces_of_cells(outcome).items()}
@@ -100,8 +102,10 @@ def check_document(outcome: ReportData) -> Document:
     headline, subtitle = _headline_of_cells(outcome) if by_answers else _headline(outcome), ""
     if (answer := room_answer(outcome)) and answer.can_lose is not CanLose.NOT_ASKED:
         headline, subtitle = answer.sentence, answer.counted
+    subtitle = " ".join(filter(None, (subtitle, *outcome.subject.blind_spots.values())))
     names = outcome.terminal.names
     cards = (
+        *_broken_now_cards(outcome),
         *_mistake_cards(outcome, failing=True),
         *(_card(finding, stories, outcome.subject) for finding in found),
         *_mistake_cards(outcome, failing=False),
@@ -244,6 +248,11 @@ def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> C
         code=tuple(code),
         stories=tuple(stories[id(trace)] for trace in _shown_traces(finding) if id(trace) in stories),
     )
+
+
+def _broken_now_cards(outcome: ReportData) -> Iterator[Card]:
+    if texts := grouped((each.codes[0], each.text) for each in outcome.subject.contradictions):
+        yield Card(title="Broken now", facts=tuple((code, tuple(own)) for code, own in texts.items()), grade="waiting")
 
 
 def _mistake_cards(outcome: ReportData, *, failing: bool) -> Iterator[Card]:

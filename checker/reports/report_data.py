@@ -213,6 +213,8 @@ class ReportData:
             reason = "nothing that is checked has changed"
         elif self.exit_code == 0 and has_tried_nothing:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
+        elif self.exit_code == 0 and any(each.is_excused for each in self.answers):
+            reason = "what is broken now is accepted, and stays UNDETERMINED"
         elif self.exit_code == 0 and any(map(is_expected, self.answers)):
             reason = "every finding is accepted or known"
         elif self.exit_code == 1 and any(each.fails for each in self.judgement.mistakes):

@@ -14,6 +14,7 @@ import attrs
 from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.shortages.text import pool_text, resource_name
+from clusterproof.checker.reports.broken_now import is_only_broken_now
 from clusterproof.checker.reports.findings import Finding, findings
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
@@ -80,6 +81,8 @@ def _is_partial(outcome: ReportData) -> bool:
 def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, str]:
     if not cells and not any(each.traces[0].shortage for each in _failures(outcome)):
         return CanLose.NOT_ASKED, _without_the_question(outcome)
+    broken, refuted = _broken_now(outcome), {cell for e in _failures(outcome) for one in e.traces for cell in one.cells}
+    cells = [each for each in cells if each.workload not in broken or each.key in refuted]
     if any(each.verdict is Verdict.REFUTED for each in cells) or _failures(outcome):
         return CanLose.NO, _refusal(outcome, cells)
     if doubt := _doubt(outcome, cells):
@@ -90,6 +93,14 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
     if len(waiting) == len(cells):
         return CanLose.NO, f"after the loss of a worker, {_names(waiting)} may wait until the worker returns"
     return _approval(outcome, cells, waiting)
+
+
+def _broken_now(outcome: ReportData) -> list[str]:
+    """The workloads that have no answer about a lost worker, because the dump contradicts their proofs."""
+    found = (each for each in outcome.subject.contradictions if WORKER_LOST in each.events)
+    return [
+        *dict.fromkeys(name for each in found for name in (*each.workloads, *([each.about] if each.verdict else ())))
+    ]
 
 
 def _workers(outcome: ReportData) -> int:
@@ -125,9 +136,14 @@ def _is_about_the_loss(trace: Trace) -> bool:
 
 
 def _failures(outcome: ReportData) -> list[Finding]:
-    """The findings that speak against the loss of a worker, accepted or not."""
-    refuted = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED)
-    own = (attrs.evolve(one, traces=tuple(filter(_is_about_the_loss, one.traces))) for one in refuted)
+    """The findings that speak against the loss of a worker, accepted or not. What is broken already does not."""
+    refuted, broken = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED), _broken_now(outcome)
+
+    def counts(trace: Trace) -> bool:
+        is_old = not trace.events and trace.object_name in broken
+        return _is_about_the_loss(trace) and not is_old
+
+    own = (attrs.evolve(one, traces=tuple(filter(counts, one.traces))) for one in refuted)
     return findings(one for one in own if one.traces)
 
 
@@ -203,11 +219,14 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
         return "a part of the manifests was NOT READ"
     if subject.omits_recovery:
         return f"only {series(subject.named)} was checked, and not whether the pods come back"
+    if not cells:
+        return f"what is broken now leaves no answer for {_names(_broken_now(outcome))}"
     if open_cells := [each for each in cells if each.verdict is not Verdict.PROVED and not each.found_nothing]:
         return f"there is no answer for {_names([each.workload for each in open_cells])}"
     if any(each.found_nothing for each in cells):
         return "only random scenarios were tried. They found no failure, but that is not a proof"
     outside = (one for answer, one in outcome.judgement.answered if not answer.after)
+    outside = (one for one in outside if not is_only_broken_now(one.reason, subject.contradictions))
     if names := [one.name for one in outside if one.verdict in (Verdict.UNDETERMINED, Verdict.ERROR)]:
         return f"there is no answer for {_names(names)}"
     return ""
@@ -223,6 +242,8 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
     words = f"you can lose {_any_worker(outcome)}"
     if is_partial:
         words = f"for the {counted(len(cells), 'workload')} of this run, {words}"
+    elif _broken_now(outcome):
+        is_partial, words = True, f"for the {counted(len(cells), 'healthy workload')}, {words}"
     is_as_placed = LimitKind.ONE_PLACEMENT in limits
     if is_as_placed:
         words += f" {AS_PLACED}"
@@ -237,12 +258,14 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
 
 def _reservations(outcome: ReportData, waiting: Sequence[str], *, has_limits: bool) -> Iterator[str]:
     """What the loss of a worker may still cost."""
+    if broken := _broken_now(outcome):
+        yield f"what is broken now leaves no answer for {_names(broken)}"
     if waiting:
         yield f"{_names(waiting)} may wait until the worker returns"
     if bare := [each.workload for each in outcome.result.cells if each.workload.startswith("Pod/")]:
         yield f"nothing replaces {_names(bare)}"
     if outcome.subject.room and (others := outcome.subject.room.others_without_room):
-        yield f"{_names(others)}, which only the dump shows, may not fit on any node"
+        yield f"{_names(others)}, for which the table has no row, may not fit on any node"
     if has_limits:
         yield "the limits below the table apply"
     if outcome.subject.omitted:
@@ -253,12 +276,14 @@ def _other_failures(outcome: ReportData) -> Iterator[str]:
     """A yes must not look like the answer of a run that fails."""
     if any(each.fails for each in outcome.judgement.mistakes):
         yield "the manifests have a MISTAKE"
-    others = [each for each in outcome.answers if each.state == "finding" and each.after]
+    broken = _broken_now(outcome)
+    answers = [each for each in outcome.answers if each.about not in broken]
+    others = [each for each in answers if each.state == "finding" and each.after]
     if events := dict.fromkeys(each.after for each in others):
         yield f"{series(events)} {'is' if len(events) == 1 else 'are'} REFUTED"
-    elif outcome.judgement.unexpected:
+    elif any(one.object_name not in broken for one in outcome.judgement.unexpected):
         yield "something else is REFUTED"
-    elif any(each.state == "no answer" for each in outcome.answers):
+    elif any(each.state == "no answer" for each in answers):
         yield "another event has no answer"
 
 

@@ -5,14 +5,14 @@ from collections.abc import Iterator
 import attrs
 
 from clusterproof.checker.drill.drain import stopping
-from clusterproof.checker.drill.drain.budgets import LiveBudget
 from clusterproof.checker.drill.drain.evictions import Evictions
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle, conditions_among, obstacles_among
 from clusterproof.checker.drill.drain.new_pods import injected_labels
 from clusterproof.checker.drill.drain.records import Hang, Outage, PodRecord, Treatment
-from clusterproof.checker.drill.drain.snapshot import LivePod
 from clusterproof.checker.drill.model.outcome import FOREVER
-from clusterproof.checker.drill.plan.real_workloads import why_unready
+from clusterproof.checker.inputs.clusters.present.budgets import LiveBudget
+from clusterproof.checker.inputs.clusters.present.health import why_unready
+from clusterproof.checker.inputs.clusters.present.snapshot import LivePod
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.scheduling.inter_pod_affinity import term_matches
@@ -97,7 +97,8 @@ def _is_awaited_directly(run: Evictions, pod: LivePod) -> bool:
 def _budget_conditions(run: Evictions, pod: LivePod) -> Iterator[Factor]:
     """What is unknown about the budgets of a pod, and about the pods with which they recover."""
     for budget in run.budgets[pod]:
-        yield from budget.conditions
+        if budget.is_guessed:
+            yield Factor(Condition.BUDGET_STATUS, budget.ref)
         if not _makes_kubectl_wait(run, budget):
             continue
         for other in run.recovered:
@@ -118,7 +119,7 @@ def _hang(run: Evictions, pod: LivePod, factors: list[Factor]) -> Hang | None:
     if certain := [each for each in obstacles if each.kind is not Obstacle.BUDGET]:
         return Hang(obstacle=certain[0])
     (budget,) = run.budgets[pod]
-    found = [*_why_short(run, budget), *budget.operators()]
+    found = [*_why_short(run, budget), *(Factor(Condition.OPERATOR, budget.ref, each) for each in budget.operators())]
     return Hang(obstacle=obstacles[0], repairs=obstacles_among(found), unless=conditions_among(found))
 
 

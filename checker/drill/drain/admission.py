@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
-from clusterproof.checker.drill.drain.snapshot import Snapshot
+from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.models.kubernetes.api import Labels
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.api.refs import Ref

@@ -11,12 +11,12 @@ import attrs
 
 from clusterproof.checker.drill.drain import new_pods
 from clusterproof.checker.drill.drain.admission import admission
-from clusterproof.checker.drill.drain.budgets import LiveBudget
 from clusterproof.checker.drill.drain.factors import Factor, Obstacle, conditions_among, obstacles_among
 from clusterproof.checker.drill.drain.placement import Placer
 from clusterproof.checker.drill.drain.records import Replacement, Treatment
-from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
 from clusterproof.checker.drill.drain.stopping import job_outcome, long_grace_period, treatment_of
+from clusterproof.checker.inputs.clusters.present.budgets import LiveBudget
+from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
@@ -102,7 +102,7 @@ class Evictions:
         if len(budgets) > 1:
             names = series(each.ref.name for each in budgets)
             return decision.code, Factor(Obstacle.SEVERAL_BUDGETS, budgets[0].ref, names)
-        return decision.code, budgets[0].refusal()
+        return decision.code, Factor(Obstacle.BUDGET, budgets[0].ref, budgets[0].refusal())
 
     def _drain(self, waiting: Sequence[LivePod]) -> None:
         """Drain one node. If it hangs, the next node still gets an answer."""

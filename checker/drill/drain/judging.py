@@ -11,10 +11,10 @@ from clusterproof.checker.drill.drain.evictions import Evictions
 from clusterproof.checker.drill.drain.factors import Condition, Factor, conditions_among, obstacles_among
 from clusterproof.checker.drill.drain.records import Drain, Hang, Outage, PodRecord, Treatment
 from clusterproof.checker.drill.drain.simulation import SimulatedDrain, simulate_drain
-from clusterproof.checker.drill.drain.snapshot import Snapshot
 from clusterproof.checker.drill.model.outcome import FOREVER
 from clusterproof.checker.drill.outcomes.player import Player
 from clusterproof.checker.drill.plan.present import with_room_of
+from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.webhooks import CORDON

@@ -7,27 +7,22 @@ import attrs
 
 from clusterproof.checker.drill.drain.admission import admission
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle, unread
-from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
+from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
+from clusterproof.checker.inputs.clusters.present.successors import CONTROLLER_LABELS, Successor
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.inventory import EVERYWHERE
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import REVISION_LABELS
 from clusterproof.models.kubernetes.api.starts import Gate
 from clusterproof.models.kubernetes.decisions import pod_security_admission, resource_quota
-from clusterproof.models.kubernetes.decisions.admission.default_tolerations import is_for_extended_resource
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import NewPod, PodOrigin, create_pod
 from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
-from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
-from clusterproof.models.kubernetes.decisions.statefulset import identity_labels
 from clusterproof.models.kubernetes.decisions.webhooks import BIND, CREATE, REPORT
 from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.setup.workloads import template_of
 from clusterproof.wording import series
 
-CONTROLLER_LABELS = frozenset((*REVISION_LABELS.values(), *identity_labels("", 0)))
-"""A built-in controller adds these to the labels of its template."""
 NEED_A_CONTROLLER = (Gate.DEVICES, Gate.EPHEMERAL_VOLUME, Gate.READINESS, Gate.SCHEDULER)
 """These gates are conditions if something waits for the pod. The others are only named."""
 
@@ -42,7 +37,7 @@ def is_replaced(pod: LivePod) -> bool:
     return status.runs_permanently or pod.workload.kind == "Job"
 
 
-def _template(cluster: Snapshot, pod: LivePod) -> api.PodTemplate | None:
+def template_for(cluster: Snapshot, pod: LivePod) -> api.PodTemplate | None:
     """The template of its replacement; None if that was not read, as for the old ReplicaSet of a Deployment."""
     workload = cluster.workloads.get(pod.workload)
     real = cluster.real(pod)
@@ -59,12 +54,19 @@ def _template(cluster: Snapshot, pod: LivePod) -> api.PodTemplate | None:
 
 def new_pod(cluster: Snapshot, pod: LivePod) -> NewPod:
     """The replacement of a pod: from its template, or else a copy."""
-    template = _template(cluster, pod)
+    template = template_for(cluster, pod)
     labels = pod.status.labels
     spec = pod.status.spec
     if template is not None:
         labels = {**template.labels, **{key: labels[key] for key in labels if key in CONTROLLER_LABELS}}
-        spec = _with_injections(template.spec, spec)
+        successor = Successor.of(template.spec, [pod.status])
+        admitted = successor.with_priority(successor.with_containers(template.spec))
+        spec = attrs.evolve(
+            successor.with_node_rules(successor.with_tolerations(admitted)),
+            overhead=template.spec.overhead or spec.overhead,
+            claims=(*template.spec.claims, *spec.claims),
+            scheduling_gates=(),  # something has removed them from the pod
+        )
     origin = PodOrigin(pod.workload, api.PodTemplate(labels=labels, spec=spec), pod.status.source)
     workload, ordinal = cluster.workloads.get(pod.workload), pod.status.name.rpartition("-")[2]
     if isinstance(workload, api.StatefulSet) and ordinal.isdecimal():
@@ -74,30 +76,8 @@ def new_pod(cluster: Snapshot, pod: LivePod) -> NewPod:
 
 def unplaced(pod: LivePod, made: NewPod) -> PlacedPod:
     """The replacement of a pod, as the scheduler gets it."""
-    spec = made.spec
-    if raised := Counter(pod.status.requests) - Counter(pod_requests(spec)):  # as a VerticalPodAutoscaler does
-        spec = attrs.evolve(spec, overhead=dict(Counter(spec.overhead) + raised))
+    spec = Successor(requests=pod.status.requests).at_real_size(made.spec)
     return attrs.evolve(pod.placed, labels=made.labels, spec=spec, node="", terminating=False)
-
-
-def _with_injections(template: api.PodSpec, own: api.PodSpec) -> api.PodSpec:
-    """A template with what admission has added to a pod, which it is assumed to add again."""
-    written = {each.name for each in (*template.containers, *template.init_containers)}
-    return attrs.evolve(
-        template,
-        containers=(*template.containers, *(each for each in own.containers if each.name not in written)),
-        init_containers=(
-            *(each for each in own.init_containers if each.name not in written),
-            *template.init_containers,
-        ),
-        tolerations=(*template.tolerations, *own.tolerations),
-        node_selector={**own.node_selector, **template.node_selector},
-        required_node_affinity=template.required_node_affinity or own.required_node_affinity,
-        overhead=template.overhead or own.overhead,
-        priority=template.priority or own.priority,
-        claims=(*template.claims, *own.claims),
-        scheduling_gates=(),  # something has removed them from the pod
-    )
 
 
 def injected_labels(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> set[str]:
@@ -107,17 +87,6 @@ def injected_labels(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> set[str]
     if not isinstance(labels, dict):
         return set()
     return set(new.labels) - set(labels) - CONTROLLER_LABELS
-
-
-def certain_tolerations(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> tuple[api.Toleration, ...]:
-    """The tolerations of a replacement that its template or built-in admission explains. The others are a guess."""
-    template = _template(cluster, pod)
-    if template is None:
-        return new.spec.tolerations
-    written = template.spec.tolerations
-    return tuple(
-        each for each in new.spec.tolerations if each in written or is_for_extended_resource(each, new.requests)
-    )
 
 
 def creation(cluster: Snapshot, pod: LivePod, made: NewPod, new: PlacedPod) -> Iterator[Factor]:
@@ -178,7 +147,7 @@ def _refusals(cluster: Snapshot, pod: LivePod, made: NewPod) -> Iterator[Factor]
     for each in made.refusals:
         yield Factor(Obstacle.INVALID if each.by == pod.workload else Obstacle.REFUSED, each.by, each.why)
     level = pod.placed.namespace_labels.get(pod_security_admission.ENFORCE, "privileged")
-    if level != "privileged" and _template(cluster, pod) is None:  # a copy lacks the security context
+    if level != "privileged" and template_for(cluster, pod) is None:  # a copy lacks the security context
         namespace = Ref("Namespace", pod.status.namespace)
         yield Factor(Condition.ADMITS, namespace, f"it enforces the Pod Security level {level}")
     for by in cluster.surroundings.limit_ranges.get(pod.status.namespace, ()):
@@ -224,7 +193,7 @@ def readiness(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> Iterator[Facto
     siblings = real.pods if real else (pod.status,)
     doubts = [f"{each.name} is not ready" for each in siblings if not each.is_ready][:1]
     doubts += _template_doubts(cluster, pod, {each.revision for each in siblings})
-    template = _template(cluster, pod)
+    template = template_for(cluster, pod)
     if template is not None and template.spec.scheduling_gates:
         doubts.append("it sets schedulingGates")
     yield from (Factor(Condition.NEW_POD_STARTS, pod.workload, each) for each in doubts)
@@ -232,7 +201,7 @@ def readiness(cluster: Snapshot, pod: LivePod, new: PlacedPod) -> Iterator[Facto
 
 def _template_doubts(cluster: Snapshot, pod: LivePod, revisions: set[str]) -> Iterator[str]:
     """Why a replacement may come from a template that was not judged, or never ran. revisions: those of the pods."""
-    is_copy = _template(cluster, pod) is None
+    is_copy = template_for(cluster, pod) is None
     if not is_copy and pod.workload.kind == "ReplicaSet":
         yield "its template may have changed since its pods were made"
     counted = cluster.status.workloads.get(pod.status.workload)

@@ -5,11 +5,12 @@ from collections.abc import Collection, Iterator, Sequence
 import attrs
 
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle, unread
-from clusterproof.checker.drill.drain.new_pods import certain_tolerations
-from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
+from clusterproof.checker.drill.drain.new_pods import template_for
 from clusterproof.checker.drill.plan.present import condition_taints
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
 from clusterproof.checker.inputs.clusters.parameters import copy_of_node
+from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
+from clusterproof.checker.inputs.clusters.present.successors import certain_tolerations
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -20,10 +21,6 @@ from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInf
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import OTHER_PLACE, TOO_MANY, can_use_volume
 from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, select_host
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
-
-KARPENTER_LABELS = ("karpenter.sh/nodepool", "karpenter.sh/provisioner-name")
-CLUSTER_AUTOSCALER = "cluster-autoscaler"
-"""Part of the name of its Deployment, and of the ConfigMap with its status, which managed clusters have, too."""
 
 
 @frozen
@@ -122,7 +119,8 @@ class Placer:
 
     def _doubts(self, pod: LivePod, new: PlacedPod, feasible: Sequence[NodeInfo]) -> Iterator[Factor]:
         """Why a new pod may not run, although these nodes pass the scheduler's filters."""
-        tolerations = certain_tolerations(self._cluster, pod, new)
+        template = template_for(self._cluster, pod)
+        tolerations = certain_tolerations(template.spec if template else new.spec, new.spec)
         taints = [find_untolerated_taint(each.taints, tolerations) for each in feasible]
         if taints[0] and all(taints):
             yield Factor(Condition.TOLERATION, pod.workload, taints[0].key)
@@ -162,19 +160,15 @@ class Placer:
 
     def autoscaler_for(self, new: PlacedPod) -> Factor | None:
         """The node autoscaler that may help a Pending pod, because it would fit an empty copy of some node."""
-        objects = self._cluster.inventory.objects
-        has_autoscaler = any(CLUSTER_AUTOSCALER in name for kind, _, name in objects if kind in ("ConfigMap", "Pod"))
+        autoscalers = self._cluster.present.autoscalers
         nodes = self._nodes()
         for node in self._cluster.topology.nodes:
-            has_karpenter = any(each in node.labels for each in KARPENTER_LABELS)
-            if not (has_karpenter or has_autoscaler):
+            if node.name not in autoscalers:
                 continue
             spec = copy_of_node(node, f"new-{node.name}")
             # Drivers of local volumes repeat the name in labels of their own.
             labels = {key: spec.name if value == node.name else value for key, value in spec.labels.items()}
             copy = NodeInfo(spec=attrs.evolve(spec, labels=labels, unschedulable=False))
             if scheduler.feasible(self._with_volumes(new, [copy]), copy, [*nodes, copy]) is None:
-                return Factor(
-                    Condition.AUTOSCALER, Ref("Autoscaler", "Karpenter" if has_karpenter else CLUSTER_AUTOSCALER)
-                )
+                return Factor(Condition.AUTOSCALER, Ref("Autoscaler", autoscalers[node.name]))
         return None

@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from clusterproof.checker.drill.drain.admission import admission
 from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.records import Treatment
-from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
-from clusterproof.checker.drill.plan.real_workloads import is_overdue
+from clusterproof.checker.inputs.clusters.present.health import is_overdue
+from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions import drain_filters, job_failures

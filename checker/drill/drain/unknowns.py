@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.drill.drain.factors import Condition, Factor, unread
-from clusterproof.checker.drill.drain.snapshot import Snapshot
+from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.admission_policies import POLICIES
 
@@ -35,7 +35,7 @@ def unknowns_of(cluster: Snapshot, *, has_nodes: bool) -> Iterator[Factor]:
     yield from _silent_leaders(cluster)
     if inventory.is_recorded:
         return
-    if not (inventory.has_listed("PodDisruptionBudget") or cluster.manifests.pod_disruption_budgets):
+    if cluster.present.lacks("PodDisruptionBudget") and not cluster.manifests.pod_disruption_budgets:
         yield unread("PodDisruptionBudget", "the dump has none, and kubectl get all leaves them out")
     for kind, name in cluster.status.bindings:
         if not inventory.is_complete(kind):
@@ -55,12 +55,10 @@ def _silent_leaders(cluster: Snapshot) -> Iterator[Factor]:
 
 def assumed_absent(cluster: Snapshot) -> tuple[str, ...]:
     """The kinds that a user's dump lacks."""
-    if cluster.inventory.is_recorded:
-        return ()
     kinds = [*OFTEN_ABSENT]
     if any(each.driver for each in cluster.manifests.persistent_volumes):
         kinds.append("CSINode")
-    return tuple(kind for kind in kinds if not cluster.inventory.has_listed(kind))
+    return tuple(filter(cluster.present.lacks, kinds))
 
 
 def only_namespace(cluster: Snapshot) -> str:

@@ -17,7 +17,7 @@ from clusterproof.checker.drill.outcomes.cluster_drill import Drill
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.documents import key_of
 from clusterproof.checker.inputs.clusters.facts.applications import Application
-from clusterproof.checker.inputs.clusters.present import Eviction
+from clusterproof.checker.inputs.clusters.present.record import Eviction
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.explain.catalogue.fix import Yaml, object_fix

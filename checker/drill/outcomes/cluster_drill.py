@@ -12,7 +12,7 @@ from clusterproof.checker.drill.simulate.parallel import Runner
 from clusterproof.checker.drill.simulate.subjects import all_subjects
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Event, Kind
 from clusterproof.checker.inputs.clusters.invented import Invented
-from clusterproof.checker.inputs.clusters.present import Eviction
+from clusterproof.checker.inputs.clusters.present.record import Eviction
 from clusterproof.checker.interrupts import immediate_interrupts
 from clusterproof.data_classes import frozen
 

@@ -23,7 +23,7 @@ from clusterproof.checker.drill.simulate.subjects import Subject
 from clusterproof.checker.drill.simulate.timeline import ALWAYS_DOWN, DOWN, FAILING, Span, Timeline
 from clusterproof.checker.drill.simulate.world import Run, World, why_unanswered
 from clusterproof.checker.inputs.clusters.facts.targets import target_among
-from clusterproof.checker.inputs.clusters.present import Eviction
+from clusterproof.checker.inputs.clusters.present.record import Eviction
 from clusterproof.checker.search.simulator.records import Taken
 from clusterproof.models.kubernetes.components import eviction_manager
 from clusterproof.models.kubernetes.components.endpoints import Availability

@@ -10,7 +10,7 @@ from clusterproof.checker.drill.model.story import Reason, Why
 from clusterproof.checker.drill.outcomes.own_causes import Objects, Suspect, placed_cause
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
-from clusterproof.checker.inputs.clusters.present import Eviction
+from clusterproof.checker.inputs.clusters.present.record import Eviction
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.setup.workloads import full_name
 

@@ -14,7 +14,7 @@ from clusterproof.checker.drill.outcomes.facts import NOT_POSSIBLE, Fact
 from clusterproof.checker.drill.simulate.calls import Share
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.drill.simulate.subjects import Subject, all_subjects
-from clusterproof.checker.inputs.clusters.present import Eviction
+from clusterproof.checker.inputs.clusters.present.record import Eviction
 from clusterproof.data_classes import define
 from clusterproof.models.kubernetes.api.refs import Ref
 

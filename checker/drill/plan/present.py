@@ -6,12 +6,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 import attrs
 
-from clusterproof.checker.drill.model.outcome import DAY
-from clusterproof.checker.drill.plan.real_workloads import Observer
-from clusterproof.checker.drill.plan.running_pods import shared
-from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
 from clusterproof.checker.inputs.clusters.facts.applications import Application
-from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
+from clusterproof.checker.inputs.clusters.present.reading import read_present
+from clusterproof.checker.inputs.clusters.present.record import Present, RealWorkload
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
@@ -19,7 +16,7 @@ from clusterproof.checker.inputs.targets.live import is_live
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
-from clusterproof.models.kubernetes.api.status import NOT_READY, PRESSURE_TAINTS, ClusterStatus, ExistingPod, PodStatus
+from clusterproof.models.kubernetes.api.status import PRESSURE_TAINTS, ClusterStatus, ExistingPod, PodStatus
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import hard_constraints
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
@@ -39,41 +36,18 @@ def present_of(
     request: Request, manifests: api.Manifests, applications: Sequence[Application], topology: api.Topology
 ) -> Present:
     """The state of the workloads that are drilled, and of the nodes. Raises UsageError."""
-    choice, status = request.drill or DrillChoice(), _joined(manifests.status, topology.status)
-    date, is_now = _date(choice), bool(choice.now) or is_live(request.manifests)
-    read_at = status.inventory.time or status.latest_time
-    taken = date if is_now or read_at is None else min(read_at, date)
+    choice = request.drill or DrillChoice()
+    now = _date(choice) if choice.now or is_live(request.manifests) else None
     workloads = [each for application in applications for each in application.workloads]
-    names = {node.name for node in topology.nodes}
-    dead = frozenset(name for name, node in status.nodes.items() if NOT_READY in node.problems and not choice.healthy)
-    observer = Observer(status=status, dead_nodes=dead, of_operators=manifests.made, taken=taken)
-    pods = pods_by_workload(workloads, manifests)
-    real = {full_name(each): observer.workload(each, pods.get(full_name(each), ())) for each in workloads}
-    present = Present(
-        status=status,
-        workloads=real,
-        date=date,
-        taken=taken,
-        is_dated=is_now or (read_at is not None and date - taken < DAY),
-        is_exact=not choice.healthy,
-        has_placement=any(not names.isdisjoint(each.nodes) for each in real.values()),
-        dead_nodes=dead & names,
-        blocked_budgets=tuple(budget for each in applications for budget in _blocked(each, real, status)),
-        only_nodes=_only_nodes(choice, topology.nodes, dead),
+    read = read_present(manifests, topology, workloads, now=now, is_exact=not choice.healthy)
+    present = attrs.evolve(
+        read,
+        blocked_budgets=tuple(one for each in applications for one in _blocked(each, read.workloads, read.status)),
+        only_nodes=_only_nodes(choice, topology.nodes, read.dead_nodes),
         named_nodes=tuple(map(NodeId, choice.node)),
     )
     nodes = with_present_nodes(topology, present).nodes
     return attrs.evolve(present, may_run_out_of_memory=_may_run_out(present, workloads, nodes))
-
-
-def _joined(status: ClusterStatus, of_nodes: ClusterStatus) -> ClusterStatus:
-    times = [each.latest_time for each in (status, of_nodes) if each.latest_time is not None]
-    return attrs.evolve(
-        status,
-        nodes=of_nodes.nodes,
-        latest_time=status.latest_time and max(times),
-        damaged=tuple(dict.fromkeys((*status.damaged, *of_nodes.damaged))),
-    )
 
 
 def _date(choice: DrillChoice) -> int:
@@ -205,14 +179,13 @@ def with_present_pods(manifests: api.Manifests, present: Present, min_startup_se
         real, spec = present.workloads.get(full_name(workload)), template_of(workload).spec
         if real is None:
             return workload
-        injected = shared(each.tolerations for each in real.pods if each.name in real.healthy)
         seen = real.startup_seconds and max(real.startup_seconds, min_startup_seconds)
         return with_pod_spec(
             workload,
             startup_seconds=seen if spec.startup_seconds is None else spec.startup_seconds,
             memory_use=real.memory_use,
-            overhead=dict(Counter(spec.overhead) + Counter(real.injected)),
-            tolerations=(*spec.tolerations, *(each for each in injected if each not in spec.tolerations)),
+            overhead=real.successor.with_sidecars_as_overhead(spec).overhead,
+            tolerations=real.successor.with_tolerations(spec).tolerations,
         )
 
     budgets = tuple(

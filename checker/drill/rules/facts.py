@@ -12,7 +12,7 @@ from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
-from clusterproof.checker.inputs.clusters.present import Eviction, Present
+from clusterproof.checker.inputs.clusters.present.record import Eviction, Present
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.mistakes.rule import ManifestFacts
 from clusterproof.checker.reports.acceptance import Accepted

@@ -4,9 +4,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from clusterproof.checker.drill.model.outcome import DAY, HOUR, WEEK, Grade, ServiceResult
-from clusterproof.checker.drill.plan.real_workloads import CRASHING, why_unready
 from clusterproof.checker.drill.rules.facts import Facts
-from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
+from clusterproof.checker.inputs.clusters.present.health import CRASHING, why_unready
+from clusterproof.checker.inputs.clusters.present.record import Present, RealWorkload
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import assumption, unchecked, warning

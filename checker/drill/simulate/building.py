@@ -14,7 +14,7 @@ from clusterproof.checker.inputs.clusters.assumed_labels import contested_labels
 from clusterproof.checker.inputs.clusters.facts.applications import Application
 from clusterproof.checker.inputs.clusters.facts.simplifying import Simplifier
 from clusterproof.checker.inputs.clusters.invented import invented_facts
-from clusterproof.checker.inputs.clusters.present import Present
+from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.programs import is_load_generator
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, only_workloads, replicas_of

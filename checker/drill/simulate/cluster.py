@@ -33,7 +33,7 @@ from clusterproof.checker.inputs.clusters.facts.related_objects import selected_
 from clusterproof.checker.inputs.clusters.facts.storage import disk_users
 from clusterproof.checker.inputs.clusters.invented import Invented
 from clusterproof.checker.inputs.clusters.node_pools import Pools
-from clusterproof.checker.inputs.clusters.present import Present
+from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import FixedPod

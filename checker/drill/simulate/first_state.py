@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from clusterproof import Timer, fresh
-from clusterproof.checker.inputs.clusters.present import Present
+from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.search.cluster_simulator.simulated_cluster import SimulatedCluster
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.components import (

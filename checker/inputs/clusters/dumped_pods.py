@@ -8,31 +8,32 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import reduce
-from operator import or_
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.stand_ins import StandIn, stand_ins_for
+from clusterproof.checker.inputs.clusters.other_pods import modelled_others
+from clusterproof.checker.inputs.clusters.present.health import is_overdue
+from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
+from clusterproof.checker.inputs.clusters.present.reading import read_present
+from clusterproof.checker.inputs.clusters.present.record import Present
+from clusterproof.checker.inputs.clusters.present.stand_ins import StandIn
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import matches
 from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.api.topology import OtherPod
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import CONTROL_PLANE_REQUESTS
-from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import room_taken_by, size_with
 from clusterproof.models.kubernetes.setup.constants.admitted_pods import with_admitted_pods
 from clusterproof.models.kubernetes.setup.workloads import (
     Workload,
     full_name,
     identity_of,
-    selector_of,
     template_of,
     with_each_workload,
-    with_pod_spec,
+    with_template,
     workloads_of,
 )
 
@@ -49,39 +50,13 @@ class DumpedPods:
     of_unclear_size: frozenset[str] = frozenset()
     """The workloads whose next pod may be smaller than their largest one."""
 
-
-def pods_by_workload(workloads: Sequence[Workload], manifests: api.Manifests) -> dict[str, list[PodStatus]]:
-    """The pods of each workload: by their owners or, for those of Argo Rollouts and operators, by their labels."""
-    named = {identity_of(each): full_name(each) for each in workloads}
-    made = {name for name, maker in manifests.made.items() if not maker.is_unknown}
-    by_labels = [each for each in workloads if isinstance(each, api.Rollout) or identity_of(each) in made]
-    found: dict[str, list[PodStatus]] = {}
-    for pod in manifests.status.pods:
-        name = named.get(pod.workload)
-        if name is None and pod.workload[0] != "Job":
-            near = (each for each in by_labels if each.metadata.namespace == pod.namespace)
-            name = next((full_name(each) for each in near if matches(selector_of(each), pod.labels)), None)
-        if name is not None:
-            found.setdefault(name, []).append(pod)
-    return found
+    @property
+    def lasting(self) -> list[StandIn]:
+        """The stand-ins that a model has. The pods of Jobs end, so they block nothing."""
+        return [each for each in self.stand_ins.values() if not each.ends]
 
 
-def listed_pods(manifests: api.Manifests, topology: api.Topology) -> list[PodStatus]:
-    """The pods among the manifests and in the file of the nodes, each once."""
-    return [*{(each.namespace, each.name): each for each in (*topology.status.pods, *manifests.status.pods)}.values()]
-
-
-def own_and_other_pods(
-    manifests: api.Manifests, pods: Sequence[PodStatus], *, only_active: bool = False
-) -> tuple[dict[str, list[PodStatus]], list[PodStatus]]:
-    """Some pods by the workloads of the manifests, and the rest. only_active: whether only replicas are their own."""
-    status = attrs.evolve(manifests.status, pods=tuple(each for each in pods if each.is_active or not only_active))
-    own = pods_by_workload([*workloads_of(manifests)], attrs.evolve(manifests, status=status))
-    known = {(each.namespace, each.name) for some in own.values() for each in some}
-    return own, [each for each in pods if (each.namespace, each.name) not in known]
-
-
-def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
+def dumped_pods(manifests: api.Manifests, topology: api.Topology, release: Release) -> DumpedPods:
     """The listed pods that take room. One on a node that is not described has no place."""
     nodes = {each.name: each for each in topology.nodes}
     pods = [*_taking_room(listed_pods(manifests, topology), manifests)]
@@ -90,8 +65,10 @@ def dumped_pods(manifests: api.Manifests, topology: api.Topology) -> DumpedPods:
     own, rest = own_and_other_pods(manifests, pods)
     jobs = {("Job", each.metadata.namespace, each.metadata.name) for each in manifests.jobs}
     others = [each for each in rest if each.workload not in jobs]
-    stand_ins = stand_ins_for([each for each in others if not _stays(each)], map(full_name, workloads_of(manifests)))
-    staying = (each for each in others if _stays(each) and each.node in nodes)
+    modelled, staying = modelled_others(others, manifests, topology, release)
+    stand_ins = {full_name(each.workload): each for each in modelled}
+    if release >= Release.V0_7:
+        staying += _overdue(manifests, topology, pods)
     by_workload = {**own, **{name: each.pods for name, each in stand_ins.items()}}
     return DumpedPods(
         of_workload={name: [e for e in some if e.node in nodes or not e.node] for name, some in by_workload.items()},
@@ -119,6 +96,13 @@ def _taking_room(pods: Sequence[PodStatus], manifests: api.Manifests) -> Iterato
     return (each for each in pods if each.is_active or (not each.has_ended and has_a_successor(each)))
 
 
+def _overdue(manifests: api.Manifests, topology: api.Topology, counted: Sequence[PodStatus]) -> Iterator[PodStatus]:
+    """The further pods that keep their room, because they do not finish terminating."""
+    present, known = read_present(manifests, topology, ()), {(each.namespace, each.name) for each in counted}
+    stuck = (each for each in present.status.pods if is_overdue(each, present.taken) and not each.has_ended)
+    return (each for each in stuck if each.node and (each.namespace, each.name) not in known)
+
+
 def _may_shrink(workload: Workload, pods: Sequence[PodStatus], manifests: api.Manifests) -> bool:
     """Whether its pods differ, or a manifest lowers a request, which a vertical autoscaler may raise again."""
     if any(each.requests != pods[0].requests for each in pods):
@@ -130,52 +114,34 @@ def _may_shrink(workload: Workload, pods: Sequence[PodStatus], manifests: api.Ma
     return any(own < running[e.name].requests.get(name, 0) for e in containers for name, own in e.requests.items())
 
 
-def _stays(pod: PodStatus) -> bool:
-    """Whether it has a node, and nothing replaces it on another."""
-    return bool(pod.node) and (pod.is_mirror or pod.workload[0] in ("DaemonSet", "Node", "Pod"))
+def with_successors(manifests: api.Manifests, present: Present, release: Release) -> api.Manifests:
+    """The manifests whose workloads have as many pods as in the dump, and make the successors of these pods.
 
-
-def as_dumped(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
-    """The manifests whose workloads have as many pods as in the dump, as large as the largest, and with their priority.
-
-    Whatever has scaled a workload, or has injected a sidecar, may do so again.
+    Whatever has scaled a workload may do so again.
     """
-    if not dumped.of_workload:
-        return manifests
     admitted = {full_name(each): template_of(each).spec for each in workloads_of(with_admitted_pods(manifests))}
     classes = {each.metadata.name for each in manifests.priority_classes}
 
     def changed(workload: Workload) -> Workload:
-        spec, pods = admitted[full_name(workload)], dumped.of_workload.get(full_name(workload), ())
-        largest = reduce(or_, (Counter(each.requests) for each in pods), Counter[str]())
-        if more := largest - Counter(pod_requests(spec)):
-            workload = with_pod_spec(workload, overhead=dict(Counter(spec.overhead) + more))
-        is_unknown = not spec.priority and spec.priority_class_name not in classes
-        alike = (each.spec for each in pods if spec.priority_class_name in ("", each.spec.priority_class_name))
-        if is_unknown and (real := next((each for each in alike if each.priority), None)):
-            workload = with_pod_spec(workload, priority=real.priority, preemption_policy=real.preemption_policy)
+        real, template = present.workloads.get(full_name(workload)), template_of(workload)
+        if real is None or not real.pods:
+            return workload
+        successor, spec, sized = real.successor, template.spec, admitted[full_name(workload)]
+        if release >= Release.V0_7:
+            spec, sized = successor.with_tolerations(spec), successor.with_sidecars_as_overhead(sized)
+            # Otherwise the template may have dropped a rule on purpose: see `comparison/scheduling_rules.py`.
+            spec = successor.with_all_rules(spec) if real.is_unchanged else spec
+        if not sized.priority and sized.priority_class_name not in classes:
+            spec = successor.with_priority(spec)
+        spec = attrs.evolve(spec, overhead=successor.at_real_size(sized).overhead)
+        workload = with_template(workload, attrs.evolve(template, spec=spec))
         if isinstance(workload, api.DaemonSet | api.Pod) or identity_of(workload) in manifests.status.workloads:
             return workload
         # A manifest may differ from the real size. A rollout in progress has further pods, but not of one revision.
-        revisions = Counter(each.revision for each in pods if each.is_active)
+        revisions = Counter(each.revision for each in real.pods if each.is_active)
         return attrs.evolve(workload, replicas=max([workload.replicas, *revisions.values()]))
 
     return with_each_workload(manifests, changed)
-
-
-def with_stand_ins(manifests: api.Manifests, dumped: DumpedPods) -> api.Manifests:
-    """The manifests with a workload for the other pods that move. The pods of Jobs end, so they block nothing."""
-    lasting = [each.workload for each in dumped.stand_ins.values() if not each.ends]
-    return with_workloads(manifests, lasting)
-
-
-def with_workloads(manifests: api.Manifests, workloads: Sequence[api.Deployment | api.StatefulSet]) -> api.Manifests:
-    """The manifests with further workloads."""
-    return attrs.evolve(
-        manifests,
-        deployments=(*manifests.deployments, *(each for each in workloads if isinstance(each, api.Deployment))),
-        stateful_sets=(*manifests.stateful_sets, *(each for each in workloads if isinstance(each, api.StatefulSet))),
-    )
 
 
 def unhealthy_nodes(topology: api.Topology) -> dict[str, tuple[api.Taint, ...]]:

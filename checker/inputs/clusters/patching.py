@@ -11,11 +11,17 @@ from clusterproof.checker.inputs.clusters.dumped_pods import dumped_pods, with_d
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, rollouts_in, without_namesakes
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.parameters import hiding_parameter, with_parameters
+from clusterproof.checker.inputs.clusters.present.owners import pods_by_workload
+from clusterproof.checker.inputs.clusters.selecting import selects
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.status import Identity
 from clusterproof.models.kubernetes.explain.catalogue.fix import MoreNodes
 from clusterproof.models.kubernetes.explain.catalogue.more_nodes import added_nodes, with_copies
+from clusterproof.models.kubernetes.setup.workloads import identity_of, replicas_of, template_of, workloads_of
 from clusterproof.suggested_changes import SuggestedChange
 
 
@@ -26,7 +32,7 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
     Raises ManifestError if Kubernetes would refuse the result, and UsageError if a setting would hide a change.
     """
     for more in added_nodes(changes):
-        inputs = _with_more_nodes(inputs, more)
+        inputs = _with_more_nodes(inputs, more, request.release)
     changes = [each for each in changes if not added_nodes([each])]
     if not changes:
         return inputs
@@ -43,14 +49,37 @@ def patched_inputs(inputs: Inputs, request: Request, changes: Sequence[Suggested
             versions[number] = versions[number].patched([patch], written[own][name].source)
     read = [without_namesakes(each.read(each.by_key)) for each in versions]
     applied = zip(inputs.applied, with_parameters(read, request), strict=True)
-    kept = (attrs.evolve(new, omitted=old.omitted, secret_values=old.secret_values) for old, new in applied)
-    return attrs.evolve(inputs, applied=tuple(kept))
+    return attrs.evolve(inputs, applied=tuple(_in_the_same_cluster(old, new) for old, new in applied))
 
 
-def _with_more_nodes(inputs: Inputs, more: MoreNodes) -> Inputs:
+def _in_the_same_cluster(old: Manifests, new: Manifests) -> Manifests:
+    """Patched manifests with what their documents do not show. A workload with other pods is deployed anew."""
+
+    def pods_of(manifests: Manifests) -> dict[Identity, object]:
+        return {identity_of(each): (template_of(each), replicas_of(each)) for each in workloads_of(manifests)}
+
+    before, status = pods_of(old), old.status
+    anew = {name for name, pods in pods_of(new).items() if pods != before.get(name)}
+    replaced = [each for each in workloads_of(old) if identity_of(each) in anew]
+    gone = {(pod.namespace, pod.name) for pods in pods_by_workload(replaced, old).values() for pod in pods}
+    kept = (each for each in new.pod_disruption_budgets if each in old.pod_disruption_budgets)
+    budgets = {(e.metadata.namespace, e.metadata.name) for e in kept if not any(selects(e, one) for one in replaced)}
+    status = attrs.evolve(
+        status,
+        pods=tuple(each for each in status.pods if (each.namespace, each.name) not in gone),
+        workloads={name: each for name, each in status.workloads.items() if name not in anew},
+        sizes={name: each for name, each in status.sizes.items() if name not in anew},
+        budgets={name: each for name, each in status.budgets.items() if name in budgets},
+    )
+    stored = {each.key for each in old.written if each.is_stored and each.key[1:] not in anew}
+    written = tuple(attrs.evolve(each, is_stored=each.key in stored) for each in new.written)
+    return attrs.evolve(new, status=status, written=written, omitted=old.omitted, secret_values=old.secret_values)
+
+
+def _with_more_nodes(inputs: Inputs, more: MoreNodes, release: Release) -> Inputs:
     """A dump shows no pods on the new nodes, so they get those of the DaemonSets on the node that they copy."""
     topology = inputs.topology
-    nodes = with_dumped_state(topology, dumped_pods(inputs.applied[0], topology)).nodes
+    nodes = with_dumped_state(topology, dumped_pods(inputs.applied[0], topology, release)).nodes
     like = next((each for each in nodes if each.name == more.like), None)
     if like is None:
         raise UsageError(f"{more.like} is only assumed; describe your nodes with --nodes FILE")

@@ -12,9 +12,10 @@ from collections.abc import Collection, Iterator, Sequence
 import attrs
 
 from clusterproof.assumption_kinds import DetailLine, SpecificAssumption
-from clusterproof.checker.inputs.clusters.dumped_pods import listed_pods, own_and_other_pods
 from clusterproof.checker.inputs.clusters.facts.injections import injectors_of
 from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.checker.inputs.clusters.present.owners import listed_pods, own_and_other_pods
+from clusterproof.checker.inputs.clusters.present.successors import Successor
 from clusterproof.checker.inputs.clusters.quota_reach import STORED_PODS, CountedPods, unreachable_quotas
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import RECOVERY, UNREACHABLE_QUOTAS, Request
@@ -23,7 +24,6 @@ from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import ResourceQuota
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.status import PodStatus
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import PodOrigin, with_defaults
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.resource_quota import COUNTED_KINDS, pod_compute_usage
@@ -101,7 +101,9 @@ def _with_dumped_sizes(inputs: Inputs, dumped: CountedPods) -> Inputs:
         if not (pods := dumped.of_workload.get(str(origin.owner))):
             return spec
         admitted, largest = with_defaults(spec, origin.owner.namespace, around), Counter[str]()
-        for each in (*(pod.spec for pod in pods), *(_with_injected(admitted, pod) for pod in pods)):
+        # The template may have grown since a pod was made.
+        successors = (Successor.of(admitted, [pod]).with_containers(admitted) for pod in pods)
+        for each in (*(pod.spec for pod in pods), *successors):
             largest |= Counter(pod_compute_usage(each))
         written = pod_compute_usage(admitted)
         if usage := {key: largest[key] for key in keys[origin.owner.namespace] if largest[key] > written.get(key, 0)}:
@@ -112,18 +114,6 @@ def _with_dumped_sizes(inputs: Inputs, dumped: CountedPods) -> Inputs:
     why = "are larger than their template. For quotas, new pods are assumed to be just as large."
     lines = [SpecificAssumption(f"The running pods of {some_of(larger)} {why}")] if larger else []
     return attrs.evolve(inputs, applied=applied, assumed=(*inputs.assumed, *lines))
-
-
-def _with_injected(template: api.PodSpec, pod: PodStatus) -> api.PodSpec:
-    """A template with the containers that only a pod has. The template may have grown since that pod was made."""
-    written = {each.name for each in (*template.containers, *template.init_containers)}
-    if written.isdisjoint(each.name for each in pod.spec.containers):  # as for the assumed workload of an operator
-        return template
-    return attrs.evolve(
-        template,
-        containers=(*template.containers, *(each for each in pod.spec.containers if each.name not in written)),
-        init_containers=(*(e for e in pod.spec.init_containers if e.name not in written), *template.init_containers),
-    )
 
 
 # ---------------------------------------------------------------- what remains unknown

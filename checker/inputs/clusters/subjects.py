@@ -18,6 +18,7 @@ from clusterproof.checker.inputs.clusters.inputs import (
 )
 from clusterproof.checker.inputs.clusters.own_components import own_components_of
 from clusterproof.checker.inputs.clusters.placement import Placement
+from clusterproof.checker.inputs.clusters.running_cluster import unhealthy_now
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.division import with_only_changed_groups
@@ -75,7 +76,13 @@ def cluster_subject(title: str, request: Request, preparation: Preparation) -> S
     inputs = preparation.inputs or read_inputs(with_manifests(request))
     subject = _subject(title, request, inputs, preparation)
     changed = partial(_changed_subject, title, request, inputs, preparation.own, subject.groups)
-    return attrs.evolve(subject, inputs=inputs, own=preparation.own, prepare_changed=changed)
+    return attrs.evolve(
+        subject,
+        inputs=inputs,
+        own=preparation.own,
+        prepare_changed=changed,
+        contradictions=() if request.is_on(RECOVERY) else tuple(unhealthy_now(inputs)),
+    )
 
 
 def _changed_subject(

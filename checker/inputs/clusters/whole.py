@@ -16,14 +16,8 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
     with_replicas,
 )
 from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
-from clusterproof.checker.inputs.clusters.dumped_pods import (
-    DumpedPods,
-    as_dumped,
-    dumped_pods,
-    with_dumped_state,
-    with_other_pods,
-    with_stand_ins,
-)
+from clusterproof.checker.inputs.clusters.comparison.first_state import Comparison
+from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, with_other_pods
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
 from clusterproof.checker.inputs.clusters.facts.dependencies.cycles import follows_cycles
 from clusterproof.checker.inputs.clusters.facts.dependencies.modelled import with_needs
@@ -36,8 +30,10 @@ from clusterproof.checker.inputs.clusters.own_components import with_own_actions
 from clusterproof.checker.inputs.clusters.own_nodes import few_of_each_kind, own_nodes
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.placement import Placement
+from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.presets import with_check_preset, with_enough_workers, with_events_preset
 from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
+from clusterproof.checker.inputs.clusters.running_cluster import RunningCluster
 from clusterproof.checker.inputs.clusters.settings import SCHEDULERS
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
@@ -56,6 +52,7 @@ from clusterproof.checker.inputs.targets.request import (
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.setup.initial.groups import (
@@ -63,6 +60,7 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
     restricted,
     restricted_actions,
 )
+from clusterproof.models.kubernetes.setup.workloads import full_name
 
 COUNTED_ROOM = (
     "Unrelated workloads only take up capacity, and their steps are not searched. "
@@ -81,7 +79,9 @@ class WholeCluster:
     own: Mapping[Action[Any], Budget]
     """The budget of each action that a test has added to the cluster."""
     dumped: DumpedPods = attrs.Factory(DumpedPods)
-    """The pods that run on described nodes. `described` has their requests, but not the stand-ins."""
+    """The pods that run on described nodes. `described` has their successors, and the lasting stand-ins."""
+    present: Present = attrs.Factory(Present)
+    comparison: Comparison = attrs.Factory(Comparison)
     _parts: dict[object, Inputs] = attrs.field(init=False, factory=dict)
     _arounds: dict[object, Inputs] = attrs.field(init=False, factory=dict)
 
@@ -89,21 +89,25 @@ class WholeCluster:
     def of(cls, inputs: Inputs, request: Request, preparation: Preparation) -> Self:
         """The cluster of some inputs as they were read. Raises UsageError."""
         request = attrs.evolve(with_manifests(request), nodes=request.nodes or inputs.file_of_nodes)
-        inputs = with_dependencies(with_quotas_for_events(inputs, request), request)
+        inputs = with_quotas_for_events(inputs, request)
         inputs = attrs.evolve(inputs, applied=tuple(map(with_first_pods, inputs.applied)))
         if request.release >= Release.V0_4:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
-        if request.nodes and reads_dumped_state(request):
-            dumped = dumped_pods(inputs.applied[0], inputs.topology)
-            applied = tuple(as_dumped(each, dumped) for each in inputs.applied)
-            inputs = attrs.evolve(inputs, applied=applied, topology=with_dumped_state(inputs.topology, dumped))
-            return cls(request=request, described=inputs, own=preparation.own, dumped=dumped)
-        if (nodes := len(inputs.topology.nodes)) > MAX_NODES:
+        running = RunningCluster.of(inputs, request)
+        inputs, nodes = with_dependencies(running.inputs, request), len(inputs.topology.nodes)
+        if nodes > MAX_NODES and not (request.nodes and reads_dumped_state(request)):
             instead = "write --workers 3 --zones 3 for a smaller cluster, or use clusterproof drill"
             raise UsageError(f"the cluster has {nodes} nodes, and at most {MAX_NODES} can be checked; {instead}")
         if preparation.enough_workers and not request.is_on(RECOVERY):
             inputs, request = with_enough_workers(inputs, request)
-        return cls(request=request, described=inputs, own=preparation.own)
+        return cls(
+            request=request,
+            described=inputs,
+            own=preparation.own,
+            dumped=running.dumped,
+            present=running.present,
+            comparison=running.comparison,
+        )
 
     @cached_property
     def inputs(self) -> Inputs:
@@ -121,8 +125,13 @@ class WholeCluster:
 
     @cached_property
     def stand_ins(self) -> frozenset[str]:
-        """The further workloads in a model whose room is shared. They get no cells."""
-        return frozenset(name for name, each in self.dumped.stand_ins.items() if not each.ends)
+        """Those of the objects that only stand for the pods of unknown owners."""
+        return frozenset(full_name(each.workload) for each in self.dumped.lasting)
+
+    def has_row(self, workload: str) -> bool:
+        """Whether a workload gets cells. A stand-in does not, nor does a workload of a dump that `-n` leaves out."""
+        is_selected = self.request.namespace in ("", Ref.named(workload).namespace)
+        return is_selected and workload in self.names and workload not in self.stand_ins
 
     @cached_property
     def sizes(self) -> dict[str, Sizes]:
@@ -141,7 +150,7 @@ class WholeCluster:
 
     def inputs_for(self, request: Request) -> Inputs:
         """The objects and the nodes of the group that a request names. Raises UsageError for an unknown object."""
-        if missing := set(request.group) - self.names - self.stand_ins:
+        if missing := set(request.group) - self.names:
             raise unknown("object", min(missing), sorted(self.names))
         of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES, ROOM, PLACEMENT))
         key = request.group, fixed_size(request), of_nodes
@@ -173,9 +182,7 @@ class WholeCluster:
         if not request.is_on(RECOVERY):
             return self.inputs
         if not request.group:
-            inputs = self._with_preset(_at_size(self.described, request), request)
-            first, *later = inputs.applied
-            return attrs.evolve(inputs, applied=(with_stand_ins(first, self.dumped), *later))
+            return self._with_preset(_at_size(self.described, request), request)
         if request.is_on(OWN_NODES, default=True):
             own = self._with_preset(_at_size(_restricted(self.described, request.group), request), request)
             if request.release < Release.V0_6 or not notices_nodes(own, self._around(request).topology):

@@ -29,13 +29,15 @@ class Release(IntEnum):
     Events also strike the pods of Argo Rollouts. A node whose name is a part of another name can be equal to others.
     Quotas count pods at the size that a dump shows.
     """
+    V0_7 = 7
+    """The pods of a dump keep their labels, ports and rules, and `-n` removes none of its objects."""
 
 
 NEWEST = max(Release)
 
 MODEL = "model"
 """The setting in which pinned tests name their release. Every check of events has it."""
-MODELS = {"0.4": Release.V0_5_FILES, "0.5": Release.V0_5, "0.6": Release.V0_6}
+MODELS = {"0.4": Release.V0_5_FILES, "0.5": Release.V0_5, "0.6": Release.V0_6, "0.7": Release.V0_7}
 """The newest release that each of its values allows. The first is the default."""
 NEWEST_MODEL = [*MODELS][-1]
 

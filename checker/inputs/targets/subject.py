@@ -11,6 +11,7 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.manifest_changes import Recorded, recorded_fields
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.mistake import Mistake
 from clusterproof.checker.results.stop_reason import (
     INTERRUPTED,
@@ -71,6 +72,10 @@ class Subject:
     """The parts of the input that the model ignores."""
     mistakes: tuple[Mistake, ...] | None = None
     """The mistakes that need no event; None if it does not ask about recovery, so that none were looked for."""
+    contradictions: tuple[Contradiction, ...] = ()
+    """What a dump shows to be broken now, as far as that concerns its questions."""
+    blind_spots: Mapping[str, str] = field(factory=dict)
+    """What its input lacks, or its count of capacity ignores: a sentence for each code."""
     asked: Request | None = None
     """The request as it was typed, before its target was expanded."""
     applied: tuple[Any, ...] = ()

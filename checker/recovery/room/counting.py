@@ -8,9 +8,10 @@ from collections.abc import Sequence
 import attrs
 
 from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND
-from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes, with_workloads
+from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.inputs import reads_dumped_state
 from clusterproof.checker.inputs.clusters.parameters import SIZES
+from clusterproof.checker.inputs.clusters.present.stand_ins import with_stand_ins
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN, ROOM, SHARED, Request
@@ -21,10 +22,12 @@ from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.pods import PodsReader
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.results.room import MAX_MARGIN, Margin, RoomSummary
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.decisions.scheduling.node_affinity import can_score
 from clusterproof.models.kubernetes.model import constants_of
 from clusterproof.models.kubernetes.one_way_needs import serving_workloads
 from clusterproof.models.kubernetes.setup.initial.pod_pools import possible_specs
+from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import needed_workloads
 
 MARGIN_STEP = 5
@@ -44,10 +47,15 @@ def room_of(whole: WholeCluster, request: Request) -> Room | None:
     # In these cases, a full node does more than take a choice from the scheduler.
     if scope.scheduler != "any-feasible-node" or any(e.node_name or not can_score(e) for e in possible_specs(scope)):
         return None
+    return Room(load=load, needs=needs_in(whole, scope), size=_counted_size(request))
+
+
+def needs_in(whole: WholeCluster, scope: ClusterScope) -> dict[str, set[str]]:
+    """For each workload of a whole cluster, those that it needs. That includes the waits which no model follows."""
     needs = needed_workloads(scope)
     for wait in (each for each in whole.facts.waits if each.service in scope.services):
         needs.setdefault(wait.workload, set()).update(serving_workloads(scope, wait))
-    return Room(load=load, needs=needs, size=_counted_size(request))
+    return needs
 
 
 def load_of(whole: WholeCluster, request: Request) -> Load:
@@ -55,7 +63,7 @@ def load_of(whole: WholeCluster, request: Request) -> Load:
     settings = {**request.settings, AUTOSCALED: _counted_size(request), ROOM: SHARED}
     asked = with_questions(attrs.evolve(request, settings=settings), ())
     inputs, dumped = whole.inputs_for(asked), whole.dumped
-    manifests = with_workloads(inputs.applied[0], [each.workload for each in dumped.stand_ins.values() if each.ends])
+    manifests = with_stand_ins(inputs.applied[0], [each for each in dumped.stand_ins.values() if each.ends])
     scope = constants_of([manifests], inputs.topology, whole.scope_for(asked), for_check=False)
     unhealthy = unhealthy_nodes(inputs.topology)
     reader = PodsReader(scope=scope, manifests=manifests, dumped=dumped, sizes=whole.sizes, unhealthy=unhealthy)
@@ -85,28 +93,24 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
     """What was counted."""
     load, topology = room.load, whole.inputs.topology
     workers, unhealthy = workers_of(topology.nodes), unhealthy_nodes(topology)
-    own = (each for each in load.pods.values() if not (each.is_stand_in or each.ends))
+    lasting = grouped((whole.has_row(name), name) for name, each in load.pods.items() if not each.ends)
+    own, others = lasting.get(True, []), lasting.get(False, [])
+    other_pods = (pods for name, pods in whole.dumped.of_workload.items() if not whole.has_row(name))
     loss = next((each for each in questions if each.effects.loses_a_worker), None)
     return RoomSummary(
         workers=len(workers),
         closed=tuple(n for n in workers if n in unhealthy or load.scope.nodes[n].unschedulable),
-        own_pods=sum(each.at_rest for each in own),
-        other_pods=len(whole.dumped.staying) + sum(len(each.pods) for each in whole.dumped.stand_ins.values()),
+        own_pods=sum(load.pods[name].at_rest for name in own),
+        other_pods=len(whole.dumped.staying) + sum(map(len, other_pods)),
         size=room.size if whole.sizes else "",
         has_placement=load.has_dump,
-        others_without_room=() if loss is None else _others_without_room(room, loss),
-        margin=None if loss is None else _margin(room, loss),
+        others_without_room=tuple(name for name in others if loss and name in room.settle([name], loss).lacking),
+        margin=None if loss is None else _margin(room, own, loss),
     )
 
 
-def _others_without_room(room: Room, loss: Question) -> tuple[str, ...]:
-    stand_ins = (name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends)
-    return tuple(name for name in stand_ins if name in room.settle([name], loss).lacking)
-
-
-def _margin(room: Room, loss: Question) -> Margin | None:
+def _margin(room: Room, own: Sequence[str], loss: Question) -> Margin | None:
     """The largest growth at which all pods still run, and the room after the loss is still settled."""
-    own = [name for name, each in room.load.pods.items() if not (each.is_stand_in or each.ends)]
     found = room.settle(own, loss)
     if found.lacking:
         return None

@@ -173,7 +173,8 @@ class _Drains:
         return self._doubts_in({**self.results, **found})
 
     def _doubts_in(self, results: Results) -> _Doubts:
-        holding, limited = list[str](), list[str]()
+        held = (each for each in self.shared.plan.whole.comparison.contradictions if each.only_drains)
+        holding, limited = [name for each in held for name in each.workloads or [each.about]], list[str]()
         for search, result in results.items():
             group = search.group
             drains = [one for one in result.result.properties if one.name == drain_is_not_blocked.name]

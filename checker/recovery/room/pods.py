@@ -172,7 +172,6 @@ class PodsReader:
         pending, stranded = sum(not e.node for e in dumped), sum(e.node in self.unhealthy for e in dumped)
         is_daemon_set = isinstance(owner, api.DaemonSet)
         ends = Ref.named(pool.name).kind in JOB_KINDS or pod.spec.restart_policy != "Always"
-        is_each_alone = is_daemon_set or (stand_in is not None and not stand_in.has_all_rules)
         # The claim of a stand-in may keep it in its zone. If it is local, its pod waits only for its own old place.
         is_zonal = stand_in is not None and stand_in.has_claims
         has_its_number = is_daemon_set or len(dumped) <= _count(owner)
@@ -184,7 +183,7 @@ class PodsReader:
             requests=requests,
             count=1 if is_daemon_set else max(_count(owner), len(dumped)),
             nodes=frozenset(n for n in nodes if may_shrink or self._is_large_enough(n, pod)),
-            parts=tuple((n,) for n in nodes) if is_each_alone else self._parts(pod, nodes, related, volumes, is_zonal),
+            parts=tuple((n,) for n in nodes) if is_daemon_set else self._parts(pod, nodes, related, volumes, is_zonal),
             related=tuple(each.name for each in related),
             rivals=tuple(each.name for each in rivals),
             volumes=volumes,

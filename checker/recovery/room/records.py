@@ -82,7 +82,7 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
     others += (each.workload for each in staying if Ref.named(each.workload).kind == "Pod")
     own = (room.load.pods[name] for name in group.workloads if name in room.load.pods)
     may_wait = found.may_wait or found.lacking or any(may_need_its_node(room.load, each) for each in own)
-    if question.effects.drains and others and may_wait:  # no model has their budgets
+    if question.effects.drains and others and may_wait:  # their owners may hold it up
         limit = Limit(LimitKind.DRAIN_OF_OTHERS, detail=some_of(others))
         yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.workloads, questions=(question,))
 

@@ -9,7 +9,7 @@ import attrs
 
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
 from clusterproof.checker.interrupts import immediate_interrupts
-from clusterproof.checker.recovery.cells import owners_in, repeats, workloads_behind
+from clusterproof.checker.recovery.cells import is_false_start, owners_in, repeats, workloads_behind
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import Question
@@ -39,7 +39,8 @@ def with_shortages(
         with suppress(KeyboardInterrupt), immediate_interrupts():
             witnesses.look_for(search.group, search.question, _open_rows(search))
         for failure in witnesses.found[known:]:
-            on_refuted(failure.result)
+            if not is_false_start(failure.result, search.group.running):
+                on_refuted(failure.result)
 
     def completed(search: EventSearch) -> EventSearch:
         names = {each.name for each in chosen_properties(search.request)}

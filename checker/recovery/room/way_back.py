@@ -153,7 +153,7 @@ class WayBack:
 
     @cached_property
     def _budgets(self) -> list[list[Pods]]:
-        """The workloads of each budget. Nobody knows those of the stand-ins, so each may have one."""
+        """The workloads of each budget. The input may lack those of the stand-ins, so each may have one."""
         pods = self.load.pods.values()
         selected = (set(each) for each in self.load.scope.pods_of_budget.values())
         own = [[each for each in pods if not one.isdisjoint(each.pool.pods)] for one in selected]

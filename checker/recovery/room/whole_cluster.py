@@ -47,11 +47,11 @@ class WholeSearch:
         if sum(each.at_rest for each in load.pods.values()) > MAX_PODS:
             return None
         if load.preempting and any(each.workload for each in questions):  # then a rollout may harm any other workload
-            rows = sorted(filter(is_workload, whole.names))
+            rows = sorted(name for name in whole.names if is_workload(name) and whole.has_row(name))
         request, is_from_dump = with_room(plan.request, SHARED), from_dump and load.is_all_dumped
         if is_from_dump:
             request = attrs.evolve(request, settings={**request.settings, PLACEMENT: DUMP, AUTOSCALED: plan.room.size})
-        objects = tuple(sorted(whole.names | whole.stand_ins)) if is_from_dump else ()  # a named group is not divided
+        objects = tuple(sorted(whole.names)) if is_from_dump else ()  # a named group is not divided
         try:
             group = planned_group(whole, attrs.evolve(request, group=objects), questions, None, rows)
         except ManifestError:

@@ -104,7 +104,7 @@ class Witnesses:
         failures = failures_among(model, simulation, found)
         if any(each.is_resized for each in modelled):  # only the victim's shortage was confirmed at the real sizes
             return [each for each in failures if each.workloads == (victim.name,)]
-        return [each for each in failures if not self.plan.whole.stand_ins.issuperset(each.workloads)]
+        return [each for each in failures if any(map(self.plan.whole.has_row, each.workloads))]
 
     @cached_property
     def _objects_of(self) -> dict[str, Collection[str]]:

@@ -9,7 +9,7 @@ from attrs import Factory
 
 from clusterproof import Action
 from clusterproof.checker.inputs.clusters.node_pools import Pools
-from clusterproof.checker.inputs.clusters.present import Present
+from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api import ConfigMap

@@ -191,6 +191,8 @@ def _made_by_operators(manifests: api.Manifests) -> Iterator[Fact]:
         about = Ref.to(each)
         if maker := manifests.made.get((about.kind, each.metadata.namespace, each.metadata.name)):
             assumed = "have its operator's default settings. What the operator does during an event is not checked"
+            if maker.is_unknown:
+                assumed = f"get a new pod for each lost one. What {Ref.to(maker)} does during an event is not checked"
             if maker.other_pods:
                 assumed += f". The pods of {maker.other_pods.path} are not checked either"
             yield Fact(FactKind.OTHER_OWNER, about, assumed, each.source)

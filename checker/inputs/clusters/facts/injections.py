@@ -21,6 +21,11 @@ def injection_marks(manifests: api.Manifests, namespace: str, template: api.PodT
     return {key: value for key, value in marks if "inject" in key or "sidecar" in key}
 
 
+def requested_injections(marks: Mapping[str, str]) -> Iterator[str]:
+    """The keys that ask for an injection. The others only set a sidecar up, if there is one."""
+    return (key for key, value in marks.items() if "inject" in key and value.lower() not in _REFUSALS)
+
+
 def is_mutation(written: WrittenObject) -> bool:
     """Whether an object is a mutating webhook or policy for pods, or a rule of Kyverno or Gatekeeper for that."""
     group = written.key[0]
@@ -39,7 +44,6 @@ def injectors_of(origin: PodOrigin, manifests: api.Manifests) -> Iterator[str]:
     for each in manifests.webhook_configurations:
         if each.kind == _WEBHOOKS and any(may_call_hook(webhook, sent) is not False for webhook in each.webhooks):
             yield str(Ref.to(each))
-    for key, value in injection_marks(manifests, namespace, origin.template).items():
-        if "inject" in key and value.lower() not in _REFUSALS:  # other keys only set a sidecar up, if there is one
-            yield f"the webhook behind {key}"
+    for key in requested_injections(injection_marks(manifests, namespace, origin.template)):
+        yield f"the webhook behind {key}"
     yield from (str(Ref.to(each)) for each in manifests.written if each.kind != _WEBHOOKS and is_mutation(each))

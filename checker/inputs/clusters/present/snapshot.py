@@ -2,9 +2,11 @@
 
 from collections.abc import Iterator, Sequence
 
-from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
+import attrs
+
 from clusterproof.checker.inputs.clusters.facts.simplifying import keys_in
-from clusterproof.checker.inputs.clusters.present import Present, RealWorkload
+from clusterproof.checker.inputs.clusters.present.owners import pods_by_workload
+from clusterproof.checker.inputs.clusters.present.record import Present, RealWorkload
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
@@ -57,7 +59,7 @@ class Snapshot:
         """By namespace."""
 
     def _live_pods(self) -> Iterator[LivePod]:
-        owned = pods_by_workload([*workloads_of(self.manifests)], self.manifests)
+        owned = pods_by_workload([*workloads_of(self.manifests)], attrs.evolve(self.manifests, status=self.status))
         workloads = {(pod.namespace, pod.name): Ref.named(name) for name, pods in owned.items() for pod in pods}
         for pod in self.status.pods:
             kind, namespace, name = pod.workload

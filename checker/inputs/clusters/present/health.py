@@ -1,15 +1,16 @@
-"""Finds the pods of each workload in a dump, and what they show: their health, their start-up time and their use.
+"""Finds out what the pods of a workload show: their health, their start-up time and their use.
 
 Where a status leaves doubt, the worse reading counts, because an answer must not be better than the truth.
 """
 
 from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Sequence
 from statistics import median_high
 from typing import Literal
 
-from clusterproof.checker.inputs.clusters.dumped_pods import pods_by_workload
-from clusterproof.checker.inputs.clusters.present import RealWorkload
+from clusterproof.checker.inputs.clusters.present.owners import pods_by_workload
+from clusterproof.checker.inputs.clusters.present.record import RealWorkload
+from clusterproof.checker.inputs.clusters.present.successors import Successor
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
@@ -23,6 +24,7 @@ from clusterproof.models.kubernetes.setup.workloads import (
     identity_of,
     replicas_of,
     template_of,
+    waits_for_deletion,
 )
 
 STARTING = ("", "ContainerCreating", "PodInitializing")
@@ -54,6 +56,8 @@ class Observer:
     dead_nodes: Collection[str]
     of_operators: Collection[Identity]
     """The workloads that stand for the pods of operators."""
+    stored: Collection[Identity]
+    """The workloads that were read from the cluster, and not from a manifest."""
     taken: int
     """The time of the dump."""
 
@@ -84,6 +88,7 @@ class Observer:
             missing=missing,
             broken=broken,
             unscheduled=frozenset(each.name for each in faulty if not each.node),
+            overdue=frozenset(each.name for each in all_pods if is_overdue(each, self.taken)),
             failing=failing,
             unlisted=unlisted,
             is_refused=counted is not None and counted.cannot_create_pods and existing < wanted,
@@ -91,8 +96,22 @@ class Observer:
             cannot_start=self._cannot_start(workload, healthy, others),
             startup_seconds=startup,
             memory_use=spec.memory_use or self._memory_use(full_name(workload), healthy),
-            injected=_injected(spec, healthy),
+            successor=Successor.of(spec, [*healthy, *others]),
+            is_unchanged=self._is_unchanged(workload, [*healthy, *others]),
         )
+
+    def _is_unchanged(self, workload: Workload, pods: Sequence[PodStatus]) -> bool:
+        """A controller makes a pod of a new template at once, unless the user or admission holds it back."""
+        identity = identity_of(workload)
+        counted = self.status.workloads.get(identity)
+        if not pods or not (counted or identity in self.stored or identity in self.of_operators):
+            return False
+        if counted is not None and counted.update_revision:
+            return any(each.revision == counted.update_revision for each in pods)
+        if counted is not None and counted.cannot_create_pods:
+            return False
+        is_paused = isinstance(workload, api.Deployment) and workload.paused
+        return not (is_paused or waits_for_deletion(workload))
 
     def _holds_its_place(self, pod: PodStatus, workload: Workload) -> bool:
         """Whether a pod has no replacement. A StatefulSet waits for a terminating pod, even on a node that is down."""
@@ -181,12 +200,3 @@ def _startup_seconds(spec: api.PodSpec, pods: Sequence[PodStatus]) -> int | None
     ]
     plausible = [each for each in times if 0 < each <= MAX_STARTUP_SECONDS]
     return median_high(plausible) if plausible else None
-
-
-def _injected(spec: api.PodSpec, pods: Sequence[PodStatus]) -> Mapping[str, int]:
-    """Unless no name agrees, as for a workload that stands for an operator's pods."""
-    own, found = {each.name for each in long_running(spec)}, Counter[str]()
-    resources = pods[0].resources if pods and not own.isdisjoint(pods[0].resources) else {}
-    for name in resources.keys() - own:
-        found.update(resources[name].requests)
-    return dict(sorted(found.items()))

@@ -2,12 +2,11 @@
 
 from collections.abc import Collection, Iterator
 
-from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
-from clusterproof.checker.drill.drain.snapshot import LivePod, Snapshot
+from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches
-from clusterproof.models.kubernetes.api.status import BudgetStatus
+from clusterproof.models.kubernetes.api.status import BudgetStatus, PodStatus
 from clusterproof.models.kubernetes.decisions.disruption import CoveredPod, NoScaleError, disruptions_allowed, sync_pdb
 from clusterproof.models.kubernetes.decisions.eviction import BudgetView
 from clusterproof.models.kubernetes.explain.budget_refusals import why_no_eviction
@@ -21,13 +20,14 @@ class LiveBudget:
     def __init__(self, budget: api.PodDisruptionBudget, cluster: Snapshot) -> None:
         self.ref = Ref.to(budget)
         self.labels = budget.metadata.labels
-        self.conditions: list[Factor] = []
+        self.is_guessed = False
+        """Whether its status is outdated, or was computed without the real number of replicas."""
         self._budget = budget
         self._cluster = cluster
         self._first_pods = self.pods()
         status = cluster.status.budgets.get((self.ref.namespace, self.ref.name))
         if status is not None and not status.is_observed:
-            self.conditions.append(Factor(Condition.BUDGET_STATUS, self.ref))
+            self.is_guessed = True
         self._status = status if status is not None and status.is_observed else self._computed_status()
         # Where the status and the pods disagree, the worse reading counts, unless the dump lacks pods.
         self._unseen = self._status.healthy - sum(each.is_healthy for each in self._first_pods)
@@ -50,7 +50,7 @@ class LiveBudget:
                 scales[controller] = real.wanted if real else replicas_of(workload) or 0
             else:
                 scales[controller] = len(self._cluster.siblings(pod))
-                self.conditions.append(Factor(Condition.BUDGET_STATUS, self.ref))
+                self.is_guessed = True
         try:
             synced = sync_pdb(budget.min_available, budget.max_unavailable, covered, scales, {})
         except NoScaleError as error:
@@ -61,6 +61,20 @@ class LiveBudget:
             needed=synced.desired_healthy,
             expected=synced.expected_pods,
         )
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether its controller cannot count its pods."""
+        return bool(self._status.failure)
+
+    def needs_every_pod(self) -> bool:
+        """Whether it would allow no eviction even if its workloads had all their pods, and these were healthy."""
+        real = {each.workload: self._cluster.real(each) for each in self._first_pods}
+        wanted = sum(each.wanted for each in real.values() if each and all(map(self._covers, each.pods)))
+        return self._status.needed >= max(self._status.expected, wanted)
+
+    def _covers(self, pod: PodStatus) -> bool:
+        return self.selects(pod.namespace, pod.labels)
 
     def selects(self, namespace: str, labels: api.Labels) -> bool:
         """Whether it selects a pod with these labels."""
@@ -84,18 +98,17 @@ class LiveBudget:
             unhealthy_pod_eviction_policy=self._budget.unhealthy_pod_eviction_policy,
         )
 
-    def refusal(self) -> Factor:
-        """The obstacle for a pod whose eviction it refuses now."""
+    def refusal(self) -> str:
+        """Why it refuses an eviction now."""
         view = self.view()
-        reason = self._status.failure or "it " + why_no_eviction(
+        return self._status.failure or "it " + why_no_eviction(
             self._budget, healthy=view.current_healthy, needed=view.desired_healthy, expected=self._status.expected
         )
-        return Factor(Obstacle.BUDGET, self.ref, reason)
 
-    def operators(self) -> Iterator[Factor]:
+    def operators(self) -> Iterator[str]:
         """The operator that manages it: its owner or, as with Longhorn, that of the pod after which it is named."""
         owners = [self._cluster.status.budget_owners.get((self.ref.namespace, self.ref.name))]
         owners += (each.status.controller for each in self._first_pods if each.status.name == self.ref.name)
         for kind, name in filter(None, owners):
             if kind not in WORKLOADS:
-                yield Factor(Condition.OPERATOR, self.ref, f"{kind}/{name}")
+                yield f"{kind}/{name}"

@@ -1,4 +1,4 @@
-"""The present state of a real cluster, in the terms of a drill: by the full names of its workloads."""
+"""The present state of a real cluster, by the full names of its workloads."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import Literal
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.inputs.clusters.present.successors import Successor
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import PodDisruptionBudget, PodSpec
 from clusterproof.models.kubernetes.api.pods import MemoryUse
@@ -34,6 +35,8 @@ class RealWorkload:
     """The names of the pods that have a node which is up, are not ready, and are not just starting."""
     unscheduled: frozenset[str] = frozenset()
     """The names of the pods that find no node."""
+    overdue: frozenset[str] = frozenset()
+    """The names of the pods that are still terminating long after their grace period."""
     failing: int = 0
     """How many of the missing pods are broken. Their replacements fail, too."""
     unlisted: int = 0
@@ -46,13 +49,20 @@ class RealWorkload:
     """The new pods that would never start: none, those of the next release, or all."""
     startup_seconds: int | None = None
     memory_use: MemoryUse | None = None
-    injected: Mapping[str, int] = Factory(dict)
-    """The requests of the sidecars that its pods have, and its template has not."""
+    successor: Successor = Factory(Successor)
+    is_unchanged: bool = False
+    """Whether its template comes from the cluster, and some of these pods were made from that template."""
 
     @property
     def nodes(self) -> tuple[str, ...]:
         """The node of each pod that has one."""
         return tuple(each.node for each in self.pods if each.node)
+
+    @property
+    def is_catching_up(self) -> bool:
+        """Whether some pod is starting or leaving, and none is stuck. Its controller may make further pods then."""
+        is_stuck = self.broken or self.unscheduled or self.overdue or self.is_refused
+        return not is_stuck and any(each.name not in self.healthy and not each.has_ended for each in self.all_pods)
 
     @property
     def is_failing(self) -> bool:
@@ -78,6 +88,8 @@ class Present:
     has_placement: bool = False
     """Whether some pod is on a known node."""
     dead_nodes: frozenset[str] = frozenset()
+    autoscalers: Mapping[str, str] = Factory(dict)
+    """For each node whose pool can grow, the name of the autoscaler."""
     blocked_budgets: tuple[PodDisruptionBudget, ...] = ()
     """The budgets that allow no eviction, although the simulated pods would let them."""
     may_run_out_of_memory: bool = False
@@ -90,6 +102,11 @@ class Present:
     def is_only_placement(self) -> bool:
         """Whether the question is about one node or zone with the pods that it has now."""
         return self.has_placement and bool(self.only_nodes)
+
+    def lacks(self, kind: str) -> bool:
+        """Whether a dump has no object of a kind, so that the cluster may have some. `--live` records what it lists."""
+        inventory = self.status.inventory
+        return not (inventory.is_recorded or inventory.has_listed(kind))
 
     def is_asked_about(self, node: str | None) -> bool:
         """Whether the user's limit on the events includes a node."""

@@ -1,0 +1,53 @@
+"""Says what the input lacks, and what the count of capacity ignores. None of it is modelled."""
+
+from __future__ import annotations
+
+from clusterproof.checker.inputs.clusters.facts.injections import injection_marks, requested_injections
+from clusterproof.checker.inputs.clusters.present.record import Present
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.components.initialization import long_running
+from clusterproof.models.kubernetes.setup.workloads import full_name, identity_of, template_of, workloads_of
+from clusterproof.wording import some_of
+
+BUDGET = "PodDisruptionBudget"
+
+
+def blind_spots(manifests: api.Manifests, present: Present, *, drains: bool, counts_room: bool) -> dict[str, str]:
+    """The sentences that stand beside the answer, by their codes. drains: whether an event drains a node."""
+    found = {"budgets": _about_budgets(manifests, present) if drains else ""}
+    if counts_room:
+        found["injection"] = _about_injections(manifests, present)
+        found["vertical-autoscaler"] = _about_vertical_autoscalers(manifests)
+    return {code: text for code, text in found.items() if text}
+
+
+def _about_budgets(manifests: api.Manifests, present: Present) -> str:
+    inventory = present.status.inventory
+    if inventory.is_recorded and inventory.has_listed(BUDGET) and not inventory.is_complete(BUDGET):
+        return f"The {BUDGET}s of other namespaces were not read, and may block a drain."
+    if present.status.pods and present.lacks(BUDGET) and not manifests.pod_disruption_budgets:
+        return (
+            f"The input has no {BUDGET}s, so no budget blocks a drain in this check. "
+            "To include those of your cluster, add the output of kubectl get pdb -A -o yaml with -f."
+        )
+    return ""
+
+
+def _about_injections(manifests: api.Manifests, present: Present) -> str:
+    """The sidecars that running pods have are counted."""
+    names = []
+    for workload in workloads_of(manifests):
+        real, maker = present.workloads.get(full_name(workload)), manifests.made.get(identity_of(workload))
+        is_counted = (real and any(long_running(real.successor.added))) or (maker and maker.is_unknown)
+        marks = injection_marks(manifests, workload.metadata.namespace, template_of(workload))
+        if not is_counted and any(requested_injections(marks)):
+            names.append(full_name(workload))
+    return f"A sidecar injection is requested for {some_of(names)}, but no sidecar is counted." if names else ""
+
+
+def _about_vertical_autoscalers(manifests: api.Manifests) -> str:
+    """YAML reads the mode Off as false if it has no quotes."""
+    autoscalers = (each for each in manifests.written if each.kind == "VerticalPodAutoscaler")
+    active = [str(Ref.to(e)) for e in autoscalers if e.value("spec.updatePolicy.updateMode") not in ("Off", False)]
+    return f"A vertical autoscaler ({some_of(active)}) may raise requests, which is not counted." if active else ""

@@ -1,0 +1,107 @@
+"""The comparison as a whole, and its part about the health of pods and nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from functools import partial
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.comparison.held_drains import BudgetsNow, budgets_now, pods_that_stay
+from clusterproof.checker.inputs.clusters.comparison.scheduling_rules import rule_contradictions
+from clusterproof.checker.inputs.clusters.present.health import why_unready
+from clusterproof.checker.inputs.clusters.present.record import Present, RealWorkload
+from clusterproof.checker.inputs.clusters.present.snapshot import Snapshot
+from clusterproof.checker.inputs.clusters.present.stand_ins import name_in_the_cluster
+from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.status import NOT_READY, NodeStatus
+from clusterproof.models.kubernetes.setup.workloads import (
+    Workload,
+    full_name,
+    identity_of,
+    replicas_of,
+    template_of,
+    workloads_of,
+)
+from clusterproof.wording import counted, series, some_of
+
+UNHEALTHY = "unhealthy-pods"
+NOT_READY_CODES = ("pods-not-ready", UNHEALTHY)
+
+
+@frozen(kw_only=True, eq=False)
+class Comparison:
+    """How a dump and the first state differ. It is empty for manifests alone."""
+
+    contradictions: Sequence[Contradiction] = ()
+    """Nothing is proved that one of these concerns."""
+    running: frozenset[str] = frozenset()
+    """The workloads that are ready and unchanged. If the model cannot start one, the model lacks something."""
+    budgets: BudgetsNow = attrs.Factory(BudgetsNow)
+
+
+def compared_with_the_dump(
+    manifests: api.Manifests, present: Present, topology: api.Topology, rows: Collection[str]
+) -> Comparison:
+    """Compare the workloads of a model with their real pods. rows: the workloads that get verdicts."""
+    cluster = Snapshot(manifests, present, topology, "")
+    found = [*health_contradictions(manifests, present), *rule_contradictions(cluster)]
+    contradicted = {name for each in found for name in each.workloads}
+    budgets = budgets_now(cluster, rows)
+    running = (full_name(each) for each in workloads_of(manifests) if _runs(each, present.workloads[full_name(each)]))
+    return Comparison(
+        contradictions=(*found, *budgets.holding, *pods_that_stay(cluster, rows)),
+        running=frozenset(running) - contradicted,
+        budgets=budgets,
+    )
+
+
+def _runs(workload: Workload, real: RealWorkload) -> bool:
+    return real.is_unchanged and not real.old and len(real.healthy) >= (replicas_of(workload) or real.wanted)
+
+
+def health_contradictions(manifests: api.Manifests, present: Present) -> Iterator[Contradiction]:
+    """Each wanted pod must be ready or just starting, on a healthy node, and no further pod may be stuck."""
+    unhealthy = {name: each for name, each in present.status.nodes.items() if each.problems or each.taints}
+    pods = ((pod, name) for name, real in present.workloads.items() for pod in real.all_pods if not pod.has_ended)
+    on_node = grouped(dict.fromkeys((pod.node, name) for pod, name in pods if pod.node in unhealthy).keys())
+    for node, status in unhealthy.items():
+        yield _of_node(node, status, on_node.get(node, ()))
+    for workload in workloads_of(manifests):
+        if template_of(workload).spec.restart_policy == "Always":
+            yield from _of_workload(workload, name_in_the_cluster(workload, manifests), present)
+
+
+def _of_node(node: str, status: NodeStatus, workloads: Sequence[str]) -> Contradiction:
+    problems = status.problems or [each.key for each in status.taints]
+    text = f"Node/{node} is NotReady" if NOT_READY in problems else f"Node/{node} has {series(problems)}"
+    if workloads:
+        text += f", and still has pods of {some_of(workloads)}"
+    codes = ("node-problem", *NOT_READY_CODES)
+    return Contradiction(codes=codes, about=f"Node/{node}", text=f"{text}.", workloads=tuple(workloads))
+
+
+def _of_workload(workload: Workload, about: str, present: Present) -> Iterator[Contradiction]:
+    """The pods on a dead node are left to the contradiction about that node."""
+    real, identity = present.workloads[full_name(workload)], identity_of(workload)
+    found = partial(Contradiction, about=about, workloads=(full_name(workload),))
+    names = real.broken | real.unscheduled | real.overdue
+    stuck = [each for each in real.all_pods if each.name in names and each.node not in present.dead_nodes]
+    reasons = ", ".join(dict.fromkeys(filter(None, map(why_unready, stuck))))
+    why = f" ({reasons})" if reasons else ""
+    wanted, missing = real.wanted, real.missing
+    status = present.status.workloads.get(identity)
+    if status is None and not real.all_pods and present.status.inventory.is_complete("Pod", identity[1]):
+        wanted = missing = present.status.sizes.get(identity, 0)  # its controller has made no pod at all
+    is_stranded = any(each.node in present.dead_nodes for each in real.pods)
+    has_stuck_rollout = status is not None and (status.cannot_create_pods or (status.is_past_deadline and real.old))
+    if missing and (stuck or not (real.is_catching_up or is_stranded)):
+        codes = ("down-now", *NOT_READY_CODES) if missing >= wanted else NOT_READY_CODES
+        yield found(codes=codes, text=f"{about} has {wanted - missing} of {counted(wanted, 'pod')} ready{why}.")
+    elif has_stuck_rollout or (stuck and real.old):
+        yield found(codes=("rollout-now", UNHEALTHY), text=f"The rollout of {about} is stuck{why}.")
+    elif stuck:
+        yield found(codes=NOT_READY_CODES, text=f"The pod {stuck[0].name} of {about} is stuck{why}.")

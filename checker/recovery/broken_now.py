@@ -1,0 +1,103 @@
+"""Finds the cells that each contradiction of a dump concerns: those of its workloads, and of their clients."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import product
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.comparison.held_drains import BUDGET_CODES, open_drain
+from clusterproof.checker.inputs.clusters.whole import WholeCluster
+from clusterproof.checker.recovery.cells import cells_of
+from clusterproof.checker.recovery.guarded_groups import rows_of
+from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.recovery.questions import UNASKED_KINDS, Question, with_questions
+from clusterproof.checker.recovery.room.bound import Start, has_room, may_need_its_node
+from clusterproof.checker.recovery.room.counting import load_of, needs_in
+from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped, reachable
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.one_way_needs import serving_workloads
+from clusterproof.properties.nodes import drain_is_not_blocked
+from clusterproof.wording import dashed, some_of
+
+
+def contradictions_in(plan: EventPlan) -> tuple[Contradiction, ...]:
+    """All that is broken now, whichever cells are selected."""
+    found = [*plan.whole.comparison.contradictions, *_waiting_budgets(plan)]
+    if not found:
+        return ()
+    clients = _clients(plan)
+    return tuple(each if each.only_drains else _with_clients(each, clients, plan.whole) for each in found)
+
+
+def concerning_its_cells(plan: EventPlan) -> Iterator[Contradiction]:
+    """Those that concern the selected questions, with only their rows and events. A node concerns all."""
+    questions = [each for group in plan.groups for each in group.questions]
+    drains = [each for each in questions if each.effects.drains]
+    if drain_is_not_blocked.name not in map(dashed, with_questions(plan.request, drains[:1]).properties):
+        drains = []
+    cells = set(cells_of(plan))
+    for each in plan.contradictions:
+        events = tuple(dict.fromkeys(one.event for one in (drains if each.only_drains else questions)))
+        rows = tuple(name for name in each.workloads if any((name, event) in cells for event in events))
+        if events and (rows or each.verdict or Ref.named(each.about).kind == "Node"):
+            yield attrs.evolve(each, workloads=rows, events=events)
+
+
+def _clients(plan: EventPlan) -> dict[str, list[str]]:
+    """For each workload, those that need it: for a webhook, a wait or an affinity."""
+    whole = plan.whole
+    needs = plan.room.needs if plan.room else needs_in(whole, load_of(whole, plan.request).scope)
+    pairs = [(server, client) for client, servers in needs.items() for server in servers]
+    for group in plan.all_groups:  # a webhook may also guard other requests than the creation of pods
+        for guard in (each for each in group.guards if each.client == group.objects):
+            pairs += product(serving_workloads(guard.server.constants, guard.need), rows_of(guard.need, group))
+    return grouped(pair for pair in pairs if Ref.named(pair[1]).kind not in UNASKED_KINDS)
+
+
+def _with_clients(found: Contradiction, clients: Mapping[str, Sequence[str]], whole: WholeCluster) -> Contradiction:
+    """The pods of an unknown owner have no row, so they get a verdict of their own."""
+    if any(_is_asked_without_a_row(name, whole) for name in found.workloads):
+        found = attrs.evolve(found, verdict=Verdict.UNDETERMINED)
+    others = sorted(filter(whole.has_row, reachable(clients, *found.workloads).difference(found.workloads)))
+    if not others:
+        return found
+    text = f"{found.text} These pods are needed by {some_of(others)}."
+    return attrs.evolve(found, workloads=(*found.workloads, *others), text=text)
+
+
+def _is_asked_without_a_row(workload: str, whole: WholeCluster) -> bool:
+    """The pods of other namespaces, and those in the file of the nodes, are not asked about."""
+    status, namespace = whole.present.status, Ref.named(workload).namespace
+    asked = whole.request.namespace or status.inventory.namespace
+    if whole.has_row(workload) or asked not in ("", namespace):
+        return False
+    beside_nodes = {(each.namespace, each.name) for each in whole.described.topology.status.pods}
+    return any((each.namespace, each.name) not in beside_nodes for each in whole.present.workloads[workload].pods)
+
+
+def _waiting_budgets(plan: EventPlan) -> Iterator[Contradiction]:
+    """No search drains a workload without a row. So counting must find a node for each pod that a budget waits for."""
+    whole = plan.whole
+    drain = next((each for group in plan.all_groups for each in group.questions if each.effects.drains), None)
+    failing = {name for each in whole.comparison.contradictions for name in each.workloads}
+    for budget, workloads in whole.comparison.budgets.waiting.items():
+        unsearched = (name for name in workloads if not whole.has_row(name))
+        if drain and any(name in failing or not _moves_at_once(plan, name, drain) for name in unsearched):
+            text = (
+                f"{budget} makes the drain of a node with several of its pods wait for a new pod. "
+                "That pod may not run on any other node."
+            )
+            yield open_drain(BUDGET_CODES, budget, text)
+
+
+def _moves_at_once(plan: EventPlan, workload: str, drain: Question) -> bool:
+    room = plan.room
+    if room is None or workload not in room.load.pods:
+        return not plan.whole.request.nodes  # assumed nodes have a spare one
+    pods = room.load.pods[workload]
+    is_tied = may_need_its_node(room.load, pods) or (pods.is_stand_in and not pods.is_exact)
+    return not is_tied and has_room(room.load, pods, drain.effects, Start.THE_DUMP)

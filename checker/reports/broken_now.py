@@ -1,0 +1,73 @@
+"""What a dump shows to be broken now: as answers that users can accept, and as text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import date
+
+from attrs import evolve
+
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.acceptance import Accepted
+from clusterproof.checker.reports.answers import Answer
+from clusterproof.checker.reports.cell_answers import Answered
+from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.checker.results.reasons import parts_of
+from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.wording import limited, series
+
+HEADING = "BROKEN NOW"
+COLUMN = 12
+MAX_SHOWN = 5
+
+
+def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted: Sequence[Accepted]) -> Answer:
+    """The answer, which is excused if the user accepts all that is broken now, and no event has added anything."""
+    answer, one = answered
+    own = [each for each in found if each.concerns(answer.about, answer.after)]
+    if not own or any(each.events or not answer.after for each in one.traces):
+        return answer
+    if one.verdict is Verdict.REFUTED and not one.traces:
+        answer = evolve(answer, codes=own[0].codes[-1:])
+    entries = [_entry_for(each, answer, accepted) for each in own]
+    if not all(entries):
+        return answer
+    note = f"{entries[0]} (as {series(dict.fromkeys(each.name for each in entries if each))})"
+    if one.verdict is Verdict.REFUTED:
+        return evolve(answer, state="accepted", note=note)
+    if is_only_broken_now(one.reason, own):  # as a finding, it would hide a real one from a later --baseline
+        return evolve(answer, state="not checked", note=note, is_excused=True)
+    return answer
+
+
+def _entry_for(found: Contradiction, answer: Answer, accepted: Sequence[Accepted]) -> Accepted | None:
+    today = date.today()  # noqa: DTZ011  (the user's local date)
+    warnings = [Answer(name=code, state="warning", objects=(found.about, answer.about)) for code in found.codes]
+    return next((each for each in accepted if each.is_valid(today) and any(map(each.covers, warnings))), None)
+
+
+def is_only_broken_now(reason: str, found: Sequence[Contradiction]) -> bool:
+    """Whether what is broken now explains a verdict. A search that has not ended may have missed a further flaw."""
+    parts = parts_of(reason)
+    return any(each.text in parts for each in found) and all(stopped_by(each) is StoppedBy.OTHER for each in parts)
+
+
+def broken_now_lines(
+    found: Sequence[Contradiction], answers: Sequence[Answer], terminal: Terminal, *, is_whole: bool = False
+) -> Iterator[str]:
+    """Each thing with its code, first those that fail the run, and then what to do about these."""
+    unexpected = [each for each in answers if each.state in ("finding", "no answer")]
+    failing = [one for one in found if any(one.concerns(each.about, each.after) for each in unexpected)]
+    failing.sort(key=lambda each: each.verdict is not Verdict.REFUTED)
+    lines = [f"{each.codes[0]}: {each.text}" for each in dict.fromkeys((*failing, *found))]
+    for number, line in enumerate(lines if is_whole else limited(lines, MAX_SHOWN, "more, shown with -v")):
+        heading = "" if number else HEADING
+        first, *others = terminal.row(heading, printable(terminal.names.sentence(line)), COLUMN)
+        yield terminal.paint(heading, "warning") + first[len(heading) :] if heading else first
+        yield from others
+    if failing:
+        options = " ".join(dict.fromkeys(f"--accept={each.codes[0]}" for each in failing))
+        advice = f"Nothing that depends on this is proved. Repair it first, or add {options} to judge only the rest."
+        yield from terminal.rows([("fix", [advice])], COLUMN)

@@ -1,0 +1,46 @@
+"""Something that a dump shows, and that the first state of the model lacks."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.data_classes import frozen
+
+
+@frozen(kw_only=True)
+class Contradiction:
+    """One thing that is broken now. No proof that it concerns stands."""
+
+    codes: tuple[str, ...]
+    """The codes under which a drill reports it. Reports show the first, and `--accept` takes any."""
+    about: str
+    """The workload, the budget or the node."""
+    text: str
+    """Whole sentences."""
+    workloads: tuple[str, ...] = ()
+    """The workloads whose proofs it concerns."""
+    services: tuple[str, ...] = ()
+    """Their Services, in a check without cells."""
+    only_drains: bool = False
+    """Whether it concerns only the events that drain a node."""
+    verdict: Verdict | None = None
+    """The verdict on its own object, if the cells of these workloads do not say all."""
+    events: tuple[str, ...] = ()
+    """The events of a check that it concerns."""
+
+    def concerns(self, about: str, event: str) -> bool:
+        """Whether it concerns a cell or, without an event, the verdict on an object."""
+        if event:
+            return about in self.workloads and event in self.events
+        return about == self.about or (about in (*self.workloads, *self.services) and not self.only_drains)
+
+    def to_json(self) -> dict[str, Any]:
+        """As JSON."""
+        return {
+            "code": self.codes[0],
+            "object": self.about,
+            "text": self.text,
+            "workloads": [*self.workloads],
+            "events": [*self.events],
+        }
