@@ -31,6 +31,8 @@ WORKLOAD = re.compile(
 )
 _YTT = re.compile(r"""^#@ *load\("|^#@overlay/|^[^#"'\n]*: +#@ """, re.MULTILINE)
 """The templates of ytt are valid YAML, because their code stands in comments."""
+_EMPTY_LIST = re.compile(r"\s*\[\s*]\s*")
+_JSON_LIST = re.compile(r'\s*{\s*"(?:apiVersion|kind)"[^\[]*"items"')
 _BEGINNING_BYTES = 4096
 _RENDER_IT = "a template; render it, for example with helm template"
 
@@ -72,11 +74,13 @@ class PlainFiles:
             return []
         try:
             found = self.workspace.resources(file, text)
+            if not found and self.workspace.parsed(text, name):  # it has only empty lists
+                return []
             is_template = any("{{" in each.name or each.keys("metadata", "name") for each in found)
             is_template = is_template or (bool(_YTT.search(text)) and not any(map(_has_data, found)))
         except ManifestError:
             found, is_template = [], bool(TEMPLATE.search(text))
-            if not is_template and _TOP_LEVEL_TYPE.search(text):
+            if not is_template and (_TOP_LEVEL_TYPE.search(text) or _JSON_LIST.match(text)):
                 raise
         if is_template and WORKLOAD.search(text):
             into.omitted.append(
@@ -97,14 +101,14 @@ def is_check_file(file: Path) -> bool:
 
 
 def _text_with_kind(file: Path) -> str | None:
-    """The text of a file; None if it names no kind. Size and encoding are errors only for manifests."""
+    """The text of a file; None if it is no manifest. Size and encoding are errors only for manifests."""
     try:
         text = read_text(file)
     except ManifestError:
         if b"apiVersion" in _beginning(file):
             raise
         return None
-    return text if _TYPE.search(text) else None
+    return text if _TYPE.search(text) or _EMPTY_LIST.fullmatch(text) else None
 
 
 def _beginning(file: Path) -> bytes:

@@ -15,6 +15,8 @@ def flatten(node: Node, file: str) -> Iterator[Node]:
 
     Items of a typed list such as DeploymentList may leave out their kind.
     """
+    if isinstance(node, ListNode) and not node.items:  # support bundles write this for a kind without objects
+        return
     kind = text_at(node, "kind")
     items = node.entries.get("items") if isinstance(node, MapNode) else None
     if kind is None or not kind.endswith("List") or (items is None and kind != "List"):

@@ -188,6 +188,8 @@ class _Proposer:
 
     def _doubt(self, root: Rendered) -> str:
         """Why a unit that was read may not be deployed: nothing reaches it, or it lies apart from a main unit."""
+        if self.search.read[root] is self.search.dump:
+            return ""
         if root.script or not may_run_pods(root):  # without its budgets or classes, others would get wrong answers
             return ""
         if root.is_unreached and has_gitops(self.search.tree):  # a script is often for one part only
@@ -217,6 +219,9 @@ class _Proposer:
     def _paths(self, unit: Unit, *, whole_folders: bool) -> list[str]:
         """The fewest paths that name the files of a unit and nothing doubtful. A folder also covers future files."""
         assert unit.path is not None
+        if (dump := self.search.dump) and dump.unit == unit:
+            has_other_units = bool(self.search.candidates.found)
+            return [*map(self._relative, filter(self._may_be_manifest, dump.files))] if has_other_units else ["./"]
         files = next((each.files for each in self.search.candidates.found if each.unit == unit), None) or [unit.path]
         top, folder = self.search.workspace.folder, files[0].parent
         inner = [each for each in (folder, *folder.parents) if top in each.parents]

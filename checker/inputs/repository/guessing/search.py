@@ -19,6 +19,7 @@ from clusterproof.checker.inputs.repository.environments import rank
 from clusterproof.checker.inputs.repository.gitops import UnitTree, is_read_with, rendered
 from clusterproof.checker.inputs.repository.guessing.candidates import SERVING, Candidate, Candidates, values_of
 from clusterproof.checker.inputs.repository.guessing.chart_values import ChartValues
+from clusterproof.checker.inputs.repository.guessing.dumped_cluster import dump_among
 from clusterproof.checker.inputs.repository.guessing.other_tools import Tool, tool_of, unit_of
 from clusterproof.checker.inputs.repository.guessing.reach import mark_deployers
 from clusterproof.checker.inputs.repository.kustomizations import NAMES
@@ -82,6 +83,8 @@ class Search:
     """The files of other tools that count as deployed, the most likely first."""
     claimed: set[Path] = Factory(set)
     """The folders in which Flux or Argo CD decide what is deployed."""
+    dump: Candidate | None = None
+    """The plain files, if they describe one running cluster."""
     seen: set[Candidate] = Factory(set)
     warnings: list[str] = Factory(list)
 
@@ -100,6 +103,7 @@ class Search:
         tools = {each: tool for each in files if (tool := tool_of(self.workspace, each))}
         self.values.files = [each for each in files if each not in tools]
         self.candidates.search(self.values.files)
+        self._read_dump()
         self._read_all()
         self._name_tools(tools)
         self._name_links(found.links)
@@ -112,12 +116,20 @@ class Search:
         """Add an omission for each link that leads out of the repository, unless it cannot be deployed."""
         for link in (each.parent.resolve() / each.name for each in links):
             is_read = any(each.unit.kind != FILES and each.unit.path in link.parents for each in self.read)
-            if not (is_read or self.candidates.is_fixture(link) or self.tree.environments.excludes(link)):
+            is_aside = self.candidates.is_fixture(link) or self.tree.environments.excludes(link)
+            if not is_read and (self.dump or not is_aside):
                 unit = Unit("link", self.workspace.shown(link))
                 self.tree.add(rendered(unit, Source(unit.name, 1), partial(self._follow, link)))
 
     def _follow(self, link: Path, _: Rendered) -> None:
         self.workspace.inside(link)
+
+    def _read_dump(self) -> None:
+        """Read the files of a dump first, and take them from the candidates, so that no guess can drop one."""
+        self.dump = dump_among(self.candidates)
+        if self.dump is not None:
+            self.candidates.found = [each for each in self.candidates.found if each.unit.kind != FILES]
+            self._read([self.dump], several=False)
 
     def _read_all(self) -> None:
         """Read the units that deploy others first, because the rest may be their parts.
@@ -169,7 +181,7 @@ class Search:
         environments.clusters, environments.together = candidates.clusters(), candidates.together
         fixtures = {each for each in candidates.found if self._is_fixture(each) and not self._is_wanted(each)}
         real = [each for each in candidates.found if each not in fixtures]
-        real = real if any(candidates.may_have(each, WORKLOAD) for each in real) else candidates.found
+        real = real if self.dump or any(candidates.may_have(each, WORKLOAD) for each in real) else candidates.found
         values = (alternative for each in real if each.unit.kind == CHART for alternative in values_of(each.path))
         staged = [e.path for e in real if candidates.may_have(e, WORKLOAD) and environments.place_of(e.path)]
         environments.choose(staged or [e.path for e in real if candidates.may_have(e, SERVING)], values, wanted)
