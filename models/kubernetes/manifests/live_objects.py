@@ -18,6 +18,7 @@ from clusterproof.models.kubernetes.manifests.jobs import JOB_PARTS
 from clusterproof.models.kubernetes.manifests.operator_kinds.generation import annotations_read, fields_read
 from clusterproof.models.kubernetes.manifests.operator_kinds.table import table_of
 from clusterproof.models.kubernetes.manifests.pod_status import MIRROR, POD_PARTS
+from clusterproof.models.kubernetes.manifests.resizes import HELD_PARTS, RESIZE_PENDING
 from clusterproof.models.kubernetes.manifests.stored import STATUS_ONLY, WORKLOADS
 from clusterproof.models.kubernetes.manifests.withheld import without_unread_texts
 from clusterproof.models.kubernetes.manifests.yaml_tree import Parts
@@ -38,6 +39,12 @@ _IDENTITY: Mapping[str, Parts] = {"apiVersion": True, "kind": True, "metadata": 
 _POD_METADATA: Parts = dict.fromkeys(
     ("creationTimestamp", "deletionTimestamp", "finalizers", "labels", "name", "namespace", "ownerReferences"), True
 )
+_ROOM_STATUS: Parts = {
+    **dict.fromkeys(("phase", "resize"), True),
+    "containerStatuses": {"name": True, **HELD_PARTS},
+    "initContainerStatuses": {"name": True, **HELD_PARTS},
+    **HELD_PARTS,
+}
 _PARTS_BY_KIND: Mapping[str, Mapping[str, Parts]] = {
     **dict.fromkeys((*POLICIES, *BINDINGS), POLICY_PARTS),
     "CSINode": {"spec": {"drivers": {"name": True, "allocatable": True}}},
@@ -102,7 +109,9 @@ def room_of_pod(pod: Object) -> Object | None:
     if not pod.get("spec", {}).get("nodeName") and pod.get("status", {}).get("phase") in ("Succeeded", "Failed"):
         return None
     metadata: Parts = dict.fromkeys(("deletionTimestamp", "labels", "name", "namespace"), True)
-    kept = _status_only_pod(pod, {"metadata": metadata, "spec": POD_PARTS["spec"], "status": {"phase": True}})
+    kept = _status_only_pod(pod, {"metadata": metadata, "spec": POD_PARTS["spec"], "status": _ROOM_STATUS})
+    if resizes := [each for each in pod.get("status", {}).get("conditions", ()) if each["type"] == RESIZE_PENDING]:
+        kept["status"]["conditions"] = _only(resizes, dict.fromkeys(("reason", "status", "type"), True))
     if controllers := [each for each in pod["metadata"].get("ownerReferences", ()) if each.get("controller")]:
         kept["metadata"]["ownerReferences"] = _only(controllers, dict.fromkeys(("controller", "kind", "name"), True))
     return kept

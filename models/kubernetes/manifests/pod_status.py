@@ -5,7 +5,6 @@ Source: https://kubernetes.io/docs/reference/kubernetes-api/workload-resources/p
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import partial
 
@@ -24,6 +23,7 @@ from clusterproof.models.kubernetes.manifests.containers import read_ports, read
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.pods import read_grace
 from clusterproof.models.kubernetes.manifests.references import CLASSES
+from clusterproof.models.kubernetes.manifests.resizes import HELD_PARTS, Held, read_held
 from clusterproof.models.kubernetes.manifests.scheduling import read_affinity, read_tolerations, read_topology_spread
 from clusterproof.models.kubernetes.manifests.status_fields import StatusFields
 from clusterproof.models.kubernetes.manifests.stored import controller_of, workload_of
@@ -52,8 +52,8 @@ _VOLUME: Parts = {
 }
 _STATE: Parts = {"waiting": {"reason": True}, "running": True, "terminated": {"reason": True, "finishedAt": True}}
 _CONTAINER_STATUS: Parts = {
-    **dict.fromkeys(("allocatedResources", "name", "ready", "restartCount"), True),
-    "resources": {"requests": True},
+    **dict.fromkeys(("name", "ready", "restartCount"), True),
+    **HELD_PARTS,
     "state": _STATE,
     "lastState": _STATE,
 }
@@ -67,7 +67,8 @@ POD_PARTS: Mapping[str, Parts] = {
         "volumes": _VOLUME,
     },
     "status": {
-        **dict.fromkeys(("message", "nominatedNodeName", "phase", "reason", "startTime"), True),
+        **dict.fromkeys(("message", "nominatedNodeName", "phase", "reason", "resize", "startTime"), True),
+        **HELD_PARTS,
         **dict.fromkeys(("containerStatuses", "initContainerStatuses"), _CONTAINER_STATUS),
         "conditions": dict.fromkeys(("lastTransitionTime", "message", "reason", "status", "type"), True),
     },
@@ -95,33 +96,20 @@ def read_pod_status(top: Fields, namespace: str, reader: StatusFields) -> PodSta
         start_time=reader.time(metadata, "creationTimestamp"),
         source=top.source,
     )
-    held: dict[str, Counter[str]] = reader.attempt(partial(_held_resources, top), {})
+    held = reader.attempt(partial(read_held, top), Held())
     pod = reader.attempt(partial(_with_resources, pod, spec, held), pod)
     pod = reader.attempt(partial(_with_own_spec, pod, spec), pod)
     pod = reader.attempt(partial(_with_needs, pod, spec), pod)
     return reader.attempt(partial(_with_status, pod, top, reader), pod)
 
 
-def _held_resources(top: Fields) -> dict[str, Counter[str]]:
-    """What the kubelet has given each container. The scheduler counts that until a resize in place has released it.
-
-    Source: staging/src/k8s.io/component-helpers/resource/helpers.go (PodRequests)
-    """
-    status = top.fields_or_empty("status")
-    held = {}
-    for each in (*status.items("containerStatuses"), *status.items("initContainerStatuses")):
-        actual = read_resource_amounts(each.fields_or_empty("resources"), "requests")
-        held[each.text("name", "")] = Counter(actual) | Counter(read_resource_amounts(each, "allocatedResources"))
-    return held
-
-
-def _with_resources(pod: PodStatus, spec: Fields, held: Mapping[str, Mapping[str, int]]) -> PodStatus:
+def _with_resources(pod: PodStatus, spec: Fields, held: Held) -> PodStatus:
     containers = tuple(_container(each, held) for each in spec.items("containers"))
     init = tuple(_container(each, held) for each in spec.items("initContainers"))
     whole = PodSpec(
         containers=containers,
         init_containers=init,
-        requests=read_resource_amounts(spec.fields_or_empty("resources"), "requests"),
+        requests=held.pod_level_requests(read_resource_amounts(spec.fields_or_empty("resources"), "requests")),
         limits=read_resource_amounts(spec.fields_or_empty("resources"), "limits"),
         priority=spec.integer("priority", 0),
         overhead=read_resource_amounts(spec, "overhead"),
@@ -187,16 +175,13 @@ def _config_map_references(spec: Fields) -> Iterator[Fields | None]:
         yield from (each.fields_or_empty("valueFrom").fields("configMapKeyRef") for each in container.items("env"))
 
 
-def _container(fields: Fields, held: Mapping[str, Mapping[str, int]]) -> Container:
+def _container(fields: Fields, held: Held) -> Container:
     resources = fields.fields_or_empty("resources")
     limits = read_resource_amounts(resources, "limits")
     name = fields.text("name", "")
-    requests = limits | read_resource_amounts(resources, "requests")
-    for resource, amount in held.get(name, {}).items():
-        requests[resource] = max(amount, requests.get(resource, 0))
     return Container(
         name=name,
-        requests=requests,
+        requests=held.container_requests(name, limits | read_resource_amounts(resources, "requests")),
         limits=limits,
         ports=read_ports(fields),
         restart_policy=fields.text("restartPolicy", None),
