@@ -8,6 +8,8 @@ from itertools import product
 import attrs
 
 from clusterproof.checker.inputs.clusters.comparison.held_drains import BUDGET_CODES, open_drain
+from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import service_name
+from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.recovery.cells import cells_of
 from clusterproof.checker.recovery.guarded_groups import rows_of
@@ -18,7 +20,9 @@ from clusterproof.checker.recovery.room.counting import load_of, needs_in
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped, reachable
+from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.one_way_needs import serving_workloads
 from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.wording import dashed, some_of
@@ -55,7 +59,18 @@ def _clients(plan: EventPlan) -> dict[str, list[str]]:
     for group in plan.all_groups:  # a webhook may also guard other requests than the creation of pods
         for guard in (each for each in group.guards if each.client == group.objects):
             pairs += product(serving_workloads(guard.server.constants, guard.need), rows_of(guard.need, group))
+    services = {service_name(each): each for each in whole.described.applied[0].services}
+    for wait in (each for each in whole.facts.certain_needs if each.service in services):
+        pairs += ((name, wait.workload) for name in _really_selected(services[wait.service], whole.present))
     return grouped(pair for pair in pairs if Ref.named(pair[1]).kind not in UNASKED_KINDS)
+
+
+def _really_selected(service: api.Service, present: Present) -> Iterator[str]:
+    """The workloads behind a Service. It may select a label that no template has, such as that of a leader."""
+    for name, real in present.workloads.items():
+        near = (each for each in real.pods if each.namespace == service.metadata.namespace)
+        if service.selector and any(matches_labels(service.selector, each.labels) for each in near):
+            yield name
 
 
 def _with_clients(found: Contradiction, clients: Mapping[str, Sequence[str]], whole: WholeCluster) -> Contradiction:

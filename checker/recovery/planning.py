@@ -94,7 +94,7 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         room=None if plan.room is None else summary_of(plan.room, whole, questions),
         inputs=inputs,
         blind_spots=blind_spots(
-            whole.described.applied[0],
+            whole.described,
             whole.present,
             drains=any(each.effects.drains for each in questions),
             counts_room=plan.room is not None or bool(whole.request.nodes),

@@ -29,6 +29,8 @@ def with_broken_now(answered: Answered, found: Sequence[Contradiction], accepted
     own = [each for each in found if each.concerns(answer.about, answer.after)]
     if not own or any(each.events or not answer.after for each in one.traces):
         return answer
+    if one.traces and not any(each.explains_start for each in own):
+        return answer
     if one.verdict is Verdict.REFUTED and not one.traces:
         answer = evolve(answer, codes=own[0].codes[-1:])
     entries = [_entry_for(each, answer, accepted) for each in own]
@@ -59,6 +61,7 @@ def broken_now_lines(
 ) -> Iterator[str]:
     """Each thing with its code, first those that fail the run, and then what to do about these."""
     unexpected = [each for each in answers if each.state in ("finding", "no answer")]
+    unexpected = [each for each in unexpected if not (each.story and each.state == "finding")]  # it has its own fix
     failing = [one for one in found if any(one.concerns(each.about, each.after) for each in unexpected)]
     failing.sort(key=lambda each: each.verdict is not Verdict.REFUTED)
     lines = [f"{each.codes[0]}: {each.text}" for each in dict.fromkeys((*failing, *found))]
@@ -68,6 +71,6 @@ def broken_now_lines(
         yield terminal.paint(heading, "warning") + first[len(heading) :] if heading else first
         yield from others
     if failing:
-        options = " ".join(dict.fromkeys(f"--accept={each.codes[0]}" for each in failing))
-        advice = f"Nothing that depends on this is proved. Repair it first, or add {options} to judge only the rest."
+        option = f"--accept={failing[0].about.rpartition('/')[2]}:{failing[0].codes[0]}"
+        advice = f"Resolve this first. To judge only the rest, accept each entry, as with {option}."
         yield from terminal.rows([("fix", [advice])], COLUMN)

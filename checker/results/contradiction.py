@@ -22,6 +22,8 @@ class Contradiction:
     """The workloads whose proofs it concerns."""
     services: tuple[str, ...] = ()
     """Their Services, in a check without cells."""
+    explains_start: bool = False
+    """Whether the failing pods have the template of the model, so that a failure without any event is no news."""
     only_drains: bool = False
     """Whether it concerns only the events that drain a node."""
     verdict: Verdict | None = None

@@ -203,3 +203,25 @@ def test_blind_spots_are_named_and_fail_nothing(tmp_path):
 
     assert (found.code, [*found.data["blind_spots"]]) == (0, ["budgets", "injection", "vertical-autoscaler"])
     assert "blind_spots" not in plain.data
+
+
+def test_a_manifest_is_tried_on_a_dump(tmp_path):
+    """It replaces the stored object, and no accepted code excuses that its pods fit nowhere."""
+    change, options = tmp_path / "web.yaml", (CRASH, "--accept=pods-not-ready")
+    codes = []
+    for cpu in (200, 40_000):
+        change.write_text(builder.as_text(sized("web", cpu, 2)))
+        codes.append(checked(tmp_path, [*NODES, WEB, FIRST, CRASHING], "-f", str(change), *options).code)
+
+    assert codes == [0, 1]
+
+
+@pytest.mark.parametrize(("listed", "code"), [("other", 3), ("settings", 0)])
+def test_new_pods_need_what_the_cluster_has_lost(tmp_path, listed, code):
+    """A ConfigMap is missing if the dump lists the others of its namespace."""
+    web, pod = running("web", 100, "n1", container={"envFrom": [{"configMapRef": {"name": "settings"}}]})
+
+    assert (
+        checked(tmp_path, [*NODES, stored(web), pod, stored(builder.thing("ConfigMap", listed, "v1"))], CRASH).code
+        == code
+    )

@@ -15,11 +15,8 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.starts import Gate
 from clusterproof.models.kubernetes.decisions import pod_security_admission, resource_quota
 from clusterproof.models.kubernetes.decisions.admission.pod_creation import NewPod, PodOrigin, create_pod
-from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.decisions.webhooks import BIND, CREATE, REPORT
-from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
-from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.setup.workloads import template_of
 from clusterproof.wording import series
 
@@ -121,23 +118,11 @@ def _controller(cluster: Snapshot, pod: LivePod) -> Iterator[Factor]:
 
 
 def _references(cluster: Snapshot, new: PlacedPod) -> Iterator[Factor]:
-    """The objects and keys that a pod names. Secrets are never listed in full, and are assumed to exist."""
-    spec = new.spec
-    config_maps = [*spec.config_map_volumes, *(each.name for each in spec.required_keys if each.kind == "ConfigMap")]
-    config_maps += (name for each in (*spec.containers, *spec.init_containers) for name in each.config_map_env_from)
-    names = [*spec.required_objects, *(f"ConfigMap/{name}" for name in config_maps)]
-    if spec.priority_class_name and spec.priority_class_name not in SYSTEM_PRIORITIES:
-        names.append(f"PriorityClass/{spec.priority_class_name}")
-    for kind, _, name in (each.partition("/") for each in names):
-        if kind == "Secret" or (kind, name) in MADE_IN_EACH_NAMESPACE:
-            continue
-        namespace = EVERYWHERE if kind in CLUSTER_SCOPED else new.namespace
-        exists = cluster.inventory.exists(kind, namespace, name)
+    """The objects and keys that a pod names."""
+    for ref, exists in cluster.named_by(new.spec, new.namespace):
         if not exists:
-            yield Factor(
-                Condition.EXISTS if exists is None else Obstacle.MISSING, Ref(kind, name, namespace or "default")
-            )
-    for key in spec.required_keys:
+            yield Factor(Condition.EXISTS if exists is None else Obstacle.MISSING, ref)
+    for key in new.spec.required_keys:
         ref = Ref(key.kind, key.name, new.namespace)
         if ref in cluster.keys and key.key not in cluster.keys[ref]:
             yield Factor(Obstacle.MISSING_KEY, ref, key.key)

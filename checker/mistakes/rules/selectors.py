@@ -7,7 +7,7 @@ from clusterproof.checker.inputs.clusters.selecting import budgets_without_workl
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.api.selectors import selects_a_leader
+from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
 
 
 @mistake(
@@ -23,6 +23,9 @@ def idle_budget(facts: ManifestFacts) -> Iterator[Note]:
     with_operators = {each.metadata.namespace for each in facts.manifests.made.values()}
     for budget in () if facts.coverage.omitted else budgets_without_workload(facts.manifests):
         if selects_a_leader(budget.selector.match_labels if budget.selector else ()):
+            continue
+        near = (each for each in facts.manifests.status.pods if each.namespace == budget.metadata.namespace)
+        if any(each.is_active and matches(budget.selector, each.labels) for each in near):
             continue
         if budget.metadata.namespace in with_operators:
             yield note_on(budget, case="operator", origin=Basis.ASSUMED)

@@ -9,7 +9,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
+from attrs import evolve
+
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
+from clusterproof.models.kubernetes.api.inventory import Inventory
 from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS
 from clusterproof.models.kubernetes.api.topology import HOSTNAME
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Accepted, accepted_version, nearest_version
@@ -51,7 +54,11 @@ def read_nodes(
     if not found:
         raise ManifestError(file, 1, "document", "lists no node; write the output of kubectl get nodes -o yaml")
     pods = [each for each in found if with_pods and each.kind == "Pod"]
-    return topology_of([each for each in found if each.kind == "Node"] or found, version, pods, accepted=accepted)
+    topology = topology_of([each for each in found if each.kind == "Node"] or found, version, pods, accepted=accepted)
+    listed = Inventory(
+        objects=frozenset((each.kind, each.namespace, each.name) for each in found if each.kind != "Node")
+    )
+    return evolve(topology, status=evolve(topology.status, inventory=listed))
 
 
 def topology_of(

@@ -3,19 +3,29 @@
 from __future__ import annotations
 
 from clusterproof.checker.inputs.clusters.facts.injections import injection_marks, requested_injections
+from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.components.initialization import long_running
 from clusterproof.models.kubernetes.setup.workloads import full_name, identity_of, template_of, workloads_of
-from clusterproof.wording import some_of
+from clusterproof.wording import series, some_of
 
 BUDGET = "PodDisruptionBudget"
+OBSTACLES = (BUDGET, "ResourceQuota", "LimitRange", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration")
+"""The kinds that can stop an eviction or a new pod."""
 
 
-def blind_spots(manifests: api.Manifests, present: Present, *, drains: bool, counts_room: bool) -> dict[str, str]:
+def blind_spots(inputs: Inputs, present: Present, *, drains: bool, counts_room: bool) -> dict[str, str]:
     """The sentences that stand beside the answer, by their codes. drains: whether an event drains a node."""
-    found = {"budgets": _about_budgets(manifests, present) if drains else ""}
+    manifests = inputs.applied[0]
+    ignored = sorted({kind for kind, _, _ in inputs.topology.status.inventory.objects}.intersection(OBSTACLES))
+    found = {"budgets": _about_budgets(manifests, present) if drains and BUDGET not in ignored else ""}
+    if ignored:
+        found["file-of-nodes"] = (
+            f"--nodes reads only Nodes and Pods, so the {series(f'{kind}s' for kind in ignored)} of that file are "
+            "ignored. To include them, give the file with -f, before your manifests."
+        )
     if counts_room:
         found["injection"] = _about_injections(manifests, present)
         found["vertical-autoscaler"] = _about_vertical_autoscalers(manifests)

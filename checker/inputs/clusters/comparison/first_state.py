@@ -8,6 +8,7 @@ from functools import partial
 import attrs
 
 from clusterproof.checker.inputs.clusters.comparison.held_drains import BudgetsNow, budgets_now, pods_that_stay
+from clusterproof.checker.inputs.clusters.comparison.lost_objects import lost_objects
 from clusterproof.checker.inputs.clusters.comparison.scheduling_rules import rule_contradictions
 from clusterproof.checker.inputs.clusters.present.health import why_unready
 from clusterproof.checker.inputs.clusters.present.record import Present, RealWorkload
@@ -48,7 +49,7 @@ def compared_with_the_dump(
 ) -> Comparison:
     """Compare the workloads of a model with their real pods. rows: the workloads that get verdicts."""
     cluster = Snapshot(manifests, present, topology, "")
-    found = [*health_contradictions(manifests, present), *rule_contradictions(cluster)]
+    found = [*health_contradictions(manifests, present), *rule_contradictions(cluster), *lost_objects(cluster)]
     contradicted = {name for each in found for name in each.workloads}
     budgets = budgets_now(cluster, rows)
     running = (full_name(each) for each in workloads_of(manifests) if _runs(each, present.workloads[full_name(each)]))
@@ -69,25 +70,33 @@ def health_contradictions(manifests: api.Manifests, present: Present) -> Iterato
     pods = ((pod, name) for name, real in present.workloads.items() for pod in real.all_pods if not pod.has_ended)
     on_node = grouped(dict.fromkeys((pod.node, name) for pod, name in pods if pod.node in unhealthy).keys())
     for node, status in unhealthy.items():
-        yield _of_node(node, status, on_node.get(node, ()))
+        yield _of_node(node, status, on_node.get(node, ()), present)
     for workload in workloads_of(manifests):
         if template_of(workload).spec.restart_policy == "Always":
             yield from _of_workload(workload, name_in_the_cluster(workload, manifests), present)
 
 
-def _of_node(node: str, status: NodeStatus, workloads: Sequence[str]) -> Contradiction:
+def _of_node(node: str, status: NodeStatus, workloads: Sequence[str], present: Present) -> Contradiction:
+    is_unchanged = all(present.workloads[name].is_unchanged for name in workloads)
     problems = status.problems or [each.key for each in status.taints]
     text = f"Node/{node} is NotReady" if NOT_READY in problems else f"Node/{node} has {series(problems)}"
     if workloads:
         text += f", and still has pods of {some_of(workloads)}"
     codes = ("node-problem", *NOT_READY_CODES)
-    return Contradiction(codes=codes, about=f"Node/{node}", text=f"{text}.", workloads=tuple(workloads))
+    return Contradiction(
+        codes=codes, about=f"Node/{node}", text=f"{text}.", workloads=tuple(workloads), explains_start=is_unchanged
+    )
 
 
 def _of_workload(workload: Workload, about: str, present: Present) -> Iterator[Contradiction]:
     """The pods on a dead node are left to the contradiction about that node."""
     real, identity = present.workloads[full_name(workload)], identity_of(workload)
-    found = partial(Contradiction, about=about, workloads=(full_name(workload),))
+    found = partial(
+        Contradiction,
+        about=about,
+        workloads=(full_name(workload),),
+        explains_start=real.is_unchanged or real.is_refused or not real.all_pods,
+    )
     names = real.broken | real.unscheduled | real.overdue
     stuck = [each for each in real.all_pods if each.name in names and each.node not in present.dead_nodes]
     reasons = ", ".join(dict.fromkeys(filter(None, map(why_unready, stuck))))

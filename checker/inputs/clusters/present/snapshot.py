@@ -10,12 +10,16 @@ from clusterproof.checker.inputs.clusters.present.record import Present, RealWor
 from clusterproof.data_classes import define
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
+from clusterproof.models.kubernetes.api.inventory import EVERYWHERE
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches_labels
 from clusterproof.models.kubernetes.api.status import PodStatus
+from clusterproof.models.kubernetes.decisions.admission.priority import SYSTEM_PRIORITIES
 from clusterproof.models.kubernetes.decisions.admission.surroundings import Surroundings
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import PlacedPod
 from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels
+from clusterproof.models.kubernetes.manifests.kinds import CLUSTER_SCOPED
+from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.setup.workloads import Workload, workloads_of
 
 
@@ -100,6 +104,22 @@ class Snapshot:
         """The healthy pods that a Service selects now."""
         healthy = (each for each in self.pods.get(service.metadata.namespace, ()) if each.is_healthy)
         return [each for each in healthy if service.selector and matches_labels(service.selector, each.placed.labels)]
+
+    def named_by(self, spec: api.PodSpec, namespace: str) -> Iterator[tuple[Ref, bool | None]]:
+        """The objects that a new pod needs, and whether each exists. Secrets are never listed in full."""
+        config_maps = [
+            *spec.config_map_volumes,
+            *(each.name for each in spec.required_keys if each.kind == "ConfigMap"),
+        ]
+        config_maps += (name for each in (*spec.containers, *spec.init_containers) for name in each.config_map_env_from)
+        names = [*spec.required_objects, *(f"ConfigMap/{name}" for name in config_maps)]
+        if spec.priority_class_name and spec.priority_class_name not in SYSTEM_PRIORITIES:
+            names.append(f"PriorityClass/{spec.priority_class_name}")
+        for kind, _, name in (each.partition("/") for each in names):
+            if kind == "Secret" or (kind, name) in MADE_IN_EACH_NAMESPACE:
+                continue
+            scope = EVERYWHERE if kind in CLUSTER_SCOPED else namespace
+            yield Ref(kind, name, scope or "default"), self.inventory.exists(kind, scope, name)
 
     def real(self, pod: LivePod) -> RealWorkload | None:
         """What the dump shows of a pod's workload; None if that is not drilled, such as a Job."""
