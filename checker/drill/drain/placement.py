@@ -8,11 +8,12 @@ from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.new_pods import template_for
 from clusterproof.checker.drill.plan.present import condition_taints
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
-from clusterproof.checker.inputs.clusters.parameters import copy_of_node
+from clusterproof.checker.inputs.clusters.present.pools import new_node_like
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.checker.inputs.clusters.present.successors import certain_tolerations
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.api import NodeSpec
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.storage import PersistentVolume, allows_several_nodes
 from clusterproof.models.kubernetes.decisions import preemption, scheduler
@@ -159,16 +160,16 @@ class Placer:
         return best.node, [each for each in pods[best.node] if str(each.ref) in best.victims]
 
     def autoscaler_for(self, new: PlacedPod) -> Factor | None:
-        """The node autoscaler that may help a Pending pod, because it would fit an empty copy of some node."""
-        autoscalers = self._cluster.present.autoscalers
-        nodes = self._nodes()
-        for node in self._cluster.topology.nodes:
-            if node.name not in autoscalers:
-                continue
-            spec = copy_of_node(node, f"new-{node.name}")
-            # Drivers of local volumes repeat the name in labels of their own.
-            labels = {key: spec.name if value == node.name else value for key, value in spec.labels.items()}
-            copy = NodeInfo(spec=attrs.evolve(spec, labels=labels, unschedulable=False))
-            if scheduler.feasible(self._with_volumes(new, [copy]), copy, [*nodes, copy]) is None:
-                return Factor(Condition.AUTOSCALER, Ref("Autoscaler", autoscalers[node.name]))
+        """The node autoscaler that may help a Pending pod, because it would fit a new node beside the DaemonSets."""
+        nodes = {each.spec.name: each for each in self._nodes()}
+        for pool in (each for each in self._cluster.present.pools if not each.only_for_drains):
+            for like in (nodes[name].spec for name in pool.nodes if pool.more_like(nodes[name].spec)):
+                copy = self._new_node(like, nodes)
+                if scheduler.feasible(self._with_volumes(new, [copy]), copy, [*nodes.values(), copy]) is None:
+                    return Factor(Condition.AUTOSCALER, Ref("Autoscaler", pool.by))
         return None
+
+    def _new_node(self, like: NodeSpec, taken_names: Collection[str]) -> NodeInfo:
+        spec, there = new_node_like(like, taken_names), self._pods_by_node().get(like.name, ())
+        daemons = (each.placed for each in there if each.workload.kind == "DaemonSet" or each.status.is_mirror)
+        return NodeInfo(spec=spec, pods=tuple(attrs.evolve(each, node=spec.name) for each in daemons))

@@ -78,6 +78,11 @@ Pools = Mapping[str, tuple[str, Replacement]]
 """The name and the replacement of the pool of each worker that is replaced."""
 
 
+def provider_of(node: NodeSpec) -> tuple[str, Replacement] | None:
+    """The pool of a node, and how its provider replaces it by default; None if no label tells."""
+    return next(((node.labels[key], PROVIDERS[by]) for key, by in _POOL_LABELS.items() if key in node.labels), None)
+
+
 def pools_of(request: Request, nodes: Sequence[NodeSpec], written: Sequence[WrittenObject], *, is_asked: bool) -> Pools:
     """The pools of the workers whose provider is known. Raises UsageError for wrong settings.
 
@@ -87,14 +92,12 @@ def pools_of(request: Request, nodes: Sequence[NodeSpec], written: Sequence[Writ
         e.metadata.name: e for e in written if e.kind == "NodePool" and e.api_version.startswith("karpenter.sh/")
     }
     workers = [node for node in nodes if node.role == "worker"]
-    labels = {node.name: label for node in workers for label in reversed(_POOL_LABELS) if label in node.labels}
-    named = {node.name: node.labels[labels[node.name]] for node in workers if node.name in labels}
-    sizes, found = Counter(named.values()), {}
+    named = {node.name: provider for node in workers if (provider := provider_of(node))}
+    sizes, found = Counter(pool for pool, _ in named.values()), {}
     automatic = {node.name for node in workers if _AUTO_MODE in node.labels.items()}
-    for name, pool in named.items():
-        provider = _POOL_LABELS[labels[name]]
-        is_described = provider == "karpenter" and pool in node_pools
-        how = _karpenter_replacement(node_pools[pool], sizes[pool]) if is_described else PROVIDERS[provider]
+    for name, (pool, default) in named.items():
+        is_described = default is PROVIDERS["karpenter"] and pool in node_pools
+        how = _karpenter_replacement(node_pools[pool], sizes[pool]) if is_described else default
         if name in automatic:
             how = attrs.evolve(how, repair_seconds=_AUTO_MODE_REPAIR_SECONDS)
         found[name] = pool, how

@@ -149,6 +149,8 @@ class NodeStatus:
     """The NoSchedule taints of an unhealthy node: those that it has, and those that its conditions will give it."""
     version: str = ""
     """That of its kubelet."""
+    capacity: Mapping[str, int] = Factory(dict)
+    """Its resources with those that are reserved for the system."""
     source: Source
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from functools import cached_property, partial
 from math import inf
 
@@ -213,7 +214,12 @@ class StatusReader:
         keys.update(each.text("key", "") for each in written if each.text("effect", "") != "PreferNoSchedule")
         taints = tuple(Taint(key=key, effect="NoSchedule") for key in HEALTH_TAINTS if key in keys)
         version = text_at(top.node, "status", "nodeInfo", "kubeletVersion") or ""
-        self.nodes[identity[2]] = NodeStatus(problems=problems, taints=taints, version=version, source=top.source)
+        node = self.nodes[identity[2]] = NodeStatus(
+            problems=problems, taints=taints, version=version, source=top.source
+        )
+        with suppress(ManifestError):  # the scheduler does not read it, so the allocatable amounts can stand in
+            capacity = read_resource_amounts(top.fields_or_empty("status"), "capacity")
+            self.nodes[identity[2]] = evolve(node, capacity=capacity)
 
     def _csi_node(self, top: Fields, identity: Identity) -> None:
         for driver in top.fields_or_empty("spec").items("drivers"):

@@ -1,21 +1,18 @@
 """Turns the objects of a running cluster into one record."""
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from datetime import timedelta
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.present.health import Observer
 from clusterproof.checker.inputs.clusters.present.owners import listed_pods, pods_by_workload
+from clusterproof.checker.inputs.clusters.present.pools import growing_pools
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.status import NOT_READY, ClusterStatus
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name
-
-KARPENTER_LABELS = ("karpenter.sh/nodepool", "karpenter.sh/provisioner-name")
-CLUSTER_AUTOSCALER = "cluster-autoscaler"
-"""Part of the name of its Deployment, and of the ConfigMap with its status, which managed clusters have, too."""
 
 
 def read_present(
@@ -49,7 +46,7 @@ def read_present(
         is_exact=is_exact,
         has_placement=any(not names.isdisjoint(each.nodes) for each in real.values()),
         dead_nodes=dead & names,
-        autoscalers=dict(_autoscalers(status, topology.nodes)),
+        pools=tuple(growing_pools(manifests, status, topology.nodes)),
     )
 
 
@@ -64,13 +61,3 @@ def _joined_status(manifests: api.Manifests, topology: api.Topology) -> ClusterS
         latest_time=max(times, default=None) if status.latest_time or of_nodes.pods else None,
         damaged=tuple(dict.fromkeys((*status.damaged, *of_nodes.damaged))),
     )
-
-
-def _autoscalers(status: ClusterStatus, nodes: Sequence[api.NodeSpec]) -> Iterator[tuple[str, str]]:
-    names = (name for kind, _, name in status.inventory.objects if kind in ("ConfigMap", "Pod"))
-    has_autoscaler = any(CLUSTER_AUTOSCALER in name for name in names)
-    for node in nodes:
-        if any(each in node.labels for each in KARPENTER_LABELS):
-            yield node.name, "Karpenter"
-        elif has_autoscaler:
-            yield node.name, CLUSTER_AUTOSCALER

@@ -8,6 +8,7 @@ from typing import Literal
 import attrs
 from attrs import Factory
 
+from clusterproof.checker.inputs.clusters.present.pools import GrowingPool
 from clusterproof.checker.inputs.clusters.present.successors import Successor
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import PodDisruptionBudget, PodSpec
@@ -88,8 +89,8 @@ class Present:
     has_placement: bool = False
     """Whether some pod is on a known node."""
     dead_nodes: frozenset[str] = frozenset()
-    autoscalers: Mapping[str, str] = Factory(dict)
-    """For each node whose pool can grow, the name of the autoscaler."""
+    pools: tuple[GrowingPool, ...] = ()
+    """The pools that can grow."""
     blocked_budgets: tuple[PodDisruptionBudget, ...] = ()
     """The budgets that allow no eviction, although the simulated pods would let them."""
     may_run_out_of_memory: bool = False

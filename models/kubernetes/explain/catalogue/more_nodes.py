@@ -15,6 +15,17 @@ from clusterproof.models.kubernetes.explain.catalogue.fix import Fix, MoreNodes
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import counted
 
+POOL_KEYS = ("pool", "nodegroup", "nodegroup-name", "node-group", "instancegroup")
+"""The endings of the labels that name a pool, as with Karpenter, EKS, GKE, AKS, eksctl, Hetzner and kOps."""
+_PASSING_TAINTS = (
+    *HEALTH_TAINTS,
+    "node.kubernetes.io/unschedulable",
+    "karpenter.sh/disrupted",
+    "karpenter.sh/disruption",
+    "ToBeDeletedByClusterAutoscaler",
+)
+"""The taints that tell the state of one node, and not the purpose of its pool."""
+
 
 def add_nodes(nodes: MoreNodes, *, is_counted: bool = False) -> SuggestedChange:
     """The advice to add nodes. is_counted: whether it names their number, which only a trial can confirm."""
@@ -42,14 +53,27 @@ def size_with(node: NodeSpec, pods: Iterable[OtherPod]) -> dict[str, int]:
     return {resource: amount + taken[resource] for resource, amount in node.allocatable.items()}
 
 
-def copy_of(node: NodeSpec, taken_names: Collection[str]) -> NodeSpec:
+def pool_name(node: NodeSpec) -> str:
+    """The name of a node's pool; empty if no label names it."""
+    return next((value for key, value in node.for_reports.labels.items() if _names_a_pool(key)), "")
+
+
+def _names_a_pool(label: str) -> bool:
+    return label.lower().endswith(POOL_KEYS)
+
+
+def new_node_like(node: NodeSpec, taken_names: Collection[str]) -> NodeSpec:
     """A new, healthy node of the same kind. Of the pods outside the model, it has only the static ones and daemons."""
     name = next(name for number in count(1) if (name := f"new-node-{number}") not in taken_names)
     daemons = tuple(each for each in node.other_pods if each.is_static or each.workload.startswith("DaemonSet/"))
+    # Drivers of local volumes repeat the name in labels of their own.
+    labels = {
+        key: name if value == node.name and not _names_a_pool(key) else value for key, value in node.labels.items()
+    }
     return NodeSpec(
         name=name,
-        labels={**node.labels, HOSTNAME: name},
-        taints=tuple(each for each in node.taints if each.key not in HEALTH_TAINTS),
+        labels={**labels, HOSTNAME: name},
+        taints=tuple(each for each in node.taints if each.key not in _PASSING_TAINTS),
         allocatable=size_with(node, (each for each in node.other_pods if each not in daemons)),
         other_pods=daemons,
     )
@@ -59,6 +83,6 @@ def with_copies(topology: Topology, node: NodeSpec, number: int) -> Topology:
     """The cluster with some copies of a node."""
     nodes = {each.name: each for each in topology.nodes}
     for _ in range(number):
-        copy = copy_of(node, nodes)
+        copy = new_node_like(node, nodes)
         nodes[copy.name] = copy
     return attrs.evolve(topology, nodes=tuple(nodes.values()))

@@ -20,12 +20,9 @@ from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit impo
 from clusterproof.models.kubernetes.decisions.scheduling.refusal import Refusal
 from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInfo, PlacedPod
 from clusterproof.models.kubernetes.explain.catalogue.fix import MoreNodes
-from clusterproof.models.kubernetes.explain.catalogue.more_nodes import copy_of, size_with
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import new_node_like, pool_name, size_with
 from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, PodId
-
-POOL_KEYS = ("pool", "nodegroup")
-"""The endings of the labels that name a pool, as with Karpenter, EKS, GKE and AKS."""
 
 
 @frozen(kw_only=True)
@@ -67,7 +64,7 @@ def _lack_of(c: Cluster, p: PodId, pod: Pod) -> LackOfRoom | None:
     useful.sort(key=lambda node: _preference(node, resources))
     # The pool that has lost a node needs one, even if the pod could also go to another pool.
     member = next((node for node in useful if _is_struck(c, node)), next(iter(useful), full[0].spec))
-    pool, pool_nodes = _pool_name(member), _pool_of(member, incoming, [node.spec for node in nodes])
+    pool, pool_nodes = pool_name(member), _pool_of(member, incoming, [node.spec for node in nodes])
     like = next((node.name for node in useful if node.name in pool_nodes), None)
     return LackOfRoom(
         resources=resources,
@@ -115,7 +112,7 @@ def _worth_a_copy(c: Cluster, pod: PlacedPod, nodes: Sequence[NodeInfo]) -> Iter
 
 def _new_node(c: Cluster, like: NodeId) -> NodeInfo:
     """A copy of a node, with the pods that DaemonSets would put on it."""
-    copy, daemons = copy_of(c.scope.nodes[like], c.scope.nodes), dict[DaemonSetId, PlacedPod]()
+    copy, daemons = new_node_like(c.scope.nodes[like], c.scope.nodes), dict[DaemonSetId, PlacedPod]()
     for name, daemon_set in c.scope.daemon_sets.items():
         for p in daemon_set.pods.get(like, ()):
             if p in c.pods:
@@ -132,17 +129,12 @@ def _nodes_for(c: Cluster, pods: Sequence[PodId], like: NodeId) -> int:
     return max((ceil(amount / (sizes[name] - used.get(name, 0))) for name, amount in amounts.items()), default=1)
 
 
-def _pool_name(node: NodeSpec) -> str:
-    labels = node.for_reports.labels
-    return next((value for key, value in labels.items() if key.lower().endswith(POOL_KEYS)), "")
-
-
 def _pool_of(member: NodeSpec, pod: PlacedPod, nodes: Sequence[NodeSpec]) -> tuple[str, ...]:
     """The nodes of the same pool. Without a name, these are the nodes with the same taints that the pod selects."""
-    name, healthy = _pool_name(member), copy_of(member, ()).taints
+    name, healthy = pool_name(member), new_node_like(member, ()).taints
 
     def is_alike(node: NodeSpec) -> bool:
-        copy = copy_of(node, ())
+        copy = new_node_like(node, ())
         return copy.taints == healthy and passes_node_filters(pod.spec, attrs.evolve(copy, name=node.name))
 
-    return tuple(e.name for e in nodes if _pool_name(e) == name and (name or e is member or is_alike(e)))
+    return tuple(e.name for e in nodes if pool_name(e) == name and (name or e is member or is_alike(e)))
