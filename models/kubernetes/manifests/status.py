@@ -31,7 +31,7 @@ from clusterproof.models.kubernetes.manifests.admission_policies import BINDINGS
 from clusterproof.models.kubernetes.manifests.certificates import read_managed_certificate, read_secret_certificate
 from clusterproof.models.kubernetes.manifests.containers import read_resource_amounts
 from clusterproof.models.kubernetes.manifests.document import Document
-from clusterproof.models.kubernetes.manifests.errors import shortened
+from clusterproof.models.kubernetes.manifests.errors import ManifestError, shortened
 from clusterproof.models.kubernetes.manifests.fields import Fields
 from clusterproof.models.kubernetes.manifests.inventory import GROUP, SERVED_CERTIFICATE
 from clusterproof.models.kubernetes.manifests.jobs import read_job_status
