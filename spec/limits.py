@@ -90,6 +90,7 @@ class LimitKind(Enum):
             "After pods have moved, the capacity may not be enough"
         ),
     )
+    NEW_NODE = Effect.WEAKENS, "a pod may not fit on any node until {about} adds one"
     FIRST_DEPLOYMENT = (
         Effect.IS_NAMED,
         "{about} is assumed to be running before the event, although its pods may not fit if it is deployed last",

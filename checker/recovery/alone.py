@@ -62,7 +62,7 @@ def played_alone(
         known = broken.setdefault(question.column, {each.instance.key for each in always})
         asked = plan.properties_for(group, [question])
         player = simulation.player()
-        for move, starts_late in product(_moves(question, player), player.late_starts):
+        for move, starts_late in product(moves_for(question, player), player.late_starts):
             if not may_play(question):
                 break
             judges_steps = asks_more or question.effects.stops_the_control_plane
@@ -72,7 +72,7 @@ def played_alone(
             yield from ((question, simulation.result(each, [question.event])) for each in own)
 
 
-def _moves(question: Question, player: ScenarioPlayer) -> list[Move]:
+def moves_for(question: Question, player: ScenarioPlayer) -> list[Move]:
     """A rollout is that of one workload. Other events strike each workload."""
     action = action_of(question)
     if question.workload:

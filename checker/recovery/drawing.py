@@ -25,6 +25,7 @@ from clusterproof.checker.recovery.cells import (
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.playback import Playback
 from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.new_nodes import waits_for_new_nodes, with_new_nodes
 from clusterproof.checker.recovery.room.whole_cluster import for_simulations
 from clusterproof.checker.recovery.room.witnesses import Witnesses
 from clusterproof.checker.recovery.simplifications import SIMULATED_SIZES, Cover, limited_cells
@@ -75,7 +76,9 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
         return CheckResult(engine="explore", timing=subject.system.timing)
     plan = for_simulations(plan)
     with deferred_interrupts() as interrupted:
-        scenarios = _Scenarios(plan, search, work_clock.now(), interrupted)
+        started = work_clock.now()
+        plan = with_new_nodes(plan, lambda: not interrupted and work_clock.now() <= started + search.seconds)
+        scenarios = _Scenarios(plan, search, started, interrupted)
         results = [*map(scenarios.alone, plan.groups)]
         for number, group in enumerate(plan.groups):
             progress.tasks("groups of workloads", number, len(plan.groups))
@@ -168,6 +171,8 @@ class _Scenarios:
             actions = {move.action for move in scenario.moves}
             asked = self.plan.properties_for(group, [each for each in group.questions if action_of(each) in actions])
             broken = simulation.broken_by(scenario, known, placement, judges_steps=asks_more)
+            if broken and not asks_more and waits_for_new_nodes(self.plan, group, simulation.player(placement).state):
+                return []  # several events may need more new nodes than any one of them
             return [each for each in broken if dashed(each.instance.prop.name) in asked]
 
         found = minimal_failure(

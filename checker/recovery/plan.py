@@ -11,7 +11,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import Sizes
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.subjects import subject_in
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import NEW_NODES, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.questions import Question, with_questions
@@ -94,6 +94,8 @@ class WorkloadGroup:
     """What is proved about its guards."""
     waits_for_room: frozenset[Question] = frozenset()
     """The questions in which its pods may have to wait until their old places are free."""
+    new_nodes: tuple[str, ...] = ()
+    """For each node that its searches have beside those of `inputs`, the original: see `room/new_nodes.py`."""
     judged_elsewhere: frozenset[str] = frozenset()
     """Workloads that a guard brings into its model, but whose cells another group decides."""
     running: frozenset[str] = frozenset()
@@ -200,7 +202,8 @@ class EventPlan:
 
     def request_for(self, group: WorkloadGroup, questions: Sequence[Question], times: int = 1) -> Request:
         """The ordinary request for some questions about a group. times: as in `with_questions`."""
-        return attrs.evolve(with_questions(self.request, questions, times), group=group.objects)
+        plan = self.altered({NEW_NODES: ",".join(group.new_nodes)}) if group.new_nodes else self
+        return attrs.evolve(with_questions(plan.request, questions, times), group=group.objects)
 
     def properties_for(self, group: WorkloadGroup, questions: Sequence[Question]) -> set[str]:
         """The names, with hyphens, of the properties that such a request asks for."""

@@ -25,6 +25,7 @@ from clusterproof.checker.inputs.targets import builtins
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import (
     AUTOSCALED,
+    NEW_NODES,
     OWN,
     PLACEMENT,
     ROOM,
@@ -57,6 +58,7 @@ from clusterproof.checker.recovery.room.records import (
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.groups import grouped
+from clusterproof.limits import LimitKind
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.manifests import WORKLOAD_KINDS, is_workload
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -152,6 +154,9 @@ def _refuse_wrong_names(request: Request) -> None:
     if PLACEMENT in request.settings:
         why = "events are proved for every placement, and only a trace names one; leave it out"
         raise UsageError.at(request.place_of_setting(PLACEMENT), why)
+    if NEW_NODES in request.settings:
+        why = "the check finds out which pools can grow, and only a trace names new nodes; leave it out"
+        raise UsageError.at(request.place_of_setting(NEW_NODES), why)
     refuse_unknown_settings(request)
     chosen_properties(with_questions(request, ()))
 
@@ -253,7 +258,8 @@ def joined_group(
     ]
     # No guarantee is asked for a joined group, so the limits of the waits that it ignores stand.
     ignored = {*group.unmodelled_blockers.values(), *(each.limit for each in group.guards if not each.is_modelled)}
-    kept = (each for each in group.simplifications if each.limit in ignored)
+    kept = (each for each in group.simplifications if each.limit in ignored or each.limit.kind is LimitKind.NEW_NODE)
+    joined = attrs.evolve(joined, new_nodes=group.new_nodes)
     return attrs.evolve(joined, joined_by="; ".join(reasons), simplifications=(*joined.simplifications, *kept))
 
 

@@ -28,6 +28,7 @@ from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.playback import Playback
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.drains import with_drains_of_others
+from clusterproof.checker.recovery.room.new_nodes import with_new_nodes
 from clusterproof.checker.recovery.room.sharing import in_every_placement, with_shortages, with_whole_searches
 from clusterproof.checker.recovery.room.witnesses import Witnesses
 from clusterproof.checker.reports.progress import ProgressLine
@@ -108,6 +109,7 @@ class _Simulations:
         plan = Guards(plan, guarantees, lambda: self.scheduler.limit.left(SIMULATED_SHARE) != 0).divided_plan()
         if guarantees.is_interrupted:
             self.interrupted.append(True)
+        plan = with_new_nodes(plan, self._may_go_on)
         searches = self.of(plan)
         return plan, searches if plan.room is None else self.with_the_room(plan, searches, bounds)
 

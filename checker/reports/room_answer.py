@@ -247,11 +247,16 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
     is_as_placed = LimitKind.ONE_PLACEMENT in limits
     if is_as_placed:
         words += f" {AS_PLACED}"
-    if margin and margin.percent and not is_partial:
+    adders = {limit.about for each in cells for limit in each.caveats if limit.kind is LimitKind.NEW_NODE}
+    adders.update(subject.room.adders_for_others if subject.room else ())
+    if adders:
+        words += f"{',' if is_as_placed else ''} if {series(sorted(adders), 'or')} adds a node"
+    elif margin and margin.percent and not is_partial:
         words += f", even if resource requests grow by {margin.percent}%"
         words += "" if margin.in_every_placement or is_as_placed else f" {AS_PLACED}"
-    reservations = [*_reservations(outcome, waiting, has_limits=bool(limits - {LimitKind.ONE_PLACEMENT}))]
-    can_lose = CanLose.YES_BUT if reservations or limits or is_partial else CanLose.YES
+    unsaid = limits - {LimitKind.ONE_PLACEMENT, LimitKind.NEW_NODE}
+    reservations = [*_reservations(outcome, waiting, has_limits=bool(unsaid))]
+    can_lose = CanLose.YES_BUT if reservations or limits or adders or is_partial else CanLose.YES
     buts = [*reservations, *_other_failures(outcome)]
     return can_lose, f"{words}, but {series(buts)}" if buts else words
 

@@ -36,5 +36,7 @@ class RoomSummary:
     """Whether a dump says where pods are."""
     others_without_room: tuple[str, ...] = ()
     """The workloads without cells for which counting finds no room after the loss of a worker."""
+    adders_for_others: tuple[str, ...] = ()
+    """Who may have to add a node for the other workloads without cells."""
     margin: Margin | None = None
     """None if `worker-lost` is not asked, or if counting does not find room for every pod after it."""

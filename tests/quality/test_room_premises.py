@@ -139,8 +139,8 @@ def foreign_pods_stay(patch):
 
 def surges_take_no_room(patch):
     """Count no further pod during a rollout."""
-    may_lack_room = bound._may_lack_room
-    patch.setattr(bound, "_may_lack_room", lambda *given: may_lack_room(*given[:-1], further=0))
+    full_parts = bound._full_parts
+    patch.setattr(bound, "_full_parts", lambda *given: full_parts(*given[:-1], further=0))
 
 
 def daemons_take_no_room(patch):

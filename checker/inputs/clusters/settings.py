@@ -220,6 +220,12 @@ _PINNED = (
         "every placement",
         "The nodes of the pods when a run begins. `dump` means the nodes that the dump shows.",
     ),
+    Setting(
+        requests.NEW_NODES,
+        "a list such as `worker-1,worker-1`",
+        "none",
+        "The nodes of which an autoscaler or a provider has added a copy. It applies only with `room=own`.",
+    ),
 )
 
 SETTINGS: Mapping[str, tuple[Setting, ...]] = {

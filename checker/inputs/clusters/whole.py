@@ -40,6 +40,7 @@ from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
 from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import (
+    NEW_NODES,
     OWN,
     OWN_NODES,
     PLACEMENT,
@@ -54,6 +55,7 @@ from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import Scope
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import with_copies
 from clusterproof.models.kubernetes.manifests.limits import MAX_NODES
 from clusterproof.models.kubernetes.setup.initial.groups import (
     names_in,
@@ -153,7 +155,7 @@ class WholeCluster:
         if missing := set(request.group) - self.names:
             raise unknown("object", min(missing), sorted(self.names))
         of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES, ROOM, PLACEMENT))
-        key = request.group, fixed_size(request), of_nodes
+        key = request.group, fixed_size(request), of_nodes, request.settings.get(NEW_NODES)
         if key not in self._parts:
             self._parts[key] = self._in_its_room(request)
         inputs = self._parts[key]
@@ -164,10 +166,10 @@ class WholeCluster:
     def _in_its_room(self, request: Request) -> Inputs:
         """A group on nodes of its own, or beside the pods that a placement puts around it."""
         plain = attrs.evolve(
-            request, settings={k: v for k, v in request.settings.items() if k not in (ROOM, PLACEMENT)}
+            request, settings={k: v for k, v in request.settings.items() if k not in (ROOM, PLACEMENT, NEW_NODES)}
         )
         if request.choice(ROOM, SHARED, OWN) == OWN:
-            inputs = _restricted(self.inputs_for(plain), request.group or self.names)
+            inputs = _with_new_nodes(_restricted(self.inputs_for(plain), request.group or self.names), request)
             topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=_keeps_all_nodes(request))
             return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
         if PLACEMENT in request.settings and request.group:
@@ -236,6 +238,15 @@ def _keeps_all_nodes(request: Request) -> bool:
     """Whether a group on the nodes of the whole cluster keeps them all. Scores may read any node and any label."""
     has_scores = request.choice("scheduler", *SCHEDULERS) != "any-feasible-node"
     return has_scores or not request.is_on(OWN_NODES, default=True)
+
+
+def _with_new_nodes(inputs: Inputs, request: Request) -> Inputs:
+    nodes = {each.name: each for each in inputs.topology.nodes}
+    for name in filter(None, request.settings.get(NEW_NODES, "").split(",")):
+        if name not in nodes:
+            raise unknown("node", name, sorted(nodes), request.place_of_setting(NEW_NODES))
+        inputs = attrs.evolve(inputs, topology=with_copies(inputs.topology, nodes[name], 1))
+    return inputs
 
 
 def _at_size(inputs: Inputs, request: Request) -> Inputs:

@@ -33,7 +33,7 @@ class Start(Enum):
     """The pods of the dump are where it shows them, and all others anywhere."""
 
 
-class _Situation(NamedTuple):
+class Situation(NamedTuple):
     """The moment at which a new pod needs a node."""
 
     free: Free
@@ -60,6 +60,13 @@ def has_room(load: Load, pods: Pods, event: Effects, start: Start, further: int 
 
     further: how many pods the workload may have beside those at rest. By default, as many as the event causes.
     """
+    return not any(doubtful_situations(load, pods, event, start, further))
+
+
+def doubtful_situations(
+    load: Load, pods: Pods, event: Effects, start: Start, further: int | None = None
+) -> Iterator[Situation]:
+    """The moments at which the bound fails, each with only the part that may be full."""
     if further is None:
         # From a dump, the old pods count where they are, so all new ones come on top.
         is_doubled = event.rolls_out and (pods.update.overlaps or start is Start.THE_DUMP)
@@ -68,7 +75,7 @@ def has_room(load: Load, pods: Pods, event: Effects, start: Start, further: int 
         situations = [_anywhere(load, pods, event)]
     else:
         situations = [*_from_the_dump(load, pods, event)]
-    return not any(_may_lack_room(load, pods, event, each, further) for each in situations)
+    return (now._replace(parts=[part]) for now in situations for part in _full_parts(load, pods, event, now, further))
 
 
 def has_first_places(load: Load, daemon_set: Pods) -> bool:
@@ -88,16 +95,16 @@ def may_need_its_node(load: Load, pods: Pods) -> bool:
     return is_replaced(pods, EFFECTS[DRAIN]) and any(len(part) - closed <= 1 for part in pods.parts)
 
 
-def _anywhere(load: Load, pods: Pods, event: Effects) -> _Situation:
+def _anywhere(load: Load, pods: Pods, event: Effects) -> Situation:
     loose = Counter({each: each.count for each in load.movable})
-    return _Situation(load.empty, loose, _ANY_WORKER if event.takes_a_worker else "", pods.parts)
+    return Situation(load.empty, loose, _ANY_WORKER if event.takes_a_worker else "", pods.parts)
 
 
-def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[_Situation]:
+def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[Situation]:
     """Only the pods of the struck worker move. A Job may also start a pod in the place of one that has ended."""
     loose = Counter({each: each.count if each.ends else each.unplaced for each in load.movable})
     if not event.takes_a_worker:
-        yield _Situation(load.free_now, loose, parts=pods.parts)
+        yield Situation(load.free_now, loose, parts=pods.parts)
         return
     is_anywhere = loose[pods] > 0
     for n in sorted(pods.homes | pods.nodes if is_anywhere else pods.homes):
@@ -109,7 +116,7 @@ def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[_Situatio
             for _, requests in leaving:
                 take(free[n], requests, times=-1)
         parts = pods.parts if is_anywhere else [[m for m in each if _is_near(load, pods, m, n)] for each in pods.parts]
-        yield _Situation(free, loose + Counter(each for each, _ in leaving), n, parts)
+        yield Situation(free, loose + Counter(each for each, _ in leaving), n, parts)
 
 
 def _is_near(load: Load, pods: Pods, n: str, home: str) -> bool:
@@ -119,7 +126,7 @@ def _is_near(load: Load, pods: Pods, n: str, home: str) -> bool:
     return not used or any(usable)
 
 
-def _may_lack_room(load: Load, pods: Pods, event: Effects, now: _Situation, further: int) -> bool:
+def _full_parts(load: Load, pods: Pods, event: Effects, now: Situation, further: int) -> Iterator[Sequence[str]]:
     """If the other filters allow any node of a part, they allow all but the struck one and one for each rival pod."""
     rivals = [load.pods[name] for name in pods.rivals if name in load.pods]
     closed = sum(each.at_rest for each in rivals)
@@ -136,5 +143,4 @@ def _may_lack_room(load: Load, pods: Pods, event: Effects, now: _Situation, furt
                 copies = 2  # its old pods are still terminating
         others = [(each.requests, copies * number) for each, number in loose.items() if each.may_be_on(nodes)]
         if may_fill([now.free[n] for n in nodes], left, pods.requests, others):
-            return True
-    return False
+            yield part

@@ -18,6 +18,7 @@ from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN, ROOM, S
 from clusterproof.checker.recovery.additions import Additions, may_divide
 from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.bound import Start
+from clusterproof.checker.recovery.room.growth import Growth
 from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.pods import PodsReader
 from clusterproof.checker.recovery.room.settling import Room
@@ -47,7 +48,10 @@ def room_of(whole: WholeCluster, request: Request) -> Room | None:
     # In these cases, a full node does more than take a choice from the scheduler.
     if scope.scheduler != "any-feasible-node" or any(e.node_name or not can_score(e) for e in possible_specs(scope)):
         return None
-    return Room(load=load, needs=needs_in(whole, scope), size=_counted_size(request))
+    volumes = {each.metadata.name: each for each in whole.inputs.applied[0].persistent_volumes}
+    pools = whole.present.pools if whole.request.nodes else ()
+    growth = Growth(load=load, pools=pools, volumes=volumes) if pools else None
+    return Room(load=load, needs=needs_in(whole, scope), size=_counted_size(request), growth=growth)
 
 
 def needs_in(whole: WholeCluster, scope: ClusterScope) -> dict[str, set[str]]:
@@ -97,6 +101,7 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
     own, others = lasting.get(True, []), lasting.get(False, [])
     other_pods = (pods for name, pods in whole.dumped.of_workload.items() if not whole.has_row(name))
     loss = next((each for each in questions if each.effects.loses_a_worker), None)
+    settled = {name: room.settle([name], loss) for name in others if loss}
     return RoomSummary(
         workers=len(workers),
         closed=tuple(n for n in workers if n in unhealthy or load.scope.nodes[n].unschedulable),
@@ -104,7 +109,8 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
         other_pods=len(whole.dumped.staying) + sum(map(len, other_pods)),
         size=room.size if whole.sizes else "",
         has_placement=load.has_dump,
-        others_without_room=tuple(name for name in others if loss and name in room.settle([name], loss).lacking),
+        others_without_room=tuple(name for name, each in settled.items() if name in each.lacking),
+        adders_for_others=tuple(sorted({by for each in settled.values() for by in each.adders})),
         margin=None if loss is None else _margin(room, own, loss),
     )
 
@@ -112,7 +118,7 @@ def summary_of(room: Room, whole: WholeCluster, questions: Sequence[Question]) -
 def _margin(room: Room, own: Sequence[str], loss: Question) -> Margin | None:
     """The largest growth at which all pods still run, and the room after the loss is still settled."""
     found = room.settle(own, loss)
-    if found.lacking:
+    if found.lacking or found.adders:
         return None
 
     def is_too_much(percent: int) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 
@@ -44,6 +44,13 @@ def no_room(room: Room, group: WorkloadGroup, question: Question, lacking: Seque
     )
 
 
+def needs_new_nodes(group: WorkloadGroup, question: Question, adders: Collection[str]) -> Iterator[Simplification]:
+    """The records for a question whose answer counts on new nodes. adders: who adds them."""
+    for by in sorted(adders):
+        limit = Limit(LimitKind.NEW_NODE, by)
+        yield Simplification(cover=Cover.NOTHING, limit=limit, rows=group.rows(question), questions=(question,))
+
+
 def advice_for(room: Room) -> str:
     """What the user can do about a cell that counting has not settled."""
     if room.load.has_dump:
@@ -56,7 +63,8 @@ def with_room_of_guards(room: Room, group: WorkloadGroup) -> WorkloadGroup:
     servers = [name for each in group.modelled_guards for name in each.server.workloads]
     settled = {each: room.settle(servers, each) for each in group.questions if servers and not each.effects.rolls_out}
     records = (no_room(room, group, question, each.lacking) for question, each in settled.items() if each.lacking)
-    return attrs.evolve(group, simplifications=(*group.simplifications, *records))
+    conditions = (one for question, each in settled.items() for one in needs_new_nodes(group, question, each.adders))
+    return attrs.evolve(group, simplifications=(*group.simplifications, *records, *conditions))
 
 
 def with_other_room(before: Sequence[WorkloadGroup], after: Sequence[WorkloadGroup]) -> Iterator[str]:
@@ -77,6 +85,10 @@ def _of_the_event(room: Room, group: WorkloadGroup, question: Question, found: S
         yield no_room(room, group, question, found.lacking)
     elif found.start is Start.THE_DUMP:
         yield one_placement_only(group, question)
+    yield from needs_new_nodes(group, question, found.adders)
+    for name in found.preempted:
+        limit = Limit(LimitKind.NOT_PLAYED_BACK, name, "when its pods are preempted before a new node is ready")
+        yield Simplification(cover=Cover.NOTHING, limit=limit, rows=tuple(group.needing([name])), questions=(question,))
     others = [name for name, each in room.load.pods.items() if each.is_stand_in and not each.ends]
     staying = (pod for node in room.load.scope.nodes.values() for pod in node.other_pods if not pod.is_static)
     others += (each.workload for each in staying if Ref.named(each.workload).kind == "Pod")

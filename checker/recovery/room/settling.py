@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
+from itertools import islice
 from typing import NamedTuple
 
 import attrs
@@ -16,11 +17,13 @@ from clusterproof.checker.recovery.room.bound import (
     has_room,
     is_replaced,
 )
+from clusterproof.checker.recovery.room.growth import Growth
 from clusterproof.checker.recovery.room.load import Load
 from clusterproof.checker.recovery.room.packing import best_deployment
 from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.checker.recovery.room.way_back import WayBack
 from clusterproof.data_classes import frozen
+from clusterproof.groups import reachable
 from clusterproof.models.kubernetes.api.workloads import DEPLOYMENT_KINDS
 from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.state.names import NodeId
@@ -35,6 +38,10 @@ class Settlement(NamedTuple):
     """The workloads that may lack room forever, or evict others. The group alone proves something if there is none."""
     may_wait: bool = False
     """Whether a pod of the group may have to wait for room."""
+    adders: frozenset[str] = frozenset()
+    """Who may have to add a node to end that wait."""
+    preempted: tuple[str, ...] = ()
+    """The workloads of the group that may be preempted before that node has come."""
 
 
 @frozen(kw_only=True, eq=False)
@@ -46,14 +53,56 @@ class Room:
     """As in `WayBack`."""
     size: str
     """The value of the setting `autoscaled` at which the pods are counted."""
+    growth: Growth | None = None
+    """None if no pool can grow."""
     _bounds: dict[tuple[Pods, Effects, Start, str], bool] = attrs.field(init=False, factory=dict)
 
     def settle(self, workloads: Collection[str], question: Question) -> Settlement:
-        """The answer for the most placements."""
-        found = self.settle_from(workloads, question, Start.EVERY_PLACEMENT)
-        if found.lacking and self.load.has_dump:
-            return self.settle_from(workloads, question, Start.THE_DUMP)
-        return found
+        """The answer for the most placements, if possible on the present nodes."""
+        unsettled = []
+        for start in Start if self.load.has_dump else [Start.EVERY_PLACEMENT]:
+            found = self.settle_from(workloads, question, start)
+            if not found.lacking:
+                return found
+            unsettled.append(found)
+        return next(filter(None, (self._with_new_nodes(workloads, question, each) for each in unsettled)), found)
+
+    def _with_new_nodes(self, workloads: Collection[str], question: Question, found: Settlement) -> Settlement | None:
+        """The answer if the pools grow; None if a pod may still lack room."""
+        if self.growth is None:
+            return None
+        own, start = [self.load.pods[name] for name in workloads if name in self.load.pods], found.start
+        wanted = [(each, NO_EVENT, Start.THE_DUMP) for each in self._not_running(own, start)]
+        moving = [each for each in own if gets_new_pods(each, question)]
+        if question.effects.loses_a_worker:
+            moving = [each for each in moving if not self._may_wait_for_its_worker(each)]
+        evicting = self._evicting(question, start)
+        wanted += ((each, question.effects, start) for each in moving if evicting or each.name in found.lacking)
+        # The scheduler preempts long before a node has started. The victims then move, and may take any room.
+        victims = [each for each in own if any(each.pod.spec.priority < one.pod.spec.priority for one in evicting)]
+        event = question.effects if question.effects.takes_a_worker else NO_EVENT
+        wanted += ((each, event, Start.EVERY_PLACEMENT) for each in (*victims, *(moving if evicting else ())))
+        needed = {each: self.growth.adders(*each) for each in wanted}
+        if None in needed.values() or not all(map(self._can_start_anywhere, victims)):
+            return None
+        helped = {pods.name for (pods, _, _), by in needed.items() if by}
+        if not helped.union(each.name for each in evicting).issuperset(found.lacking):
+            return None
+        adders = frozenset(by for each in needed.values() for by in each or ())
+        if not adders:  # only the preempting pods need a node
+            offers = (one for each in evicting for one in self.growth.offers(each, question.effects, each.allowed))
+            adders = frozenset(each.pool.by for each in islice(offers, 1))
+        may_wait, preempted = found.may_wait or bool(wanted), tuple(each.name for each in victims)
+        return Settlement(start, may_wait=may_wait, adders=adders, preempted=preempted) if adders else None
+
+    def _can_start_anywhere(self, pods: Pods) -> bool:
+        """Whether room is all that the replacement of a preempted pod needs. No search has that preemption."""
+        needs_itself = pods.name in reachable(self.needs, *self.needs.get(pods.name, ()))
+        return pods.kind not in ("Pod", "DaemonSet") and {*pods.related} <= {pods.name} and not needs_itself
+
+    def gets_first_places(self, pods: Pods) -> bool:
+        """Whether new nodes make room for the pods that no dump shows as running."""
+        return self.growth is not None and bool(self.growth.adders(pods, NO_EVENT, Start.THE_DUMP))
 
     def settle_from(self, workloads: Collection[str], question: Question, start: Start) -> Settlement:
         """The answer for some placements."""

@@ -64,8 +64,18 @@ class WholeSearch:
             plan=attrs.evolve(plan, request=request, groups=(group,), room=None, all_groups=()),
             is_from_dump=is_from_dump,
             can_prove=_is_complete(load, questions) and _begins_as_dumped(plan.room, is_from_dump=is_from_dump),
-            can_refute=_is_exact(plan) and (is_from_dump or not load.has_dump),
+            can_refute=_is_exact(plan) and (is_from_dump or not load.has_dump) and not _may_grow(plan, questions),
         )
+
+
+def _may_grow(plan: EventPlan, questions: Sequence[Question]) -> bool:
+    """Whether a new node may end a shortage in the model, which has only the present ones."""
+    room = plan.room
+    if room is None or room.growth is None:
+        return False
+    if any(each.new_nodes and not {*each.questions}.isdisjoint(questions) for each in plan.groups):
+        return True
+    return any(room.settle([name], each).adders for each in questions for name in room.load.pods)
 
 
 def _is_complete(load: Load, questions: Sequence[Question]) -> bool:
@@ -106,9 +116,18 @@ def _is_exact(plan: EventPlan) -> bool:
     return all(each.is_exact and not each.is_resized for each in lasting)
 
 
+def _has_offers(plan: EventPlan) -> bool:
+    """Whether any pod could get a new node. Runs with several events may need one, although no single event does."""
+    growth = plan.room.growth if plan.room else None
+    events = {question.effects for each in plan.groups for question in each.questions}
+    return growth is not None and any(
+        any(growth.offers(pods, event, pods.allowed)) for event in events for pods in growth.load.movable
+    )
+
+
 def for_simulations(plan: EventPlan) -> EventPlan:
     """The plan for runs that prove nothing. Each group has its guards, and a small cluster shares its room."""
-    if plan.room is not None and not plan.room.load.is_ample:
+    if plan.room is not None and not plan.room.load.is_ample and not _has_offers(plan):
         rows = [*dict.fromkeys(name for each in plan.groups for name in each.workloads)]
         questions = [*dict.fromkeys(question for each in plan.groups for question in each.questions)]
         whole = WholeSearch.of(plan, rows, questions, from_dump=True)

@@ -56,7 +56,7 @@ class Witnesses:
         for pods in (self.room.load.pods[name] for name in rows if name in self.room.load.pods):
             if self._is_known(pods, question) or not pods.is_exact or not self.may_go_on():
                 continue
-            if pods not in self._deployed:
+            if pods not in self._deployed and not self.room.gets_first_places(pods):
                 self._deployed.add(pods)
                 self._try(group, None, pods, self._suspects.before_any_event(pods), question)
             if not self._is_known(pods, question) and pods.name in self.room.settle([pods.name], question).lacking:
