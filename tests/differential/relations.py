@@ -20,7 +20,7 @@ from attrs import Factory, define, frozen
 from differential.written_cluster import refutations
 from support.kubernetes import builder
 from support.kubernetes.builder import Object, as_text, with_metadata
-from support.strategies.manifests import Drawn, in_namespace
+from support.strategies.clusters.parts import Drawn, in_namespace
 
 from clusterproof.checker.cli import main
 

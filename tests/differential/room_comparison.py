@@ -14,7 +14,7 @@ from attrs import Factory, define
 from differential.whole_cluster import Oracle, Start
 from support.kubernetes.builder import Object
 from support.kubernetes.tight_clusters import command, limits_of
-from support.strategies.tight_clusters import Owner, TightCluster
+from support.strategies.clusters.parts import DrawnCluster, Owner
 
 from clusterproof.checker.recovery.room import bound, whole_cluster
 from clusterproof.checker.recovery.room.way_back import WayBack
@@ -101,7 +101,7 @@ class Comparison:
         rows = (f"{e.value}: {self.compared[e]} compared, {self.unanswered[e]} without an answer" for e in Argument)
         return "\n".join((*rows, f"{self.undetermined} UNDETERMINED", f"{self.replayed} traces replayed"))
 
-    def wrong_cells(self, cluster: TightCluster) -> dict[str, str]:
+    def wrong_cells(self, cluster: DrawnCluster) -> dict[str, str]:
         """Return the word of each cell that the search contradicts."""
         with tempfile.TemporaryDirectory(dir=self.folder) as name:
             folder = Path(name)
@@ -135,7 +135,7 @@ class Comparison:
             self.replayed += 1
 
 
-def _may_be_limited(cluster: TightCluster, cell: Object, oracle: Oracle) -> bool:
+def _may_be_limited(cluster: DrawnCluster, cell: Object, oracle: Oracle) -> bool:
     """Whether a limit of a proof names something that this cluster has: a held drain, or a foreign pod's rule."""
     if cell["verdict"] != "PROVED":
         return False
@@ -145,7 +145,7 @@ def _may_be_limited(cluster: TightCluster, cell: Object, oracle: Oracle) -> bool
     return "unmodelled-program" in limits_of(cell) and any(each.avoids for each in foreign)
 
 
-def _claims_a_first_place(cluster: TightCluster, cell: Object) -> bool:
+def _claims_a_first_place(cluster: DrawnCluster, cell: Object) -> bool:
     """Whether a cell says that the pods find room in every order of arrival."""
     return not cluster.placement and cell["verdict"] == "PROVED" and "first-deployment" not in limits_of(cell)
 

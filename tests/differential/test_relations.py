@@ -9,7 +9,9 @@ from hypothesis import Phase, given, note, seed
 from support.harness.effort import repeated, scaled
 from support.kubernetes import builder
 from support.kubernetes.builder import HOSTNAME, apart, autoscaler, budget, quota, service, with_metadata, workload
-from support.strategies.manifests import Drawn, autoscaled, daemon_under_quota, manifests, zonal_disks
+from support.strategies.clusters.drawing import manifests
+from support.strategies.clusters.features import autoscaled, daemon_under_quota, zonal_disks
+from support.strategies.clusters.parts import Drawn
 
 from clusterproof.checker.inputs.clusters import whole
 from clusterproof.checker.recovery import group_keys, guards, planning

@@ -7,7 +7,7 @@ import os
 from differential.room_comparison import Argument, Comparison
 from hypothesis import Phase, given, note, seed
 from support.harness.effort import repeated
-from support.strategies.tight_clusters import tight_cluster
+from support.strategies.clusters.drawing import tight_cluster
 
 CLUSTERS = int(os.environ.get("ROOM_CLUSTERS", "40"))
 SEED = int(os.environ.get("ROOM_SEED", "0"))

@@ -15,7 +15,7 @@ from attrs import Factory, define, frozen
 from support.kubernetes import builder
 from support.kubernetes.builder import HOSTNAME, Object, as_text
 from support.kubernetes.tight_clusters import PENDING
-from support.strategies.tight_clusters import Form, Health, Node, Owner, TightCluster
+from support.strategies.clusters.parts import DrawnCluster, Form, Health, Node, Owner
 
 from clusterproof import Bounds, Map, evolve
 from clusterproof.checker.check import check_system
@@ -54,7 +54,7 @@ class _Searched:
 class Oracle:
     """Answers for the cells of a cluster, and runs each search only once."""
 
-    cluster: TightCluster
+    cluster: DrawnCluster
     folder: Path
     _subjects: dict[tuple[str, str], Subject] = Factory(dict)
     _results: dict[tuple[str, str, Start], _Searched] = Factory(dict)

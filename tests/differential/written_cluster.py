@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from itertools import product
 
 from support.kubernetes.builder import as_text
-from support.strategies.manifests import Drawn
+from support.strategies.clusters.parts import Drawn
 
 from clusterproof import Bounds
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS

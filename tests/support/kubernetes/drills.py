@@ -7,7 +7,7 @@ import json
 import re
 import shlex
 from collections.abc import Mapping, Sequence
-from contextlib import chdir, redirect_stderr, redirect_stdout
+from contextlib import AbstractContextManager, chdir, redirect_stderr, redirect_stdout
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -107,9 +107,14 @@ def drill(
 
 def drill_cells(events: str, *objects: Object | str, **more: Any) -> Drill:
     """The same without the search for fixes, which takes most of the time."""
-    run = DrillPlan.run
-    with patch.object(DrillPlan, "run", lambda *given, **named: run(*given, **named | {"has_fixes": False})):
+    with without_fixes():
         return drill(events, *objects, **more)
+
+
+def without_fixes() -> AbstractContextManager[object]:
+    """Return a context in which drills search for no fixes."""
+    run = DrillPlan.run
+    return patch.object(DrillPlan, "run", lambda *given, **named: run(*given, **named | {"has_fixes": False}))
 
 
 def workers(count: int, zones: int = 1) -> str:

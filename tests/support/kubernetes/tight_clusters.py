@@ -144,14 +144,20 @@ class Asked:
         files = f"{as_text(*self.objects)}\n" + (f"# --nodes\n{as_text(*self.nodes)}\n" if self.nodes else "")
         return f"# --event {self.event} {' '.join(self.options)}\n{files}"
 
-    def cells(self, folder: Path, *options: str, max_states: int = MAX_STATES) -> dict[str, Object]:
-        """Run the command, and return the JSON of each workload's cell. Its files stay in the folder."""
-        app, nodes, result = folder / "app.yaml", folder / "nodes.yaml", folder / "result.json"
+    def written_to(self, folder: Path) -> list[str]:
+        """Write the files, and return the options that give the cluster to a command."""
+        app, nodes = folder / "app.yaml", folder / "nodes.yaml"
         app.write_text(as_text(*self.objects))
-        words = ["check", "-f", str(app), "--event", self.event, *self.options, *options]
+        words = ["-f", str(app), *self.options]
         if self.nodes:
             nodes.write_text(as_text(*self.nodes))
             words += ["--nodes", str(nodes)]
+        return words
+
+    def cells(self, folder: Path, *options: str, max_states: int = MAX_STATES) -> dict[str, Object]:
+        """Run the command, and return the JSON of each workload's cell. Its files stay in the folder."""
+        result = folder / "result.json"
+        words = ["check", *self.written_to(folder), "--event", self.event, *options]
         bounds = f"--bound=states={max_states}", "--bound=seconds=1000000"
         code, text = command(*words, *bounds, "--cores=1", "--try-fixes=off", f"--json={result}")
         assert code in (0, 1, 3), text
