@@ -2,7 +2,7 @@
 
 Annotations say how. On a Node, `played/machine` is `off` for a machine without power, and `cut` for one that runs and
 does not reach the API server. On a Pod, `played/listens: never` keeps its containers from listening, and a new value of
-`played/crash` lets them exit once.
+`played/crash` lets them exit once. `played/unready-seconds` reports that they began so long ago, and are not ready.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import requests
@@ -38,9 +38,10 @@ MERGE = {"Content-Type": "application/merge-patch+json"}
 STRATEGIC = {"Content-Type": "application/strategic-merge-patch+json"}
 
 
-def now(*, micro: bool = False) -> str:
-    """Return the time as the API server writes it."""
-    return datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ" if micro else "%Y-%m-%dT%H:%M:%SZ")
+def now(*, micro: bool = False, ago: int = 0) -> str:
+    """Return the time, or that some seconds ago, as the API server writes it."""
+    moment = datetime.now(UTC) - timedelta(seconds=ago)
+    return moment.strftime("%Y-%m-%dT%H:%M:%S.%fZ" if micro else "%Y-%m-%dT%H:%M:%SZ")
 
 
 def _played(thing: dict[str, Any], key: str, default: str = "") -> str:
@@ -218,6 +219,10 @@ class Kubelets:
         elif not containers.running and not containers.since:
             containers.since = now()
             self._timer(containers, START_SECONDS, self._started)
+        elif containers.ready and (seconds := _played(pod, "unready-seconds")):
+            containers.life += 1
+            containers.ready, containers.since = False, now(ago=int(seconds))
+            self._report(containers, backdated=containers.since)
         elif _played(pod, "crash") != containers.crash:
             containers.crash = _played(pod, "crash")
             containers.restarts += 1
@@ -255,7 +260,7 @@ class Kubelets:
         path = f"/api/v1/namespaces/{pod['namespace']}/pods/{pod['name']}"
         self._send("DELETE", path, {"gracePeriodSeconds": 0, "preconditions": {"uid": pod["uid"]}})
 
-    def _report(self, containers: Containers) -> None:
+    def _report(self, containers: Containers, backdated: str = "") -> None:
         pod = containers.seen
         if self.machines[pod["spec"]["nodeName"]] != "on":
             return
@@ -268,8 +273,10 @@ class Kubelets:
             "phase": "Failed" if containers.exited else "Running",
             "podIP": containers.address,
             "podIPs": [{"ip": containers.address}],
-            "startTime": pod["status"].get("startTime") or now(),
-            "conditions": [{"type": k, "status": s, "lastTransitionTime": now()} for k, s in kinds.items()],
+            "startTime": backdated or pod["status"].get("startTime") or now(),
+            "conditions": [
+                {"type": k, "status": s, "lastTransitionTime": backdated or now()} for k, s in kinds.items()
+            ],
             "containerStatuses": [
                 {"name": each["name"], "image": each["image"], "imageID": "", "ready": containers.ready,
                  "started": containers.running, "restartCount": containers.restarts, "state": state}

@@ -1,6 +1,7 @@
 """`check --live` predicts whether tight clusters on a real control plane survive the loss or the drain of a node.
 
 The clusters come in pairs of a flawed and a mended one. No outcome depends on the order in which pods are scheduled.
+Clusters with enough room pass only while they are healthy.
 """
 
 from __future__ import annotations
@@ -8,6 +9,7 @@ from __future__ import annotations
 import json
 import shutil
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -76,15 +78,24 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlane]:
         started.stop()
 
 
-@pytest.fixture(params=CASES)
-def cluster(server: ControlPlane, request: pytest.FixtureRequest) -> Iterator[TightCluster]:
-    """Return the running cluster of a case."""
-    built = TightCluster(server, request.param, CASES[request.param].apps)
+@contextmanager
+def running(
+    server: ControlPlane, name: str, apps: tuple[App, ...], cordoned: tuple[int, ...] = ()
+) -> Iterator[TightCluster]:
+    """Run a cluster for a while."""
+    built = TightCluster(server, name, apps)
     try:
-        built.build(CASES[request.param].cordoned)
+        built.build(cordoned)
         yield built
     finally:
         built.remove()
+
+
+@pytest.fixture(params=CASES)
+def cluster(server: ControlPlane, request: pytest.FixtureRequest) -> Iterator[TightCluster]:
+    """Return the running cluster of a case."""
+    with running(server, request.param, CASES[request.param].apps, CASES[request.param].cordoned) as built:
+        yield built
 
 
 def check(event: str, folder: Path) -> Object:
@@ -115,3 +126,39 @@ def test_the_cells_predict_what_recovers(cluster: TightCluster, tmp_path: Path) 
     assert verdicts.keys() == {each.name for each in case.apps if each.namespace == NAMESPACE}
     assert {name for name, verdict in verdicts.items() if verdict == "REFUTED"} == lacking
     assert lacking or set(verdicts.values()) == {"PROVED"}
+
+
+# ---------------------------------------------------------------- clusters that are ill already
+
+SMALL = {"cpu": "100m"}
+UNRELATED = App("mail", (3,), SMALL)
+
+
+def proved(event: str, folder: Path) -> tuple[int, set[str]]:
+    """Return the exit code of a check, and the Deployments that it proves."""
+    result = check(event, folder)
+    cells = (each for each in result["cells"] if each["verdict"] == "PROVED")
+    return result["exit_code"], {each["workload"].rpartition("/")[2] for each in cells}
+
+
+def test_an_unready_pod_under_a_budget_fails_an_upgrade(server: ControlPlane, tmp_path: Path) -> None:
+    """The cluster passes until one pod is unready, and the API server then really refuses to evict the other."""
+    with running(server, "unready", (App("web", (1, 2), SMALL, has_budget=True), UNRELATED)) as cluster:
+        assert proved("upgrade", tmp_path) == (0, {"web", "mail"})
+
+        cluster.make_unready("web")
+        code, names = proved("upgrade", tmp_path)
+
+        assert cluster.refused_evictions() == {"web"}
+        assert (code, "web" in names) == (1, False)
+
+
+def test_a_pod_on_a_dead_node_is_not_proved(server: ControlPlane, tmp_path: Path) -> None:
+    """The cluster passes until a node dies whose pod stays there, and the unrelated workload keeps its proof."""
+    stays = {"tolerations": [{"key": "node.kubernetes.io/unreachable", "operator": "Exists", "effect": "NoExecute"}]}
+    with running(server, "dead", (App("web", (1, 2), SMALL, pod=stays), UNRELATED)) as cluster:
+        assert proved("rollout", tmp_path) == (0, {"web", "mail"})
+
+        cluster.switch_off(cluster.node(1))
+
+        assert proved("rollout", tmp_path) in ((1, {"mail"}), (3, {"mail"}))

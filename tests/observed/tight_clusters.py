@@ -122,9 +122,28 @@ class TightCluster:
             self._send("DELETE", f"/api/v1/namespaces/{namespace}/pods", {"gracePeriodSeconds": 0})
         return is_empty
 
+    def make_unready(self, app: str) -> None:
+        """Let a pod have failed its readiness probe for an hour, and wait until the budget has noticed that."""
+        pod = next(each for each in self._active_pods() if _app_of(each) == app)
+        path = "/api/v1/namespaces/{namespace}/pods/{name}".format(**pod["metadata"])
+        self._send("PATCH", path, {"metadata": {"annotations": {"played/unready-seconds": "3600"}}}, MERGE)
+        budget = f"/apis/policy/v1/namespaces/{NAMESPACE}/poddisruptionbudgets/{app}"
+        _wait("the budget allows nothing", lambda: not self._send("GET", budget)["status"]["disruptionsAllowed"])
+
+    def refused_evictions(self) -> set[str]:
+        """Try to evict each ready pod, and return the Deployments whose budgets refuse that."""
+        ready = filter(is_ready, self._active_pods())
+        return {_app_of(each) for each in ready if self._evict(each["metadata"]) == HTTPStatus.TOO_MANY_REQUESTS}
+
     # ---------------------------------------------------------------- events
     def lose(self, node: str) -> set[str]:
-        """Switch a node off for good, and return the Deployments that then lack pods.
+        """Switch a node off for good, and return the Deployments that then lack pods."""
+        self.switch_off(node)
+        _wait("its pods are evicted", lambda: not self._active_pods_on(node))
+        return self._lacking_pods()
+
+    def switch_off(self, node: str) -> None:
+        """Switch a node off, and wait until it is unreachable.
 
         The node controller would wait 50 seconds before it doubts the node, so its condition is written for it.
         """
@@ -132,8 +151,6 @@ class TightCluster:
         unknown = {"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown"}
         self._send("PATCH", f"/api/v1/nodes/{node}/status", {"status": {"conditions": [unknown]}}, STRATEGIC)
         _wait("the node is unreachable", lambda: node in self._tainted_nodes())
-        _wait("its pods are evicted", lambda: not self._active_pods_on(node))
-        return self._lacking_pods()
 
     def upgrade(self, node: str) -> set[str]:
         """Drain a node, uncordon it if the drain ends, and return the Deployments that then lack pods.
