@@ -77,6 +77,17 @@ class LimitKind(Enum):
             "To search further, add --bound states=N"
         ),
     )
+    NO_SEARCH = (
+        Effect.IS_NAMED,
+        "the event {detail} is only simulated, from one placement of the pods. That is not a proof",
+    )
+    ZONE_WITH_QUORUM = (
+        Effect.VOIDS,
+        (
+            "without the zone {about}, the control plane has no quorum and replaces no pod, so that loss was not "
+            "simulated. Spread the control plane over three zones"
+        ),
+    )
     IMPOSSIBLE_EVENT = Effect.VOIDS, "the event {detail} cannot happen in this cluster, so nothing is proved about it"
     SPARE_WORKERS = Effect.IS_NAMED, "{about} is proved to recover on {detail}"
     LARGEST_SIZE = (

@@ -9,7 +9,7 @@ from collections.abc import Collection
 from typing import Self
 
 from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, Event
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, EVENTS_OF_ALL, Event
 from clusterproof.checker.inputs.targets.request import ALL_EVENTS, RECOVERY, Request
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.check_scope import EFFECTS
@@ -85,7 +85,9 @@ class Additions:
 def named_events(request: Request) -> list[Event]:
     """The events that a request names, in the order of the columns. Wrong names are ignored."""
     names = {*map(dashed, request.events)}
-    return [each for each in CHECKED_EVENTS.values() if each.name in names or ALL_EVENTS in names]
+    if ALL_EVENTS in names:
+        names.update(EVENTS_OF_ALL)
+    return [each for each in CHECKED_EVENTS.values() if each.name in names]
 
 
 def named_starts(request: Request) -> list[str]:

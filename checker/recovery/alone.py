@@ -15,6 +15,7 @@ from clusterproof.checker.running.simulation import Simulation, with_sampled_sta
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario, ScenarioPlayer
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.check_scope import FAULTS, USER_ACTIONS
+from clusterproof.models.kubernetes.components.lost_zones import can_lose_zone_of, worker_of_each_zone
 from clusterproof.models.kubernetes.components.user_commands import COMMANDS
 from clusterproof.system import Bounds
 from clusterproof.wording import dashed
@@ -73,8 +74,12 @@ def played_alone(
 
 
 def _moves(question: Question, player: ScenarioPlayer) -> list[Move]:
-    """A rollout is that of one workload. Other events strike each workload."""
+    """A rollout is that of one workload. Other events strike each zone, or each workload."""
     action = action_of(question)
     if question.workload:
         return [Move(action, player.targets(action).index((Ref.named(question.workload).qualified_name,)))]
+    if question.effects.loses_a_zone:
+        player.rewind()  # the positions of nodes depend on the pods
+        scope, targets = player.state.scope, player.targets(action)
+        return [Move(action, targets.index((n,))) for n in worker_of_each_zone(scope) if can_lose_zone_of(scope, n)]
     return player.moves_of(action)

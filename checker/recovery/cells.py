@@ -194,4 +194,4 @@ def joined_cells(plan: EventPlan, parts: Iterable[EventCell]) -> Iterator[EventC
 
 
 def _is_fine(part: EventCell) -> bool:
-    return part.verdict is Verdict.PROVED or part.found_nothing
+    return part.verdict is Verdict.PROVED or part.found_nothing or (part.verdict is None and part.has_no_search)

@@ -90,6 +90,8 @@ class EarlierVersion:
 
         def is_changed(group: WorkloadGroup, question: Question) -> bool:
             """A changed group may also hold up the drain that another group, or one of its servers, waits for."""
+            if group.loses_a_zone:  # no key has the places of the pods, or the room that the other groups take
+                return True
             needed = (group, *(each.server for each in group.guards))
             return group in changed or (
                 question.effects.drains and any(drains.may_wait_for(e, holding) for e in needed)

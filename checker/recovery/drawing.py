@@ -22,6 +22,7 @@ from clusterproof.checker.recovery.cells import (
     with_one_trace_for_each_cell,
     without_bystanders,
 )
+from clusterproof.checker.recovery.lost_zones import limits_of_zones
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.playback import Playback
 from clusterproof.checker.recovery.questions import Question
@@ -126,6 +127,8 @@ class _Scenarios:
         limits = [e for own in group.questions for e in limited_cells(playback.unanswered(own), own, group.rows(own))]
         self.has_finding |= bool(found)
         problem = simulation.subject.incomplete if simulation.subject.unstarted else simulation.failure
+        if group.loses_a_zone and not problem:
+            problem = " ".join(map(str, limits_of_zones(group.constants)))
         cut = self._cut(end) or (quoting("", problem) if problem else None)
         by_question = grouped((each, one) for by, one in found for each in ([by] if by else group.questions))
         result = self._result(group, simulation, by_question, cut)

@@ -17,7 +17,7 @@ from clusterproof.checker.recovery.additions import may_divide
 from clusterproof.checker.recovery.cells import Owners, owners_in, repeats, with_cells, workloads_behind
 from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.impossible import limits_of_event
-from clusterproof.checker.recovery.large_searches import allowance_of, as_simulated, is_too_large
+from clusterproof.checker.recovery.large_searches import allowance_of, as_simulated, is_too_large, only_simulated
 from clusterproof.checker.recovery.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.recovery.planning import with_its_guards
 from clusterproof.checker.recovery.playback import is_real
@@ -25,6 +25,7 @@ from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.records import no_room
 from clusterproof.checker.recovery.room.whole_cluster import WholeSearch
 from clusterproof.checker.recovery.simplifications import SEARCHED_SIZES, Simplification, limited_cells
+from clusterproof.checker.recovery.unsearched import UNFINISHED
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
@@ -88,6 +89,8 @@ class EventSearch:
     """Whether the simulator has refuted all that it asks."""
     is_simulated: bool = False
     """Whether the simulator has played its event, and has ended every run."""
+    instead: CheckResult | None = None
+    """For an event that has no search, what its simulations say about all that is not `refuted`."""
     limit_if_large: LimitKind | None = None
     """What its cells get if it exceeds its bound on states. Without it, they are UNDETERMINED."""
     too_late: StopReason | None = None
@@ -120,6 +123,8 @@ class EventSearch:
             return self.skipped(UNKNOWN_EFFECTS)
         if self.too_late:
             return self.skipped(self.too_late)
+        if self.question.effects.loses_a_zone:
+            return self._without_search()
         search = self
         if self.is_simulated:
             bounds, kind = allowance_of(self.plan.request, self.question, bounds)
@@ -150,6 +155,19 @@ class EventSearch:
         if self.limit_if_large is None or not any(map(is_too_large, result.properties)):
             return found
         return attrs.evolve(found, simulated=self._only_simulated(subject, result, limits))
+
+    def _without_search(self) -> EventResult:
+        """The result of the simulations, with the limits that nothing has answered since."""
+        if self.instead is None:
+            return self.skipped(UNFINISHED)
+        owners = owners_in(self.group.constants)
+        properties = tuple(
+            only_simulated(one, [*one.limits, *self._voiding(one, owners)], one.reason) if one.is_simulated else one
+            for one in self.instead.properties
+        )
+        result = attrs.evolve(self.instead, properties=properties)
+        found = GroupResult(result=result, initial_states=1, incomplete="", independence_property="")
+        return self._with_cells(found, self.group.constants)
 
     def _only_simulated(self, subject: Subject, result: CheckResult, limits: Sequence[Limit]) -> EventResult:
         """The result without a verdict where the search was too large. limits: those of its event."""

@@ -9,6 +9,7 @@ from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.recovery.lost_zones import waiting_lines
 from clusterproof.checker.recovery.plan import EventPlan, Promise
 from clusterproof.checker.recovery.questions import (
     JOB_KINDS,
@@ -83,6 +84,8 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     losing = [each.constants for each in plan.groups if each.scope.may_wait_for_a_worker()]
     if _budgets_of_losses(request) and losing:
         yield from _after_a_loss(plan, losing, request)
+    if any(each.loses_a_zone for each in plan.groups):
+        yield from waiting_lines(plan, _without_pods(plan))
     workloads = sorted({name for each in plan.groups for name in each.workloads})
     manifests = plan.whole.described.applied[0]
     rolled = {each.workload for each in questions_of(plan.request, manifests) if each.effects.rolls_out}

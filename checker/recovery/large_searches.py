@@ -22,6 +22,7 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
 from clusterproof.limits import Effect, Limit, LimitKind
 from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
 from clusterproof.system import Bounds, System
 
 MAX_STATES = 20_000
@@ -73,20 +74,25 @@ def as_simulated(
     refuted: what the simulations have broken.
     further_limits: the limits that a proof of a property would have, besides those of the system.
     """
-    instances = grouped((each.key, each) for each in Obligations.of(Compiled(system), None).open)
+    of_system = limits_in(system, Obligations.of(Compiled(system), None).open)
 
     def answered(one: PropertyResult) -> PropertyResult:
         if not is_too_large(one) or one.key in refuted or one.kind == "reachable":
             return one
-        of_system = (limit for each in instances.get(one.key, ()) for limit in system.limits(each.prop, each.arguments))
-        return _simulated(one, [*of_system, *further_limits(one)])
+        return only_simulated(one, [*of_system(one), *further_limits(one)], ONLY_SIMULATED)
 
     return attrs.evolve(result, properties=tuple(map(answered, result.properties)))
 
 
-def _simulated(one: PropertyResult, limits: Sequence[Limit]) -> PropertyResult:
+def limits_in(system: System[Any], instances: Iterable[PropertyInstance]) -> Callable[[PropertyResult], list[Limit]]:
+    """A function for the limits that a system would give to the proof of a property."""
+    by_key = grouped((each.key, each) for each in instances)
+    return lambda one: [limit for each in by_key.get(one.key, ()) for limit in system.limits(each.prop, each.arguments)]
+
+
+def only_simulated(one: PropertyResult, limits: Sequence[Limit], reason: str) -> PropertyResult:
     """What would void a proof also voids a simulation. Otherwise a workload would pass by being large."""
     one = attrs.evolve(one, limits=tuple(dict.fromkeys(limits)))
     if voiding := [str(each) for each in one.limits if each.kind.effect is Effect.VOIDS]:
-        return attrs.evolve(one, reason=joined_reasons(voiding))
-    return attrs.evolve(one, verdict=None, reason=ONLY_SIMULATED, is_simulated=True)
+        return attrs.evolve(one, verdict=Verdict.UNDETERMINED, reason=joined_reasons(voiding), is_simulated=False)
+    return attrs.evolve(one, verdict=None, reason=reason, is_simulated=True)

@@ -11,7 +11,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import Sizes
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.clusters.subjects import subject_in
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
-from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import Additions
 from clusterproof.checker.recovery.questions import Question, with_questions
@@ -102,6 +102,11 @@ class WorkloadGroup:
     """Whether its workloads together have too many pods or objects for a system."""
     is_idle: bool = False
     """Whether no search could decide any of its cells."""
+
+    @property
+    def loses_a_zone(self) -> bool:
+        """Whether it is asked about the loss of a zone. It then has no other question."""
+        return any(each.effects.loses_a_zone for each in self.questions)
 
     @property
     def modelled_guards(self) -> list[Guard]:
@@ -200,7 +205,10 @@ class EventPlan:
 
     def request_for(self, group: WorkloadGroup, questions: Sequence[Question], times: int = 1) -> Request:
         """The ordinary request for some questions about a group. times: as in `with_questions`."""
-        return attrs.evolve(with_questions(self.request, questions, times), group=group.objects)
+        request = attrs.evolve(with_questions(self.request, questions, times), group=group.objects)
+        if group.loses_a_zone and any(map(self.whole.dumped.of_workload.get, group.objects or self.whole.names)):
+            return attrs.evolve(request, settings={PLACEMENT: DUMP, **request.settings})
+        return request
 
     def properties_for(self, group: WorkloadGroup, questions: Sequence[Question]) -> set[str]:
         """The names, with hyphens, of the properties that such a request asks for."""

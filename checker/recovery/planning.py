@@ -39,6 +39,7 @@ from clusterproof.checker.recovery.excused import excused_lines
 from clusterproof.checker.recovery.group_keys import GroupKeys
 from clusterproof.checker.recovery.guarded_groups import name_of_need, with_guards
 from clusterproof.checker.recovery.left_out import simplifications_of
+from clusterproof.checker.recovery.lost_zones import refuse_without_zones
 from clusterproof.checker.recovery.plan import EventPlan, EventSubject, WorkloadGroup
 from clusterproof.checker.recovery.questions import (
     JOB_KINDS,
@@ -88,6 +89,8 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
         raise UsageError.at(request.place("events") or "--event", f"{why}; write another event, or all")
     request = request_about_quotas(request, inputs, has_single_events=Additions.of(request, preparation.own).is_plain)
     whole = WholeCluster.of(inputs, with_questions(request, ()), preparation)
+    if any(each.effects.loses_a_zone for each in questions):
+        refuse_without_zones(whole, request)
     plan, cluster, groups = _whole_plan(whole, title, request, questions)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
@@ -116,8 +119,9 @@ def _whole_plan(
     room = room_of(whole, request)
     if room is not None or ROOM in request.settings:  # nothing may rest on nodes of its own unless the room is counted
         request = with_room(request, SHARED if room is None else OWN)
-    # A circular wait joins its workloads only for the events that follow it.
-    first, *others = grouped((CHECKED_EVENTS[each.event].is_for_cycles, each) for each in questions).values()
+    # A circular wait joins its workloads only for the events that follow it, and only a lost zone needs all nodes.
+    alike = grouped(((each.effects.loses_a_zone, CHECKED_EVENTS[each.event].is_for_cycles), each) for each in questions)
+    first, *others = (alike[key] for key in sorted(alike))
     cluster, groups = _divided(whole, title, request, first)
     plan = _plan(cluster, request, first, groups, room)
     for further in others:
@@ -132,7 +136,15 @@ def _whole_plan(
     plan = plan.only(is_asked)
     plan = attrs.evolve(plan, all_groups=plan.groups)
     plan = attrs.evolve(plan, contradictions=contradictions_in(plan))
-    return plan.only(lambda group, _: all(map(whole.has_row, group.workloads))), cluster, groups
+    plan = plan.only(lambda group, _: all(map(whole.has_row, group.workloads)))
+    complete = (_without_guarantees(plan, each) if each.loses_a_zone else each for each in plan.groups)
+    return attrs.evolve(plan, groups=tuple(complete)), cluster, groups
+
+
+def _without_guarantees(plan: EventPlan, group: WorkloadGroup) -> WorkloadGroup:
+    """A group that is only simulated has its guards in its model, or keeps their limits."""
+    joined = group if group.is_idle else with_its_guards(plan, group)
+    return attrs.evolve(joined, guards=(), drain_blockers={}, unmodelled_blockers={})
 
 
 def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
@@ -187,6 +199,8 @@ def _divided(
     with_autoscalers = attrs.evolve(request, settings={**request.settings, AUTOSCALED: BY_DEMAND})  # groups name them
     cluster = CheckedCluster.of(whole, title, with_questions(with_autoscalers, questions))
     if request.group or not may_divide(request):
+        return cluster, ()
+    if cluster.scope.may_lose_a_zone() and request.settings.get(ROOM) != OWN:  # no search would prove their shares
         return cluster, ()
     if request.settings.get(ROOM) == OWN:
         cluster = _on_nodes(cluster, with_unlimited_capacity(whole.inputs.topology, cluster.inputs.applied[0]))
@@ -270,7 +284,7 @@ def planned_group(
     inputs, scope = whole.inputs_for(asked), whole.scope_for(asked)
     # The user can check fewer objects at a time, but cannot leave out the pods of a dump.
     may_exceed = bool(whole.dumped.of_workload) or (bool(request.group) and len(workloads) > 1)
-    constants, exceeds = _model_of(inputs, scope, may_exceed=may_exceed)
+    constants, exceeds = _model_of(inputs, scope, may_exceed=may_exceed or scope.may_lose_a_zone())
     group = WorkloadGroup(
         workloads=tuple(rows),
         judged_elsewhere=frozenset(workloads).difference(rows),

@@ -30,6 +30,7 @@ from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.drains import with_drains_of_others
 from clusterproof.checker.recovery.room.sharing import in_every_placement, with_shortages, with_whole_searches
 from clusterproof.checker.recovery.room.witnesses import Witnesses
+from clusterproof.checker.recovery.unsearched import simulated_result
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, PropertyResult
@@ -260,6 +261,7 @@ def _searches_of(
             unanswered=tuple(playback.unanswered(question)),
             assumed=tuple(playback.assumed()),
             is_simulated=question in played and not simulation.failure,
+            instead=simulated_result(plan, simulation, question.event) if group.loses_a_zone and may_go_on() else None,
         )
         names = {each.name for each in chosen_properties(search.request)}
         own = (one for by, one in at_any_size if by is None or by.column == question.column)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
+from clusterproof.checker.inputs.clusters.cluster_scope import loses_a_zone, upgrades_of
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, EVENTS, Event
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.release import MODEL, NEWEST_MODEL
@@ -69,6 +69,8 @@ def events_of(request: Request) -> list[Event]:
     place = request.place("events") or "--event"
     if not is_cluster(request):
         raise UsageError.at(place, f"only a cluster has events, and {request.target} is none; name its faults instead")
+    if loses_a_zone(request):  # the arguments about the other events do not cover it
+        raise UsageError.at(place, "the fault crash-zone cannot be added to an event; write --event zone-lost instead")
     names = [*map(dashed, request.events)]
     for name in names:
         if name not in CHECKED_EVENTS and any(each.name == name for each in EVENTS):
@@ -116,6 +118,9 @@ def with_questions(request: Request, questions: Sequence[Question], times: int =
             actions.append(ActionChoice(action=ROLLOUT, object_name=question.workload))
         elif question.start == DRAIN:
             settings[UPGRADES] = str(upgrades_of(request) + times)
+        elif question.effects.loses_a_zone:  # after a second zone, nothing would have to recover
+            faults[question.start] = FaultChoice(budget=1)
+            settings.setdefault(AUTOSCALED, "written")  # only a search needs the smallest size
         else:
             named = faults.get(question.start, FaultChoice(budget=0))
             if named.budget != "unbounded":

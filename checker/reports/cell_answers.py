@@ -13,7 +13,7 @@ from clusterproof.checker.reports.answers import Answer
 from clusterproof.checker.reports.verdict_answers import place_of_object, verdict_answer
 from clusterproof.checker.results.cell import SIMULATED, UNCHANGED, EventCell
 from clusterproof.checker.results.contradiction import Contradiction
-from clusterproof.checker.results.reasons import ONLY_SIMULATED, parts_of
+from clusterproof.checker.results.reasons import parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined
@@ -35,7 +35,7 @@ def answers_of(result: CheckResult, subject: Subject, fail_on: FailOn) -> Iterat
     by_key = {one.key: one for one in result.properties}
     for cell in result.cells:
         if cell.word in (UNCHANGED, SIMULATED):
-            why = UNCHANGED if cell.is_unchanged else ONLY_SIMULATED
+            why = UNCHANGED if cell.is_unchanged else cell.why_simulated
             answer = Answer(name=RECOVERY, about=cell.workload, after=cell.event, state="not checked", text=why)
             one = PropertyResult(name=RECOVERY, object_name=cell.workload, reason=why, untested=cell.is_unchanged)
             yield Answered(answer, evolve(one, is_simulated=cell.is_simulated))

@@ -19,7 +19,7 @@ from clusterproof.checker.reports.findings import Finding, findings
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
-from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, EventCell
+from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
@@ -70,6 +70,8 @@ def room_answer(outcome: ReportData) -> RoomAnswer | None:
     if not subject.request.events or (not searched and _is_partial(outcome)):
         return None
     can_lose, words = _answer(outcome, searched)
+    if can_lose is CanLose.NOT_ASKED and any(each.event == ZONE_LOST for each in outcome.result.cells):
+        return None
     return RoomAnswer(can_lose, f"{capitalized(words)}.", _counted(outcome))
 
 

@@ -17,7 +17,7 @@ from clusterproof.checker.reports.findings import findings
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import CellKey
 from clusterproof.checker.results.coverage import PROVES_NOTHING
-from clusterproof.checker.results.reasons import StatesSeen, joined_reasons, parts_of
+from clusterproof.checker.results.reasons import NEVER_SEARCHED, StatesSeen, joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyKey, PropertyResult
 from clusterproof.checker.results.stop_reason import BoundReached
 from clusterproof.checker.results.trace import Trace
@@ -129,7 +129,7 @@ def _judged(
         effect, reason = Effect.PROVED, ""
         others = (partly[key] if key in known else one for key, one in after.items())
         named = [one for one in others if one.verdict not in _FINE or one.is_simulated]
-    elif len(own) == len(wanted) and all(PROVES_NOTHING in parts_of(one.reason) for one in own):
+    elif len(own) == len(wanted) and all(map(_has_passed_its_runs, own)):
         effect, named, reason = Effect.NOT_FOUND, [], ""
     else:
         parts = parts_of(next((one.reason for one in own if one.reason), ""))
@@ -142,6 +142,11 @@ def _judged(
     names = tuple(dict.fromkeys(one.name for one in named))
     trial = Trial(effect=effect, changes=tuple(changes), properties=names, reason=reason)
     return (trial if trial.has_failed else _with_cells(trial, after, wanted)), left
+
+
+def _has_passed_its_runs(one: PropertyResult) -> bool:
+    """Whether no proof was attempted, and no run has failed."""
+    return PROVES_NOTHING in parts_of(one.reason) or one.reason == NEVER_SEARCHED
 
 
 def _with_cells(trial: Trial, after: Mapping[PropertyKey, PropertyResult], wanted: Wanted) -> Trial:

@@ -7,7 +7,7 @@ from collections.abc import Collection
 import attrs
 
 from clusterproof.checker.results.cell import SIMULATED, CellKey, EventCell
-from clusterproof.checker.results.reasons import ONLY_SIMULATED, joined_reasons
+from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 
@@ -47,7 +47,7 @@ def in_passed_cells(one: PropertyResult, first: CheckResult, result: CheckResult
 def _parts(result: CheckResult, property_name: str) -> dict[CellKey, EventCell]:
     """What each cell says about a property. A cell has no part for one that was only simulated."""
     simulated = {
-        each.key: EventCell(workload=each.workload, event=each.event, reason=ONLY_SIMULATED, limits=each.limits)
+        each.key: EventCell(workload=each.workload, event=each.event, reason=each.why_simulated, limits=each.limits)
         for each in result.cells
         if each.is_simulated
     }

@@ -21,7 +21,7 @@ from clusterproof.checker.inputs.targets.startup import DEFAULT, startup_seconds
 from clusterproof.models.kubernetes.api import Topology
 from clusterproof.models.kubernetes.api.pods import REPLACED_TWICE
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, POD_REPLACING_FAULTS, FaultBudget, Scope
+from clusterproof.models.kubernetes.check_scope import EFFECTS, FAULTS, HEALS, POD_REPLACING_FAULTS, FaultBudget, Scope
 from clusterproof.models.kubernetes.components import user_commands
 from clusterproof.models.kubernetes.decisions.scoring import why_not_scored
 from clusterproof.models.kubernetes.setup.constants.autoscalers import build_autoscalers
@@ -85,6 +85,11 @@ def cluster_scope(request: Request, inputs: Inputs) -> Scope:
         reductions=request.reductions,
         **allowed,
     )
+
+
+def loses_a_zone(request: Request) -> bool:
+    """Whether one of its faults takes a whole zone. Wrong names are ignored."""
+    return any(each.budget and name in EFFECTS and EFFECTS[name].loses_a_zone for name, each in request.faults.items())
 
 
 def upgrades_of(request: Request) -> int:

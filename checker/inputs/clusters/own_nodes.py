@@ -89,6 +89,12 @@ def own_nodes(
     return attrs.evolve(topology, nodes=tuple(each for each in nodes if each.name in kept))
 
 
+def with_labels_of(described: api.Topology, own: api.Topology) -> api.Topology:
+    """The nodes of a group with all their labels again, because a fault reads them."""
+    labels = {each.name: each.labels for each in described.nodes}
+    return attrs.evolve(own, nodes=tuple(attrs.evolve(each, labels=labels[each.name]) for each in own.nodes))
+
+
 def few_of_each_kind(topology: api.Topology, manifests: api.Manifests) -> api.Topology:
     """The assumed nodes of a whole cluster, for a group that tells their zones or other domains apart.
 

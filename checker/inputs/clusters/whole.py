@@ -15,7 +15,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import (
     fixed_size,
     with_replicas,
 )
-from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope
+from clusterproof.checker.inputs.clusters.cluster_scope import cluster_scope, loses_a_zone
 from clusterproof.checker.inputs.clusters.comparison.first_state import Comparison
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods, with_other_pods
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import with_dependencies
@@ -27,7 +27,7 @@ from clusterproof.checker.inputs.clusters.facts.targets import CheckedTargets, t
 from clusterproof.checker.inputs.clusters.inputs import Inputs, reads_dumped_state
 from clusterproof.checker.inputs.clusters.noticed_nodes import notices_nodes
 from clusterproof.checker.inputs.clusters.own_components import with_own_actions
-from clusterproof.checker.inputs.clusters.own_nodes import few_of_each_kind, own_nodes
+from clusterproof.checker.inputs.clusters.own_nodes import few_of_each_kind, own_nodes, with_labels_of
 from clusterproof.checker.inputs.clusters.parameters import SIZES
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.inputs.clusters.present.record import Present
@@ -153,7 +153,7 @@ class WholeCluster:
         if missing := set(request.group) - self.names:
             raise unknown("object", min(missing), sorted(self.names))
         of_nodes = self._has_own_nodes(request), *map(request.settings.get, (SPARE_WORKERS, OWN_NODES, ROOM, PLACEMENT))
-        key = request.group, fixed_size(request), of_nodes
+        key = request.group, fixed_size(request), of_nodes, loses_a_zone(request)
         if key not in self._parts:
             self._parts[key] = self._in_its_room(request)
         inputs = self._parts[key]
@@ -169,6 +169,8 @@ class WholeCluster:
         if request.choice(ROOM, SHARED, OWN) == OWN:
             inputs = _restricted(self.inputs_for(plain), request.group or self.names)
             topology = own_nodes(inputs.topology, inputs.applied[0], self.dumped, keeps_all=_keeps_all_nodes(request))
+            if loses_a_zone(request):
+                topology = with_labels_of(inputs.topology, topology)
             return attrs.evolve(inputs, topology=topology, assumed=(*inputs.assumed, COUNTED_ROOM))
         if PLACEMENT in request.settings and request.group:
             inputs, whole = self.inputs_for(plain), self.inputs_for(attrs.evolve(plain, group=()))
@@ -235,7 +237,7 @@ class WholeCluster:
 def _keeps_all_nodes(request: Request) -> bool:
     """Whether a group on the nodes of the whole cluster keeps them all. Scores may read any node and any label."""
     has_scores = request.choice("scheduler", *SCHEDULERS) != "any-feasible-node"
-    return has_scores or not request.is_on(OWN_NODES, default=True)
+    return has_scores or loses_a_zone(request) or not request.is_on(OWN_NODES, default=True)
 
 
 def _at_size(inputs: Inputs, request: Request) -> Inputs:

@@ -47,12 +47,12 @@ class _Situation(NamedTuple):
 def is_replaced(pods: Pods, event: Effects) -> bool:
     """Whether an event that is not about one workload may give it new pods."""
     assert event.is_known, "the room is counted only for known effects"
-    if pods.kind == "Pod" or not (event.takes_a_worker or event.reach is Reach.ALL_PODS):
+    if pods.kind == "Pod" or not (event.takes_a_worker or event.loses_a_zone or event.reach is Reach.ALL_PODS):
         return False
     if pods.is_daemon_set:
         return event.reach is Reach.ALL_PODS
     # A StatefulSet waits until the kubelet confirms the end of its pod.
-    return pods.kind != "StatefulSet" or not event.loses_a_worker
+    return pods.kind != "StatefulSet" or not (event.loses_a_worker or event.loses_a_zone)
 
 
 def has_room(load: Load, pods: Pods, event: Effects, start: Start, further: int | None = None) -> bool:

@@ -97,7 +97,7 @@ def _of_misplaced_pods(room: Room, group: WorkloadGroup) -> Iterator[Simplificat
     """A search begins in the placements that the scheduler can reach today."""
     for pods in (room.load.pods[name] for name in group.workloads if name in room.load.pods):
         moving = tuple(each for each in group.questions if gets_new_pods(pods, each))
-        if moving and room.is_misplaced(pods):
+        if moving and not group.loses_a_zone and room.is_misplaced(pods):  # a zone is lost as the dump has it
             detail = "in every order of steps from its current nodes, where the scheduler would no longer place it"
             limit, rows = Limit(LimitKind.NOT_PLAYED_BACK, pods.name, detail), tuple(group.needing([pods.name]))
             yield Simplification(cover=Cover.NOTHING, limit=limit, rows=rows, questions=moving, omitted=_WHOLE_CLUSTER)

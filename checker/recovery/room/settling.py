@@ -57,6 +57,8 @@ class Room:
 
     def settle_from(self, workloads: Collection[str], question: Question, start: Start) -> Settlement:
         """The answer for some placements."""
+        if question.effects.loses_a_zone:  # neither argument covers it, so each zone is counted as a whole
+            return Settlement(start)
         own, event = [self.load.pods[name] for name in workloads if name in self.load.pods], question.effects
         lacking, may_wait = [*self._not_running(own, start)], False
         for pods in (each for each in own if gets_new_pods(each, question)):

@@ -111,7 +111,8 @@ def _open_rows(search: EventSearch) -> list[str]:
 
 
 def _limited_by(searches: Sequence[EventSearch], kind: LimitKind) -> list[EventSearch]:
-    return [e for e in searches if any(each.limit.kind is kind for each in e.unanswered) and _open_rows(e)]
+    provable = (each for each in searches if not each.question.effects.loses_a_zone)
+    return [e for e in provable if any(each.limit.kind is kind for each in e.unanswered) and _open_rows(e)]
 
 
 def _answered(search: EventSearch, whole: WholeSearch, cells: Sequence[EventCell]) -> EventSearch:

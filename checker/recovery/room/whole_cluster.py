@@ -16,6 +16,7 @@ from clusterproof.checker.recovery.room.packing import Packing
 from clusterproof.checker.recovery.room.records import advice_for
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.decisions.preemption import NEVER
 from clusterproof.models.kubernetes.manifests import ManifestError
@@ -111,7 +112,9 @@ def for_simulations(plan: EventPlan) -> EventPlan:
     if plan.room is not None and not plan.room.load.is_ample:
         rows = [*dict.fromkeys(name for each in plan.groups for name in each.workloads)]
         questions = [*dict.fromkeys(question for each in plan.groups for question in each.questions)]
-        whole = WholeSearch.of(plan, rows, questions, from_dump=True)
-        if whole is not None and whole.can_refute:
-            return whole.plan
+        apart = grouped((each.effects.loses_a_zone, each) for each in questions).values()
+        searches = (WholeSearch.of(plan, rows, each, from_dump=True) for each in apart)
+        plans = [each.plan for each in searches if each is not None and each.can_refute]
+        if len(plans) == len(apart):
+            return attrs.evolve(plans[0], groups=tuple(group for each in plans for group in each.groups))
     return attrs.evolve(plan, groups=tuple(with_its_guards(plan, each) for each in plan.groups))

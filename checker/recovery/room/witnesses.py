@@ -53,6 +53,8 @@ class Witnesses:
 
     def look_for(self, group: WorkloadGroup, question: Question, rows: Collection[str]) -> None:
         """Try to refute the cells of some workloads, as far as counting has left a doubt."""
+        if question.effects.loses_a_zone:
+            return
         for pods in (self.room.load.pods[name] for name in rows if name in self.room.load.pods):
             if self._is_known(pods, question) or not pods.is_exact or not self.may_go_on():
                 continue

@@ -48,7 +48,8 @@ def _why_closed(node: FilledNode) -> list[str]:
 
 def _shown_nodes(shortage: Shortage) -> list[FilledNode]:
     """The struck nodes, the open ones with the most room first, and then the others."""
-    struck = (each for each in shortage.nodes if each.name in shortage.struck)
+    # The nodes of a large zone must leave rows for those that are too full.
+    struck = [each for each in shortage.nodes if each.name in shortage.struck][: MAX_NODES // 2]
     return [*{each.name: each for each in (*struck, *shortage.open_nodes, *shortage.nodes)}.values()][:MAX_NODES]
 
 

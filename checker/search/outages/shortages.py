@@ -41,8 +41,9 @@ def shortage_in(compiled: Compiled, found: Counterexample, causes: Collection[st
     resources = tuple(dict.fromkeys(name for p in waiting for name in lacks[p].resources))
     placed = grouped((pod.node, p) for p, pod in c.pods.items() if pod.phase not in ENDED)
     targets = (each for step, _ in found.path.steps if is_disturbance(step) for each in step.arguments)
+    lost = (n for n in c.scope.nodes if c.scope.zones_may_be_lost and c.machines[n].lost)
     return Shortage(
-        struck=tuple(dict.fromkeys(str(each) for each in targets if each in c.scope.nodes)),
+        struck=tuple(dict.fromkeys(str(each) for each in (*targets, *lost) if each in c.scope.nodes)),
         pool=first.pool,
         pool_nodes=first.pool_nodes,
         resources=resources,

@@ -24,6 +24,8 @@ class Reach(Enum):
     """The pods of one workload are replaced by its update strategy."""
     ONE_WORKER = auto()
     """The scheduler loses one worker, whose pods may be replaced elsewhere."""
+    ONE_ZONE = auto()
+    """All nodes of one zone are unreachable forever. No argument covers that, so it is only simulated."""
     ALL_PODS = auto()
     """All pods vanish at once, and all nodes stay."""
 
@@ -54,7 +56,7 @@ class Effects:
 
     @property
     def is_known(self) -> bool:
-        """Whether the arguments cover it. Otherwise, only a search of the whole cluster on its real nodes does."""
+        """Whether its reach is declared. Otherwise, only a search of the whole cluster on its real nodes covers it."""
         return self.reach is not Reach.UNKNOWN
 
     @property
@@ -71,6 +73,11 @@ class Effects:
     def loses_a_worker(self) -> bool:
         """Whether exactly one worker never returns."""
         return self.absence is Absence.FOREVER
+
+    @property
+    def loses_a_zone(self) -> bool:
+        """Whether all nodes of one zone never return."""
+        return self.reach is Reach.ONE_ZONE
 
     @property
     def rolls_out(self) -> bool:
@@ -90,4 +97,4 @@ class Effects:
     @property
     def may_need_a_spare_worker(self) -> bool:
         """Whether recovery may depend on a place that no pod had before."""
-        return self.rolls_out or self.drains or self.loses_a_worker or not self.is_known
+        return self.rolls_out or self.drains or self.loses_a_worker or self.loses_a_zone or not self.is_known

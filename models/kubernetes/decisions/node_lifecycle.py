@@ -70,11 +70,16 @@ def is_node_excluded_from_disruption_checks(labels: Labels) -> bool:
     return EXCLUDE_DISRUPTION_LABEL in labels
 
 
+def zone_name(labels: Labels) -> str:
+    """The zone of a node; empty if it has none."""
+    return labels.get(ZONE) or labels.get("failure-domain.beta.kubernetes.io/zone", "")
+
+
 def zone_key(labels: Labels) -> str:
     """Region and zone of a node; nodes without either share one zone.
 
     Source: staging/src/k8s.io/component-helpers/node/topology/helpers.go, GetZoneKey
     """
     region = labels.get("topology.kubernetes.io/region") or labels.get("failure-domain.beta.kubernetes.io/region", "")
-    zone = labels.get(ZONE) or labels.get("failure-domain.beta.kubernetes.io/zone", "")
+    zone = zone_name(labels)
     return f"{region}:\0:{zone}" if region or zone else ""

@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from clusterproof.models.kubernetes.components import node_objects, scheduler
+from clusterproof.models.kubernetes.components.lost_zones import nodes_in_zone_of, worker_of_each_zone
+from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
 from clusterproof.models.kubernetes.explain.catalogue.fix import head_of_workload
 from clusterproof.models.kubernetes.explain.catalogue.nodes import leave_at_all, tolerates_lost_node
@@ -27,9 +29,19 @@ from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import ControllerRevisionId, NodeId
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
-from clusterproof.wording import series
+from clusterproof.wording import series, some_of
 
 _FOREVER = "The pod tolerates unreachable nodes without a time limit."
+
+
+def zones_lost(c: Cluster) -> Iterator[Diagnosis]:
+    """The name of each lost zone, because the step of its fault shows only one node."""
+    for n in worker_of_each_zone(c.scope) if c.scope.zones_may_be_lost else ():
+        nodes = nodes_in_zone_of(c.scope, n)
+        if all(c.machines[each].lost for each in nodes):
+            yield Diagnosis(
+                happened=(f"The lost zone is {zone_name(c.scope.nodes[n].labels)}, with {some_of(nodes)}.",)
+            )
 
 
 def pods_stuck_on_lost_workers(c: Cluster) -> Iterator[Diagnosis]:

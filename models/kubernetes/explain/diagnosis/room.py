@@ -104,6 +104,8 @@ def _has_local_volume(c: Cluster, p: PodId, pod: Pod) -> bool:
 def _worth_a_copy(c: Cluster, pod: PlacedPod, nodes: Sequence[NodeInfo]) -> Iterator[NodeSpec]:
     """The workers whose copy would take a pod."""
     for node in (each.spec for each in nodes if each.spec.role == "worker"):
+        if c.scope.zones_may_be_lost and c.machines[NodeId(node.name)].lost:  # its copy would be lost with it
+            continue
         copy = _new_node(c, NodeId(node.name))
         volumes = (
             attrs.evolve(each, nodes=each.nodes | {copy.spec.name}) if node.name in each.nodes else each
