@@ -12,7 +12,7 @@ from support.kubernetes import builder
 from support.kubernetes.small_clusters import SmallCluster, small, small_clusters
 
 from clusterproof import Bounds
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS_OF_ALL
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.results.verdict import Verdict
@@ -44,7 +44,7 @@ BOUNDS = Bounds(states=1_500)
 
 def searches_of(cluster: SmallCluster, starts: Sequence[str] = (), **options: object) -> list[EventSearch]:
     """Return the searches of all events. Nothing is simulated, so that each trace comes from a search."""
-    source = source_of(system_from(manifests=cluster.text(), events=[*CHECKED_EVENTS], settings=cluster.settings))
+    source = source_of(system_from(manifests=cluster.text(), events=[*EVENTS_OF_ALL], settings=cluster.settings))
     source = attrs.evolve(source, request=attrs.evolve(source.request, **options))
     plan = EventPlan.of(source.subject(source.preparation()))
     searches = (EventSearch(plan=plan, group=group, question=e) for group in plan.groups for e in group.questions)

@@ -1,4 +1,4 @@
-"""`check --live` predicts whether tight clusters on a real control plane survive the loss or the drain of a node.
+"""`check --live` predicts whether tight clusters on a real control plane survive a drain, a lost node or zone.
 
 The clusters come in pairs of a flawed and a mended one. No outcome depends on the order in which pods are scheduled.
 """
@@ -30,6 +30,7 @@ class Case:
     lacking: tuple[str, ...] = ()
     """The Deployments that do not recover."""
     cordoned: tuple[int, ...] = ()
+    zones: str = ""
 
 
 # Two workers would hold the 6 cores, but the large pod needs 2.2 of them on one.
@@ -53,6 +54,9 @@ CASES = {
     "exact-fit": Case("upgrade", (WEB, evolve(CACHE, requests={"memory": "5Gi"}))),
     "cordoned-spare": Case("worker-lost", NEIGHBOURS, lacking=("web",), cordoned=(3,)),
     "open-spare": Case("worker-lost", NEIGHBOURS),
+    # Any one worker may be lost, but the only worker of the second zone has to hold both pods.
+    "full-zone": Case("zone-lost", (App("web", (1, 2), {"cpu": "2100m"}),), lacking=("web",), zones="aab"),
+    "spare-zone": Case("zone-lost", (App("web", (1, 2), {"cpu": "2"}),), zones="aab"),
 }
 
 
@@ -79,7 +83,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlane]:
 @pytest.fixture(params=CASES)
 def cluster(server: ControlPlane, request: pytest.FixtureRequest) -> Iterator[TightCluster]:
     """Return the running cluster of a case."""
-    built = TightCluster(server, request.param, CASES[request.param].apps)
+    built = TightCluster(server, request.param, CASES[request.param].apps, CASES[request.param].zones)
     try:
         built.build(CASES[request.param].cordoned)
         yield built
@@ -98,20 +102,21 @@ def struck_node(result: Object) -> str | None:
     """Return the node that the first counterexample loses or drains; None if none does."""
     traces = (each["trace"] for each in result["properties"] if each["verdict"] == "REFUTED")
     steps = (state["#meta"] for trace in traces for state in trace["states"][1:])
-    return next((each["args"][0] for each in steps if each["action"] in ("crash-node", "drain")), None)
+    return next((each["args"][0] for each in steps if each["action"] in ("crash-node", "crash-zone", "drain")), None)
 
 
 def test_the_cells_predict_what_recovers(cluster: TightCluster, tmp_path: Path) -> None:
-    """Just the refuted Deployments lack pods after the event, and all are proved if none does."""
+    """Just the refuted Deployments lack pods after the event, and all pass if none does."""
     case = CASES[cluster.name]
     result = check(case.event, tmp_path)
-    verdicts = {each["workload"].rpartition("/")[2]: each["verdict"] for each in result["cells"]}
+    verdicts = {each["workload"].rpartition("/")[2]: each["verdict"] or each["shown"] for each in result["cells"]}
     node = struck_node(result) if "REFUTED" in verdicts.values() else cluster.node(1)
     assert node, "no counterexample takes a node away"
 
-    lacking = cluster.upgrade(node) if case.event == "upgrade" else cluster.lose(node)
+    lost = cluster.zone_of(node) if case.zones else [node]
+    lacking = cluster.upgrade(node) if case.event == "upgrade" else cluster.lose(*lost)
 
     assert lacking == set(case.lacking)
     assert verdicts.keys() == {each.name for each in case.apps if each.namespace == NAMESPACE}
     assert {name for name, verdict in verdicts.items() if verdict == "REFUTED"} == lacking
-    assert lacking or set(verdicts.values()) == {"PROVED"}
+    assert lacking or set(verdicts.values()) == {"simulated" if case.zones else "PROVED"}

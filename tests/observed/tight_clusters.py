@@ -14,6 +14,8 @@ from observed.kubelets import MERGE, STRATEGIC
 from observed.objects import is_ready
 from support.kubernetes import builder
 
+from clusterproof.models.kubernetes.api.topology import ZONE
+
 NAMESPACE, ELSEWHERE = "shop", "other"
 URGENT = "urgent"
 """The name of a PriorityClass."""
@@ -51,15 +53,23 @@ class TightCluster:
     name: str
     """The names of the nodes begin with it, so that no controller remembers them from another cluster."""
     apps: tuple[App, ...]
+    zones: str = ""
+    """A letter for the zone of each worker."""
 
     def node(self, worker: int) -> str:
         """Return the name of a worker."""
         return f"{self.name}-{worker}"
 
+    def zone_of(self, node: str) -> list[str]:
+        """Return all workers in the zone of one."""
+        zones = dict(zip(map(self.node, WORKERS), self.zones, strict=True))
+        return [each for each in zones if zones[each] == zones[node]]
+
     def build(self, cordoned: tuple[int, ...]) -> None:
         """Create everything. The scheduler has to put each pod on its worker, because the others are cordoned then."""
         for worker in WORKERS:
-            self._send("POST", "/api/v1/nodes", builder.node(self.node(worker), size=SIZE))
+            labels = {ZONE: self.zones[worker - 1]} if self.zones else {}
+            self._send("POST", "/api/v1/nodes", builder.node(self.node(worker), labels, SIZE))
         _wait("the nodes lose their taints", self._are_nodes_open)
         for app in self.apps:
             self.server.create(app.deployment(), app.namespace)
@@ -123,16 +133,17 @@ class TightCluster:
         return is_empty
 
     # ---------------------------------------------------------------- events
-    def lose(self, node: str) -> set[str]:
-        """Switch a node off for good, and return the Deployments that then lack pods.
+    def lose(self, *nodes: str) -> set[str]:
+        """Switch nodes off for good, and return the Deployments that then lack pods.
 
-        The node controller would wait 50 seconds before it doubts the node, so its condition is written for it.
+        The node controller would wait 50 seconds before it doubts a node, so the condition is written for it.
         """
-        self._change_node(node, {"metadata": {"annotations": {"played/machine": "off"}}})
         unknown = {"type": "Ready", "status": "Unknown", "reason": "NodeStatusUnknown"}
-        self._send("PATCH", f"/api/v1/nodes/{node}/status", {"status": {"conditions": [unknown]}}, STRATEGIC)
-        _wait("the node is unreachable", lambda: node in self._tainted_nodes())
-        _wait("its pods are evicted", lambda: not self._active_pods_on(node))
+        for node in nodes:
+            self._change_node(node, {"metadata": {"annotations": {"played/machine": "off"}}})
+            self._send("PATCH", f"/api/v1/nodes/{node}/status", {"status": {"conditions": [unknown]}}, STRATEGIC)
+        _wait("the nodes are unreachable", lambda: self._tainted_nodes().issuperset(nodes))
+        _wait("their pods are evicted", lambda: not any(map(self._active_pods_on, nodes)))
         return self._lacking_pods()
 
     def upgrade(self, node: str) -> set[str]:

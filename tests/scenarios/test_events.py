@@ -340,7 +340,8 @@ def test_the_default_warns_and_keeps_its_exit_code(run, command):
     ("options", "message"),
     [
         ("--event rolout", "rollout"),
-        ("--event zone-lost", "only a drill has zone-lost"),
+        ("--event bad-release", "only a drill has bad-release"),
+        ("--event rollout --fault crash-zone=1", "write --event zone-lost"),
         ("--event all --set workers=1..3", "events take no range"),
         ("--event all --workload wep", "Deployment/web"),
         ("--workload web", "add --event all"),

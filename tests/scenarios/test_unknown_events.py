@@ -15,7 +15,7 @@ from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.components.effects import Effects, Reach
 from clusterproof.testing import system_from
 
-WITH_A_LOST_ZONE = '''
+WITH_A_FLOOD = '''
 import attrs
 
 from clusterproof import require
@@ -25,7 +25,7 @@ from clusterproof.models.kubernetes.state.names import NodeId
 
 
 @faults.faults.fault(writes=("machines", "containers", "proxies.rules", "nodes", "pods"))
-def crash_zone(c: Cluster, n: NodeId) -> None:
+def flood_zone(c: Cluster, n: NodeId) -> None:
     """All workers in the zone of a worker fail and do not come back."""
     require(n not in c.scope.control_planes)
     for other in c.scope.nodes:
@@ -34,11 +34,11 @@ def crash_zone(c: Cluster, n: NodeId) -> None:
             faults.lose_forever(c, other)
 
 
-faults.FAULTS += (faults.Fault(crash_zone),)
+faults.FAULTS += (faults.Fault(flood_zone),)
 
 from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, CHECKED_EVENTS
 
-CHECKED_EVENTS["zone-lost"] = attrs.evolve(BY_NAME["zone-lost"], starts=("crash-zone",))
+CHECKED_EVENTS["flood"] = attrs.evolve(BY_NAME["zone-lost"], name="flood", starts=("flood-zone",))
 
 from clusterproof.checker.cli import main
 
@@ -59,15 +59,15 @@ CASES = {
 @pytest.mark.slow
 @pytest.mark.parametrize(("objects", "zones", "options", "verdict"), CASES.values(), ids=CASES)
 def test_a_planted_event_gets_no_false_proof(tmp_path, objects, zones, options, verdict):
-    """The loss of a zone is decided only on described nodes, and without the arguments about single workers."""
+    """A flood is decided only on described nodes, and without the arguments about single workers."""
     size = {"cpu": "4", "memory": "16Gi", "pods": "110"}
     nodes = [node(f"node-{i}", {"topology.kubernetes.io/zone": zone}, size) for i, zone in enumerate(zones)]
-    (tmp_path / "planted.py").write_text(WITH_A_LOST_ZONE)
+    (tmp_path / "planted.py").write_text(WITH_A_FLOOD)
     (tmp_path / "app.yaml").write_text(as_text(*objects))
     if nodes:
         (tmp_path / "nodes.yaml").write_text(as_text(*nodes))
         options += " --nodes nodes.yaml"
-    words = f"planted.py check -f app.yaml --event zone-lost --cores 1 --try-fixes off --json out.json {options}"
+    words = f"planted.py check -f app.yaml --event flood --cores 1 --try-fixes off --json out.json {options}"
 
     ended = subprocess.run([sys.executable, *words.split()], cwd=tmp_path, check=False)
 

@@ -13,7 +13,7 @@ from support.kubernetes.small_clusters import SmallCluster
 
 from clusterproof import Bounds, System
 from clusterproof.checker.check.obligations import Obligations
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.events.catalogue import EVENTS_OF_ALL
 from clusterproof.checker.inputs.targets.subject import Preparation
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.search.engines.termination.depth_first import DepthFirst
@@ -33,7 +33,7 @@ MAX_STATES, MAX_PAIRS = 3_000, 100
 
 def systems_of(cluster: SmallCluster, starts: Iterable[str] = ()) -> Iterator[System]:
     """Yield the system of each search, with all workloads in one group. starts: the faults and commands; or all."""
-    events = [*CHECKED_EVENTS]
+    events = [*EVENTS_OF_ALL]
     source = source_of(system_from(manifests=cluster.text(), events=events, settings=cluster.settings))
     source = attrs.evolve(source, request=attrs.evolve(source.request, sliced=False))
     plan = EventPlan.of(source.subject(source.preparation()))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
+import attrs
 from support.kubernetes.builder import app, probe
 from support.kubernetes.clusters import (
     BACKGROUND,
@@ -41,6 +42,7 @@ from support.kubernetes.dependencies import system_with_needs
 from clusterproof import System
 from clusterproof.checker.inputs.clusters.parameters import with_parameters
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.check_scope import FaultBudget, Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 
@@ -57,6 +59,13 @@ PRE_STOP = "lifecycle: {preStop: {sleep: {seconds: 3}}}"
 
 def _system(*documents: str, **options: Any) -> Callable[[], System[Any]]:
     return lambda: small_system(*documents, properties=(), **options)
+
+
+def _in_two_zones() -> System[Any]:
+    plain = topology(2)
+    nodes = tuple(attrs.evolve(each, labels={**each.labels, ZONE: f"zone-{i}"}) for i, each in enumerate(plain.nodes))
+    scope = Scope(default_faults=False, faults={"crash-zone": FaultBudget()})
+    return cluster_system([manifests(deployment())], attrs.evolve(plain, nodes=nodes), scope)[0]
 
 
 def _too_large_for_memory() -> System[Any]:
@@ -87,6 +96,7 @@ SYSTEMS: Mapping[str, Callable[[], System[Any]]] = {
     "a probe asks another Service": lambda: system_with_needs(
         app("web", probe("readiness", "curl", "db")), app("db"), faults={"crash-container": FaultBudget()}
     ),
+    "a zone is lost": _in_two_zones,
     "all pods are lost": _system(deployment(), faults={"lose-all-pods": 1}),
     "init containers fail": _system(
         deployment(spec=INIT), faults={"fail-init-container": 1}, actions={"delete-pod": 1}

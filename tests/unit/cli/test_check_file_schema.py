@@ -79,7 +79,7 @@ def test_the_schema_agrees_with_the_parser(here: Path, schema: Draft7Validator) 
         ("drill: {events: [worker-lost]}\naccept: ['any<=10s until 2030-12-31 because it is a cache']", True),
         ("drill: {events: [worker-los]}", False),
         ("events: all", True),
-        ("events: [zone-lost]", False),
+        ("events: [bad-release]", False),
         ("actions: [{scale: deployment/web}]", False),
         ("actions: [{drain: worker, cordon: worker}]", False),
     ],

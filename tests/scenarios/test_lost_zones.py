@@ -1,0 +1,164 @@
+"""The loss of a zone is simulated on described nodes, so that a cell is refuted or simulated, and never proved."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import attrs
+import pytest
+from support.kubernetes import dumps
+from support.kubernetes.builder import apart, app, as_text, disk, job, mounts, node, requests, spread, webhook, workload
+
+from clusterproof.checker.cli import main
+from clusterproof.checker.recovery import proving
+from clusterproof.checker.recovery.room.records import no_room
+from clusterproof.checker.search.cluster_simulator.scenarios import ScenarioPlayer
+from clusterproof.checker.search.simulator import LimitError
+from clusterproof.models.kubernetes.api.topology import ZONE
+
+pytestmark = pytest.mark.slow
+
+SIZE = {"cpu": "4", "memory": "16Gi", "pods": "110"}
+ROLE = "node-role.kubernetes.io/control-plane"
+
+
+def workers(zones: str) -> list[dict]:
+    """Return a worker for each letter, in that zone."""
+    return [node(f"n{i}", {ZONE: zone}, SIZE) for i, zone in enumerate(zones)]
+
+
+def servers(zones: str, *, take_pods: bool = False) -> list[dict]:
+    """Return a control-plane node for each letter."""
+    taints = [] if take_pods else [{"key": ROLE, "effect": "NoSchedule"}]
+    return [node(f"s{i}", {ZONE: zone, ROLE: ""}, SIZE, taints=taints) for i, zone in enumerate(zones)]
+
+
+@pytest.fixture(autouse=True)
+def _in_an_empty_folder(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+
+
+def ask(objects, nodes, options: str = "", command: str = "check", event: str = "zone-lost") -> tuple[int, dict]:
+    """Return the exit code and the JSON."""
+    Path("app.yaml").write_text(as_text(*objects))
+    if nodes:
+        Path("nodes.yaml").write_text(as_text(*nodes))
+        options += " --nodes nodes.yaml"
+    code = main(f"{command} -f app.yaml --event {event} --cores 1 --try-fixes off --json out.json {options}".split())
+    return code, {} if code == 2 else json.loads(Path("out.json").read_text())
+
+
+def words(result: dict, event: str = "zone-lost") -> dict[str, str]:
+    """Return the cells of an event, by the short name of the workload."""
+    return {each["workload"].rpartition("/")[2]: each["shown"] for each in result["cells"] if each["event"] == event}
+
+
+def web(**pod) -> list[dict]:
+    """Return a Deployment of two pods."""
+    return [workload(pod=pod, replicas=2)]
+
+
+LARGE = [workload(name, requests(cpu=3), replicas=1) for name in ("api", "web")]
+CASES = {
+    "one host is left": (web(**apart()), workers("aab"), "", 1),
+    "two hosts are left": (web(**apart()), workers("aabb"), "", 0),
+    "a spread counts the lost zone": ([workload(pod=spread(key=ZONE), replicas=2)], workers("ab"), "", 1),
+    "a spread ignores it": (web(**spread(key=ZONE, nodeTaintsPolicy="Honor")), workers("ab"), "", 0),
+    "the whole cluster is full": (LARGE, workers("ab"), "--set room=shared", 1),
+    "the whole cluster has room": (LARGE, workers("abc"), "--set room=shared", 0),
+    "a webhook refuses its own pod": ([app("gate", replicas=1), webhook("gate"), *web()], workers("ab"), "", 1),
+    "a webhook is in two zones": (
+        [app("gate", replicas=2, pod=apart("gate", ZONE)), webhook("gate"), *web()],
+        workers("abc"),
+        "",
+        0,
+    ),
+    "a large zone goes with its server": (web(), [*servers("abc"), *workers("aaab")], "", 0),
+    "servers take the pods": (web(), servers("abc", take_pods=True), "", 0),
+    "servers leave too few hosts": ([workload(pod=apart(), replicas=4)], [*servers("abc"), *workers("aabcd")], "", 1),
+    "a zone has the quorum": (web(), [*servers("aab"), *workers("ab")], "", 3),
+    "a further fault": (web(), workers("ab"), "--fault crash-container=1", 3),
+    "no clock": (web(), workers("ab"), "--timing untimed", 3),
+}
+"""The objects, the nodes, further options, and the exit code."""
+
+
+@pytest.mark.parametrize(("objects", "nodes", "options", "wanted"), CASES.values(), ids=CASES)
+def test_the_cells_of_a_lost_zone(objects, nodes, options, wanted):
+    """A flawed cluster is refuted, a mended one is simulated, and what no run shows has no answer."""
+    code, result = ask(objects, nodes, options)
+
+    assert (code, {*words(result).values()}) == (wanted, {{0: "simulated", 1: "REFUTED", 3: "UNDETERMINED"}[wanted]})
+
+
+@pytest.mark.parametrize(("zones", "wanted"), [("aab", (1, "REFUTED")), ("aabb", (0, "none found"))])
+def test_explore_loses_each_zone(zones, wanted):
+    """The random search plays the same event."""
+    code, result = ask(web(**apart()), workers(zones), "--examples 2", "explore")
+
+    assert (code, words(result)["web"]) == wanted
+
+
+@pytest.mark.parametrize("zones", ["", "aa"])
+def test_it_needs_described_zones(zones, capsys):
+    """Assumed nodes and a single zone are refused with the label to give."""
+    assert ask(web(), workers(zones))[0] == 2
+    assert ZONE in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("homes", "wanted"), [(("n1", "n3"), "REFUTED"), (("n1", "n2"), "simulated")])
+def test_it_begins_where_the_dump_has_the_pods(homes, wanted):
+    """A webhook that guards its own pods survives only if they run in two zones, and the trace replays."""
+    pods = [dumps.pod(f"web-{i}", home) for i, home in enumerate(homes)]
+    _, result = ask([*dumps.NODES, *dumps.workload("web"), webhook(), *pods], (), "--out traces")
+
+    assert words(result) == {"web": wanted}
+    assert [main(["replay", str(each)]) for each in Path("traces").glob("*.json")] == [0] * (wanted == "REFUTED")
+
+
+def test_a_shortage_has_all_nodes_of_the_zone():
+    """The advice copies a node that is left."""
+    _, result = ask([workload("web", requests(cpu=3), replicas=2)], workers("aab"))
+
+    assert [(each["struck"], each["like"]) for each in result["shortages"]] == [(["n0", "n1"], "n2")]
+
+
+def test_pods_that_wait_for_their_zone_are_named():
+    """A disk or a selector excuses its pods, and a Job is not asked."""
+    wiki = workload("wiki", pod=mounts("data"), replicas=1)
+    code, result = ask([wiki, disk(), dumps.pod("wiki-x", "n0"), job(), *web(nodeSelector={ZONE: "a"})], workers("aab"))
+
+    assert (code, words(result)) == (0, {"wiki": "simulated", "web": "simulated", "migrate": "-"})
+    assert [each.split()[0] for each in result["excused"][:2]] == ["Pod/wiki-x", "Deployment/web"]
+
+
+def test_the_other_events_keep_their_cells():
+    """`all` lacks the event, and adding it changes no other cell."""
+    objects = [workload(pod={"nodeSelector": {ZONE: "a"}}, replicas=1)]
+    alone, both = (ask(objects, workers("aab"), more, event="all")[1] for more in ("", "--event zone-lost"))
+
+    assert [each for each in both["cells"] if each["event"] != "zone-lost"] == alone["cells"]
+    assert (words(both), words(both, "worker-lost")) == ({"web": "simulated"}, {"web": "PROVED"})
+
+
+def test_a_run_that_does_not_end_is_no_answer(monkeypatch):
+    """A simulation that passes its limit leaves the cell open."""
+
+    def give_up(*_):
+        raise LimitError("too many steps")
+
+    monkeypatch.setattr(ScenarioPlayer, "_make", give_up)
+
+    assert words(ask(web(), workers("ab"))[1]) == {"web": "UNDETERMINED"}
+
+
+def test_a_doubt_about_the_room_is_no_answer(monkeypatch):
+    """A limit that would void a proof also voids the simulation, and no search lifts it."""
+
+    def with_doubts(searches, *_):
+        return [attrs.evolve(e, unanswered=(no_room(e.plan.room, e.group, e.question, ["web"]),)) for e in searches]
+
+    monkeypatch.setattr(proving, "with_shortages", with_doubts)
+
+    assert words(ask(web(), workers("ab"))[1]) == {"web": "UNDETERMINED"}
