@@ -14,6 +14,7 @@ from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
+from clusterproof.checker.results.cell import ZONE_LOST
 from clusterproof.checker.results.reasons import Growth, parts_of
 from clusterproof.checker.results.result import NO_MACHINE_CODE
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, StoppedBy, stopped_by
@@ -60,7 +61,8 @@ def _after_exploring(outcome: ReportData) -> Iterator[tuple[str, str]]:
     yield from _with_traces(outcome)
     if not any(one.verdict is Verdict.REFUTED for one in result.properties):
         yield command_of(attrs.evolve(asked, bounds={}), "explore", "--profile", "nightly"), "search for 15 minutes"
-        if not (result.coverage and len(result.coverage.scopes) > 1):
+        has_search = {each.event for each in result.cells} != {ZONE_LOST}
+        if has_search and not (result.coverage and len(result.coverage.scopes) > 1):
             yield command_of(asked, "check"), "attempt a proof with an exhaustive search"
         if not subject.request.events:
             yield command_of(asked, "explore", "--show", "3"), "show three of the random runs"
