@@ -8,10 +8,14 @@ from __future__ import annotations
 
 import signal
 import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
 from types import FrameType
 from typing import Any
+
+from clusterproof.deadlines import Overdue, deadline
+
+POLL_SECONDS = 0.1
 
 
 class Interrupts:
@@ -87,4 +91,24 @@ def immediate_interrupts() -> Iterator[None]:
                 handler.received.append(True)
                 raise
     else:
+        yield
+
+
+@contextmanager
+def dropped_when(is_overdue: Callable[[], bool]) -> Iterator[None]:
+    """Like `immediate_interrupts`, and raise Overdue wherever the block is when the time of the command ends.
+
+    As after Ctrl-C, a cache may be half written then, so nothing may be searched afterwards. The timer counts CPU time,
+    so it interrupts no system call, and leaves SIGALRM to others. Without it, only `stop_if_overdue` ends the block.
+    """
+
+    def poll(_number: int, _frame: FrameType | None) -> None:
+        if is_overdue():
+            raise Overdue
+
+    with immediate_interrupts(), deadline(is_overdue), ExitStack() as stack:
+        if hasattr(signal, "setitimer") and _is_main_thread() and signal.getsignal(signal.SIGVTALRM) is signal.SIG_DFL:
+            stack.callback(signal.signal, signal.SIGVTALRM, signal.signal(signal.SIGVTALRM, poll))
+            stack.callback(signal.setitimer, signal.ITIMER_VIRTUAL, 0)
+            signal.setitimer(signal.ITIMER_VIRTUAL, POLL_SECONDS, POLL_SECONDS)
         yield

@@ -29,12 +29,18 @@ def prepared(asked: Request, request: Request, preparation: Preparation) -> Subj
 
 
 def prepare_subject(
-    asked: Request, request: Request, progress: ProgressLine, *, had_workloads: bool = False
+    asked: Request,
+    request: Request,
+    progress: ProgressLine,
+    *,
+    had_workloads: bool = False,
+    shows_capacity: bool = False,
 ) -> Subject:
     """The subject for a check, whose system has the time that is left. had_workloads: as in `Preparation`."""
     preparation = preparation_for(asked, request, request.all_bounds(), progress.started)
     preparation.had_workloads = had_workloads
     preparation.on_states = progress.initial_states
+    preparation.on_capacity = progress.capacity if shows_capacity else None
     preparation.play_first = play_first
     with _in_time(preparation, progress, reads_files=is_cluster(request)):
         subject = prepared(asked, request, preparation)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 
 import attrs
 from hypothesis import strategies as st
@@ -12,7 +13,7 @@ from clusterproof.checker.explore.minimal import minimal_failure
 from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
-from clusterproof.checker.interrupts import deferred_interrupts
+from clusterproof.checker.interrupts import deferred_interrupts, dropped_when
 from clusterproof.checker.recovery.alone import action_of, one_placement, played_alone, simulation_of
 from clusterproof.checker.recovery.cells import (
     Owners,
@@ -30,6 +31,7 @@ from clusterproof.checker.recovery.room.new_nodes import waits_for_new_nodes, wi
 from clusterproof.checker.recovery.room.whole_cluster import for_simulations
 from clusterproof.checker.recovery.room.witnesses import Witnesses
 from clusterproof.checker.recovery.simplifications import SIMULATED_SIZES, Cover, limited_cells
+from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.recovery.variants import Failure
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell, joined_cell
@@ -50,6 +52,7 @@ from clusterproof.checker.running.simulation import Simulation
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
 from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.data_classes import define
+from clusterproof.deadlines import Overdue
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.suggested_changes import SuggestedChange
@@ -91,7 +94,8 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
     several = grouped((each.key, each) for each in parts if each.event == SEVERAL and each.verdict is Verdict.REFUTED)
     cells = (*joined_cells(plan, parts), *(joined_cell(*each) for each in several.items()))
     properties = tuple(map(with_one_trace_for_each_cell, result.properties))
-    return in_requested_order(attrs.evolve(result, properties=properties, cells=cells), subject)
+    result = attrs.evolve(result, properties=(*properties, *scenarios.without_row), cells=cells)
+    return in_requested_order(with_untraced_shortages(EventPlan.of(subject), result), subject)
 
 
 @define(eq=False)
@@ -108,7 +112,16 @@ class _Scenarios:
     @_witnesses.default
     def _of_the_room(self) -> Witnesses | None:
         end = self.started + self.search.seconds
-        return None if self.plan.room is None else Witnesses(self.plan, self.plan.room, lambda: not self._cut(end))
+        if self.plan.room is None:
+            return None
+        witnesses = Witnesses(self.plan, self.plan.room, lambda: not self._cut(end))
+        with suppress(KeyboardInterrupt, Overdue), dropped_when(lambda: work_clock.now() > end):
+            witnesses.confirm_the_count()
+        return witnesses
+
+    @property
+    def without_row(self) -> Sequence[PropertyResult]:
+        return self._witnesses.without_row if self._witnesses else ()
 
     @property
     def seed(self) -> int:
@@ -144,7 +157,8 @@ class _Scenarios:
             return []
         for question in group.questions:
             self._witnesses.look_for(group, question, group.rows(question))
-        return [each for each in self._witnesses.found if not {*each.workloads}.isdisjoint(group.workloads)]
+        found = (each for each in self._witnesses.found if any(map(each.concerns, group.questions)))
+        return [each for each in found if not {*each.workloads}.isdisjoint(group.workloads)]
 
     def _open_cells(
         self, group: WorkloadGroup, simulation: Simulation, results: Sequence[PropertyResult]

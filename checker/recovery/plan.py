@@ -14,11 +14,13 @@ from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.targets.request import DUMP, NEW_NODES, PLACEMENT, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import Additions
+from clusterproof.checker.recovery.capacity.losses import CountedEvent
 from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.simplifications import Simplification
 from clusterproof.checker.reports.shared_traces import with_relative_paths
 from clusterproof.checker.results.contradiction import Contradiction
+from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped, reachable
 from clusterproof.limits import Limit
@@ -153,6 +155,12 @@ class EventPlan:
     """What answers for the other groups on described nodes. Without it, the groups cannot take each other's room."""
     all_groups: tuple[WorkloadGroup, ...] = ()
     """The groups before any selection. They still take room, and may hold up a drain."""
+    counted: tuple[CountedEvent, ...] = ()
+    """Whether the pods of each node and zone fit on the others."""
+    judges_other_pods: bool = True
+    """Whether a shortage counts that strikes only pods without a row."""
+    unplanned: StopReason | None = None
+    """Why it has no groups, if the planning has not ended."""
     contradictions: tuple[Contradiction, ...] = ()
     """What a dump shows to be broken now. No search knows it, so `answering/contradicted.py` limits their results."""
     known_models: KnownModels = attrs.Factory(KnownModels)
@@ -180,6 +188,13 @@ class EventPlan:
         Nodes are assumed only for known effects, and the excuses for a named fault would also cover an unknown one.
         """
         return question.effects.is_known or (bool(self.whole.request.nodes) and not self.additions.faults)
+
+    def judged_for_room(self, question: Question) -> set[str]:
+        """The workloads whose lack of room during an event fails the run."""
+        rows = {name for each in self.groups if question in each.questions for name in each.workloads}
+        if not self.judges_other_pods or not (rows or self.unplanned):
+            return rows
+        return rows | {name for name in self.whole.names if self.unplanned or not self.whole.has_row(name)}
 
     def only(self, keep: Callable[[WorkloadGroup, Question], bool]) -> Self:
         """The plan with some of its questions."""

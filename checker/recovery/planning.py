@@ -34,6 +34,7 @@ from clusterproof.checker.inputs.targets.request import (
 )
 from clusterproof.checker.inputs.targets.resolving import named_cluster
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.interrupts import dropped_when
 from clusterproof.checker.recovery.additions import Additions, may_divide
 from clusterproof.checker.recovery.broken_now import concerning_its_cells, contradictions_in
 from clusterproof.checker.recovery.excused import excused_lines
@@ -50,14 +51,15 @@ from clusterproof.checker.recovery.questions import (
     questions_of,
     with_questions,
 )
-from clusterproof.checker.recovery.room.counting import room_of, summary_of, with_room
+from clusterproof.checker.recovery.room.counting import counted_capacity, room_of, summary_of, with_room
 from clusterproof.checker.recovery.room.records import (
     with_other_room,
     with_room_of_guards,
     with_settled_room,
 )
 from clusterproof.checker.recovery.room.settling import Room
-from clusterproof.deadlines import stop_if_overdue
+from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason, seconds_bound
+from clusterproof.deadlines import Overdue, stop_if_overdue
 from clusterproof.groups import grouped
 from clusterproof.limits import LimitKind
 from clusterproof.models.kubernetes.api import Topology
@@ -93,7 +95,44 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     whole = WholeCluster.of(inputs, with_questions(request, ()), preparation)
     if any(each.effects.loses_a_zone for each in questions):
         refuse_without_zones(whole, request)
-    plan, cluster, groups = _whole_plan(whole, title, request, questions)
+    plan = EventPlan(title=title, request=request, whole=whole, groups=(), room=room_of(whole, request))
+    return _with_capacity_first(plan, inputs, questions, preparation)
+
+
+def _with_capacity_first(
+    plan: EventPlan, inputs: Inputs, questions: Sequence[Question], preparation: Preparation
+) -> EventSubject:
+    """Answer about capacity, and then plan the groups, which may take minutes."""
+    counted = counted_capacity(plan.whole, plan.request, plan.room, questions)
+    if preparation.on_capacity is None or (first := next(counted, None)) is None:
+        return _planned_subject(attrs.evolve(plan, counted=tuple(counted)), inputs, questions, preparation)
+    plan = attrs.evolve(plan, counted=(first,))
+    try:  # from here on, there is something to report
+        preparation.on_capacity(first.capacity)
+        with dropped_when(preparation.is_overdue):
+            for each in counted:
+                plan = attrs.evolve(plan, counted=(*plan.counted, each))
+                preparation.on_capacity(each.capacity)
+            return _planned_subject(plan, inputs, questions, preparation)
+    except Overdue:
+        return _unplanned_subject(plan, inputs, seconds_bound(preparation.bounds.seconds or 0))
+    except KeyboardInterrupt:
+        return _unplanned_subject(plan, inputs, INTERRUPTED)
+
+
+def _unplanned_subject(plan: EventPlan, inputs: Inputs, why: StopReason) -> EventSubject:
+    """The subject that has only the answers about capacity."""
+    cluster = CheckedCluster.of(plan.whole, plan.title, with_questions(plan.request, ()))
+    subject = attrs.evolve(_description(cluster, plan.request, plan), inputs=inputs, named=())
+    return with_plan(subject, attrs.evolve(plan, unplanned=why))
+
+
+def _planned_subject(
+    empty: EventPlan, inputs: Inputs, questions: Sequence[Question], preparation: Preparation
+) -> EventSubject:
+    """empty: the plan before it has any group."""
+    whole, request = empty.whole, empty.request
+    plan, cluster, groups = _whole_plan(empty, questions)
     subject = attrs.evolve(
         with_together_lines(_description(cluster, request, plan), groups),
         room=None if plan.room is None else summary_of(plan.room, whole, questions),
@@ -114,11 +153,9 @@ def events_subject(title: str, request: Request, preparation: Preparation) -> Ev
     return with_plan(subject, plan)
 
 
-def _whole_plan(
-    whole: WholeCluster, title: str, request: Request, questions: Sequence[Question]
-) -> tuple[EventPlan, CheckedCluster, Sequence[Group]]:
+def _whole_plan(empty: EventPlan, questions: Sequence[Question]) -> tuple[EventPlan, CheckedCluster, Sequence[Group]]:
     """The plan with all questions, and the cluster and the groups for the usual events."""
-    room = room_of(whole, request)
+    whole, title, request, room = empty.whole, empty.title, empty.request, empty.room
     if room is not None or ROOM in request.settings:  # nothing may rest on nodes of its own unless the room is counted
         request = with_room(request, SHARED if room is None else OWN)
     # A circular wait joins its workloads only for the events that follow it, and only a lost zone needs all nodes.
@@ -136,7 +173,7 @@ def _whole_plan(
         return not question.is_added or any(name in whole.facts.cycles.workloads for name in group.workloads)
 
     plan = plan.only(is_asked)
-    plan = attrs.evolve(plan, all_groups=plan.groups)
+    plan = attrs.evolve(plan, all_groups=plan.groups, counted=empty.counted)
     plan = attrs.evolve(plan, contradictions=contradictions_in(plan))
     plan = plan.only(lambda group, _: all(map(whole.has_row, group.workloads)))
     complete = (_without_guarantees(plan, each) if each.loses_a_zone else each for each in plan.groups)
@@ -155,6 +192,7 @@ def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
     facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
     fields.update(plan=plan, excused=excused, facts=tuple(facts), contradictions=tuple(concerning_its_cells(plan)))
+    fields.update(capacity=tuple(each.capacity for each in plan.counted))
     return EventSubject(**fields)
 
 

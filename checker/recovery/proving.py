@@ -17,7 +17,7 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
 from clusterproof.checker.inputs.targets.subject import Subject
-from clusterproof.checker.interrupts import deferred_interrupts, immediate_interrupts, was_interrupted
+from clusterproof.checker.interrupts import deferred_interrupts, dropped_when, was_interrupted
 from clusterproof.checker.recovery.alone import one_placement, played_alone, simulation_of
 from clusterproof.checker.recovery.cells import is_false_start, joined_cells, repeats, with_one_trace_for_each_cell
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
@@ -29,13 +29,15 @@ from clusterproof.checker.recovery.playback import Playback
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.drains import with_drains_of_others
 from clusterproof.checker.recovery.room.new_nodes import with_new_nodes
+from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.room.sharing import in_every_placement, with_shortages, with_whole_searches
 from clusterproof.checker.recovery.room.witnesses import Witnesses
 from clusterproof.checker.recovery.unsearched import simulated_result
+from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.reductions import Reduction
-from clusterproof.checker.results.result import CheckResult, PropertyResult
-from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, share_of
+from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, share_of
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_groups import combined_results, in_requested_order
 from clusterproof.checker.running.joined_properties import joined, with_time_limit
@@ -47,6 +49,8 @@ from clusterproof.checker.search.shared.machines import Machines
 from clusterproof.checker.search.shared.memory import collect_garbage
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import define
+from clusterproof.deadlines import Overdue
+from clusterproof.properties.workloads import CONVERGE
 from clusterproof.system import Bounds
 
 SIMULATED_SHARE = 0.5
@@ -60,6 +64,8 @@ def check_events(
 ) -> CheckResult:
     """One verdict for each property and object, which is the most serious of all events, and the cells."""
     plan, bounds = EventPlan.of(subject), bounds_of_check(subject.request, subject.system.bounds)
+    if plan.unplanned:
+        return with_untraced_shortages(plan, _unplanned_result(subject, plan.unplanned))
     if not plan.groups:
         return CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     limit = TimeLeft(bounds.seconds)
@@ -74,8 +80,21 @@ def check_events(
         search_others = partial(_searched_quietly, scheduler, subject.system.bounds)
         found = with_drains_of_others(plan, dict(zip(searches, found, strict=True)), scheduler, search_others)
         found = [each.simulated or each for each in found]
-    result = attrs.evolve(_joined(subject, plan, searches, found), seconds=work_clock.now() - limit.started)
+    result = _joined(subject, plan, searches, found)
+    result = with_untraced_shortages(
+        plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
+    )
+    result = attrs.evolve(result, seconds=work_clock.now() - limit.started)
     return in_requested_order(with_time_limit(result, share_of(limit.over())), subject)
+
+
+def _unplanned_result(subject: Subject, why: StopReason) -> CheckResult:
+    return CheckResult(
+        engine=subject.request.engine,
+        timing=subject.system.timing,
+        properties=(PropertyResult(name=CONVERGE, verdict=Verdict.UNDETERMINED, reason=why),),
+        explorations=(Exploration(states=0, transitions=0, stuttering=0, depth=0, seconds=0.0, cut=why),),
+    )
 
 
 def _searched_quietly(scheduler: Scheduler, bounds: Bounds, plan: EventPlan) -> dict[EventSearch, EventResult]:
@@ -100,19 +119,32 @@ class _Simulations:
     scheduler: Scheduler
     progress: ProgressLine
     interrupted: list[bool]
+    without_row: list[PropertyResult] = field(init=False, factory=list)
+    """As in `Witnesses`."""
     _has_refuted: bool = field(init=False, default=False)
     _times: dict[WorkloadGroup, GroupTime] = field(init=False, factory=dict)
 
     def prepared(self, plan: EventPlan, bounds: Bounds) -> tuple[EventPlan, list[EventSearch]]:
         """The plan that allows for the guards of its groups, and all its searches. bounds: those of the user."""
         # A client needs its server to recover, even if the user asks only whether drains end.
+        witnesses = None if plan.room is None else self._confirmed(plan, plan.room)
         guarantees = Guarantees(plan.with_default_question(), self.scheduler)
         plan = Guards(plan, guarantees, lambda: self.scheduler.limit.left(SIMULATED_SHARE) != 0).divided_plan()
         if guarantees.is_interrupted:
             self.interrupted.append(True)
         plan = with_new_nodes(plan, self._may_go_on)
         searches = self.of(plan)
-        return plan, searches if plan.room is None else self.with_the_room(plan, searches, bounds)
+        return plan, searches if witnesses is None else self.with_the_room(witnesses, searches, bounds)
+
+    def _confirmed(self, plan: EventPlan, room: Room) -> Witnesses:
+        """Simulate the shortages that counting has found. They come first, because the report begins with them."""
+        witnesses = Witnesses(plan, room, self._may_go_on, lambda: self.scheduler.limit.left() == 0)
+        with suppress(KeyboardInterrupt, Overdue), dropped_when(witnesses.is_overdue):
+            witnesses.confirm_the_count()
+        self.without_row = witnesses.without_row
+        for one in (*(each.result for each in witnesses.found), *witnesses.without_row):
+            self._note(one)
+        return witnesses
 
     def of(self, plan: EventPlan) -> list[EventSearch]:
         """The searches of all groups."""
@@ -169,14 +201,13 @@ class _Simulations:
         too_late = time.share_over() if own_limit.left(SIMULATED_SHARE) == 0 else share_of(limit.over())
         return [attrs.evolve(each, too_late=too_late) for each in searches]
 
-    def with_the_room(self, plan: EventPlan, searches: list[EventSearch], bounds: Bounds) -> list[EventSearch]:
+    def with_the_room(self, witnesses: Witnesses, searches: list[EventSearch], bounds: Bounds) -> list[EventSearch]:
         """The searches with what simulations and searches of the whole cluster say where counting has left a doubt.
 
         These answer for many groups at once, so the refutation of one does not shorten them.
         bounds: those of the user. A proof for which no simulation can stand in must not stop at an allowance.
         """
-        assert plan.room is not None
-        searches = with_shortages(searches, Witnesses(plan, plan.room, self._may_go_on), self._note)
+        searches = with_shortages(searches, witnesses, self._note)
         prove = partial(self._proved, bounds)
         searches = with_whole_searches(searches, self.of, prove)
         return in_every_placement(searches, prove) if self.scheduler.check.is_strict else searches
@@ -244,7 +275,7 @@ def _searches_of(
         played.add(question)  # if it may not, the time is over, and the caller drops the whole group
         return may_go_on()
 
-    with suppress(KeyboardInterrupt), immediate_interrupts():
+    with suppress(KeyboardInterrupt, Overdue), dropped_when(lambda: limit.left() == 0):
         for by, one in played_alone(plan, group, simulation, may_play):
             if one.object_name not in group.judged_elsewhere:
                 found.append((by, one))

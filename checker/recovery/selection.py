@@ -35,7 +35,10 @@ def with_only_mistakes(subject: Subject, keep: Callable[[Mistake], bool]) -> Sub
 
 def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
     """The subject with the questions that the rows of `--workload` need. Raises UsageError."""
-    cells = cells_of(EventPlan.of(subject))
+    plan = EventPlan.of(subject)
+    if plan.unplanned:
+        return with_plan(subject, attrs.evolve(plan, judges_other_pods=False))
+    cells = cells_of(plan)
     try:
         rows = {the_object("workload", name, {row for row, _ in cells}, "--workload") for name in names}
     except UsageError:
@@ -43,15 +46,16 @@ def with_only_workloads(subject: Subject, names: Sequence[str]) -> Subject:
             subject.inputs.refuse_errors()  # it may be the object that was left out
         raise
     subject = with_only_mistakes(subject, lambda each: not rows.isdisjoint(each.workloads))
-    plan = EventPlan.of(subject)
     own = tuple(each for each in plan.contradictions if not rows.isdisjoint(each.workloads))
-    subject = with_plan(subject, attrs.evolve(plan, contradictions=own))
+    subject = with_plan(subject, attrs.evolve(plan, contradictions=own, judges_other_pods=False))
     return with_only_cells(subject, {cell for cell in cells if cell[0] in rows})
 
 
 def with_only_part(subject: Subject, part: Part) -> Subject:
     """The subject of one part. Each column of a group belongs to one of them, and the mistakes to the first."""
     plan = EventPlan.of(subject)
+    if plan.unplanned:  # it would pass as a part with nothing to check
+        return subject
     sizes = {(group, each.column): len(group.objects) for group in plan.searched for each in group.questions}
     numbers, part = share_of_part(part, [*sizes.values()], (each.name for each in subject.system.properties))
     own = {column for number, column in enumerate(sizes) if number in numbers}

@@ -15,6 +15,7 @@ from clusterproof.checker.render.text import Printed, execution_lines
 from clusterproof.checker.reports.change_diffs import diff_lines, with_diffs
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.results.cell import WORKER_LOST
+from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Trace
@@ -56,7 +57,9 @@ class Finding:
         """The headline, the rows `expected`, `happened` and `fix`, and optionally the steps."""
         yield from headline(terminal, Verdict.REFUTED, self.property_name, self.objects)
         if not self.traces:
-            yield from terminal.rows([("expected", [self.says])], COLUMN)
+            yield from terminal.rows(
+                [("happened" if isinstance(self.says, Counted) else "expected", [self.says])], COLUMN
+            )
             return
         yield from terminal.rows([("events", limited(self._event_lines(), MAX_REASONS, MORE_LINES))], COLUMN)
         yield from self.cause_lines(terminal)
@@ -88,7 +91,7 @@ class Finding:
             (trace.events, name) for trace in self.traces if trace.events for name in trace.shown_objects
         ).items():
             text = " + ".join(dashed(each.split(".", 1)[-1]) for each in events)
-            is_for_all = set(objects) >= set(self.objects)
+            is_for_all = set(objects) >= {name for each in self.traces for name in each.shown_objects}
             lines.append(text if is_for_all else f"{text}: {listed(dict.fromkeys(objects), MAX_CHANGES)}")
         return [*lines[:1], *(f"or {line}" for line in lines[1:])]
 
@@ -139,7 +142,7 @@ def _merged_changes(changes: Iterable[str]) -> Iterator[str]:
 def _objects_of(found: Iterable[tuple[str, Trace | None]]) -> tuple[str, ...]:
     names: list[str] = []
     for about, trace in found:
-        names += trace.shown_objects if trace and trace.cells else [about]
+        names += trace.shown_objects if trace and trace.cells and trace.object_name == about else [about]
     return tuple(dict.fromkeys(filter(None, names)))
 
 

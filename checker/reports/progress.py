@@ -15,6 +15,7 @@ from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import OnRefuted
 from clusterproof.checker.inputs.targets.errors import shown
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.results.capacity import Capacity
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.search.shared.search_options import Progress
 from clusterproof.checker.stages import listening
@@ -46,6 +47,7 @@ class ProgressLine:
     _unreported: dict[str, None] = field(init=False, factory=dict)
     _reported: set[str] = field(init=False, factory=set)
     _lines_above: int = field(init=False, default=0)
+    _capacity: list[Capacity] = field(init=False, factory=list)
     _stage: str = field(init=False, default="reading")
     _activity: str = field(init=False, default="searching whether the other properties hold")
 
@@ -84,7 +86,7 @@ class ProgressLine:
             self.say(f"REFUTED so far: {', '.join(self._unreported)}; the search goes on")
             self._reported.update(self._unreported)
             self._unreported = {}
-        if self._lines_above:
+        if self._lines_above and self._refuted:
             self._show(self._text_after_refutation())
         elif self.cells:
             self._show(f"searching: {self._cells_done()}{self._elapsed()}")
@@ -103,12 +105,27 @@ class ProgressLine:
             self._unreported |= dict.fromkeys(one.name for one in properties if one.name not in self._reported)
 
     def _show_refuted(self, properties: Sequence[PropertyResult]) -> None:
+        self._refuted |= {one.key: one for one in properties}
+        self.preview(self._known_lines)
+        self._show(self._text_after_refutation())
+
+    def capacity(self, found: Capacity) -> None:
+        """Show the answer about capacity at once. On a terminal, it stays until the report takes its place."""
+        from clusterproof.checker.reports.capacity import capacity_sentence
+
+        if self.stream.isatty():
+            self._capacity.append(found)
+            self.preview(self._known_lines)
+        elif found.is_asked:
+            self.say(capacity_sentence(found))
+
+    def _known_lines(self, terminal: Terminal) -> list[str]:
+        from clusterproof.checker.reports.capacity import capacity_lines
         from clusterproof.checker.reports.findings import finding_sections, findings
 
-        self._refuted |= {one.key: one for one in properties}
-        found = findings(self._refuted.values())
-        self.preview(lambda terminal: [line for each in finding_sections(found, terminal) for line in (*each, "")])
-        self._show(self._text_after_refutation())
+        found = finding_sections(findings(self._refuted.values()), terminal)
+        sections = [[*capacity_lines(self._capacity, terminal)], *found]
+        return [line for each in sections if each for line in (*each, "")]
 
     def trying(self, properties: Sequence[PropertyResult]) -> None:
         """Show the findings on a terminal while their fixes are tried, but not those of the trials."""

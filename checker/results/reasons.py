@@ -27,6 +27,12 @@ class Hint(str):
     __slots__ = ()
 
 
+class Counted(str):
+    """The part that tells a shortage of capacity which counting has found, and no trace shows."""
+
+    __slots__ = ()
+
+
 class Raised(str):
     """The part that tells an exception of the specification. It keeps what is needed to make its trace."""
 

@@ -65,6 +65,11 @@ class PropertyResult(Displayed):
         return ": ".join([with_object(*self.key), word, *filter(None, [self.reason])]) + but(self.caveats)
 
     @property
+    def borrows_its_trace(self) -> bool:
+        """Whether its first trace is that of another workload, which the same shortage of capacity strikes."""
+        return any(each.shortage and each.object_name != self.object_name for each in self.traces[:1])
+
+    @property
     def caveats(self) -> tuple[Limit, ...]:
         """The limits of a proof that stands, or of the simulations in its place."""
         return self.limits if self.verdict is Verdict.PROVED or self.is_simulated else ()
@@ -351,7 +356,7 @@ class CheckResult(Displayed):
                     "reason": one.reason,
                     "reductions": [each.title for each in in_order(one.rests_on)],
                     **({"limits": [each.to_json() for each in one.limits]} if one.limits else {}),
-                    "trace": written(one.traces[0]) if one.traces else None,
+                    "trace": written(one.traces[0]) if one.traces and not one.borrows_its_trace else None,
                 }
                 for one in self.properties
                 if one.verdict is not None

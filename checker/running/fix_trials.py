@@ -78,7 +78,9 @@ def trial_of(
 
     wanted: Wanted = {}
     for trace in traces:
-        wanted.setdefault((trace.property_name, trace.object_name), set()).update(trace.cells)
+        # The workloads that one shortage strikes share its trace.
+        sharing = (one.key for one in first.properties if trace.shortage and any(e is trace for e in one.traces))
+        wanted.setdefault(next(sharing, (trace.property_name, trace.object_name)), set()).update(trace.cells)
     changes, trial = combined([], patches_of(traces)), None
     for _ in range(MAX_CHECKS):
         try:
@@ -131,6 +133,8 @@ def _judged(
         named = [one for one in others if one.verdict not in _FINE or one.is_simulated]
     elif len(own) == len(wanted) and all(map(_has_passed_its_runs, own)):
         effect, named, reason = Effect.NOT_FOUND, [], ""
+    elif result.cells and not (own or any(wanted.values())):
+        effect, named, reason = Effect.UNDECIDED, [], "no pod lacks room then, but pods without a row are not searched"
     else:
         parts = parts_of(next((one.reason for one in own if one.reason), ""))
         effect, named = Effect.UNDECIDED, []

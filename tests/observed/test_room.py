@@ -84,7 +84,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlane]:
 
 @contextmanager
 def running(
-    server: ControlPlane, name: str, apps: tuple[App, ...], cordoned: tuple[int, ...] = (), zones=()
+    server: ControlPlane, name: str, apps: tuple[App, ...], cordoned: tuple[int, ...] = (), zones: str = ""
 ) -> Iterator[TightCluster]:
     """Run a cluster for a while."""
     built = TightCluster(server, name, apps, zones)

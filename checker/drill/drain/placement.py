@@ -8,7 +8,6 @@ from clusterproof.checker.drill.drain.factors import Condition, Factor, Obstacle
 from clusterproof.checker.drill.drain.new_pods import template_for
 from clusterproof.checker.drill.plan.present import condition_taints
 from clusterproof.checker.inputs.clusters.facts.storage import CLAIM
-from clusterproof.checker.inputs.clusters.present.pools import new_node_like
 from clusterproof.checker.inputs.clusters.present.snapshot import LivePod, Snapshot
 from clusterproof.checker.inputs.clusters.present.successors import certain_tolerations
 from clusterproof.data_classes import frozen
@@ -22,6 +21,7 @@ from clusterproof.models.kubernetes.decisions.scheduling.snapshot import NodeInf
 from clusterproof.models.kubernetes.decisions.scheduling.volume_binding import OTHER_PLACE, TOO_MANY, can_use_volume
 from clusterproof.models.kubernetes.decisions.scoring import prioritize_nodes, select_host
 from clusterproof.models.kubernetes.decisions.tolerations import find_untolerated_taint
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import new_node_like
 
 
 @frozen

@@ -11,6 +11,7 @@ from attrs import field
 from clusterproof.checker import work_clock
 from clusterproof.checker.inputs.targets.manifest_changes import Recorded, recorded_fields
 from clusterproof.checker.inputs.targets.request import Request
+from clusterproof.checker.results.capacity import Capacity
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.mistake import Mistake
 from clusterproof.checker.results.stop_reason import (
@@ -53,6 +54,8 @@ class Subject:
     """The facts in one line."""
     room: RoomSummary | None = None
     """What a check of events has counted on described nodes; None if the nodes are assumed."""
+    capacity: tuple[Capacity, ...] = ()
+    """Whether the pods of each node and zone fit on the others."""
     named: tuple[str, ...] = ()
     """The properties that the user named."""
     omits_recovery: bool = False
@@ -214,6 +217,8 @@ class Preparation:
     """Whether the system is for random walks. These need no shares, and take a sample of too many placements."""
     on_states: Callable[[int], None] = lambda _: None
     """Receives the number of states so far."""
+    on_capacity: Callable[[Capacity], None] | None = None
+    """Receives each answer about capacity. With it, that answer is also reported if the planning does not end."""
     interrupted: list[bool] = field(factory=list)
     """Not empty after Ctrl-C."""
     cut: StopReason | None = None

@@ -7,7 +7,7 @@ run of the cluster is a run of the group alone.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from enum import Enum, auto
 from typing import NamedTuple
 
@@ -78,6 +78,14 @@ def doubtful_situations(
     return (now._replace(parts=[part]) for now in situations for part in _full_parts(load, pods, event, now, further))
 
 
+def has_room_beside(load: Load, pods: Pods, event: Effects, arriving: Counter[Pods], nodes: Collection[str]) -> bool:
+    """The bound on some nodes of the dump, while some new pods arrive. These include the pod itself."""
+    loose = arriving + load.without_place
+    left = set(nodes)
+    now = Situation(load.free_now, loose, parts=[[n for n in each if n in left] for each in pods.parts])
+    return not any(_full_parts(load, pods, event, now, 0))
+
+
 def has_first_places(load: Load, daemon_set: Pods) -> bool:
     """Whether a DaemonSet has room on each node that lacks its pod, even if all other new pods have come before it."""
     for n in daemon_set.nodes - daemon_set.homes:
@@ -101,8 +109,8 @@ def _anywhere(load: Load, pods: Pods, event: Effects) -> Situation:
 
 
 def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[Situation]:
-    """Only the pods of the struck worker move. A Job may also start a pod in the place of one that has ended."""
-    loose = Counter({each: each.count if each.ends else each.unplaced for each in load.movable})
+    """Only the pods of the struck worker move."""
+    loose = load.without_place
     if not event.takes_a_worker:
         yield Situation(load.free_now, loose, parts=pods.parts)
         return
@@ -115,11 +123,11 @@ def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[Situation
         if event.drains:  # its pods are gone before the uncordon. After a reboot, they may still be terminating.
             for _, requests in leaving:
                 take(free[n], requests, times=-1)
-        parts = pods.parts if is_anywhere else [[m for m in each if _is_near(load, pods, m, n)] for each in pods.parts]
+        parts = pods.parts if is_anywhere else [[m for m in each if is_near(load, pods, m, n)] for each in pods.parts]
         yield Situation(free, loose + Counter(each for each, _ in leaving), n, parts)
 
 
-def _is_near(load: Load, pods: Pods, n: str, home: str) -> bool:
+def is_near(load: Load, pods: Pods, n: str, home: str) -> bool:
     """Whether a node may be able to use the volumes of a pod that ran on another."""
     used = [each for each in pods.volumes if home in each.nodes]
     usable = (e for e in used if n in e.nodes and reach_of(load.scope, e, n) == reach_of(load.scope, e, home))

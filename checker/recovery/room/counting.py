@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 import attrs
 
@@ -16,6 +16,7 @@ from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.inputs.clusters.workers import workers_of
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, OWN, ROOM, SHARED, Request
 from clusterproof.checker.recovery.additions import Additions, may_divide
+from clusterproof.checker.recovery.capacity.losses import CountedEvent, counted_events
 from clusterproof.checker.recovery.questions import Question, with_questions
 from clusterproof.checker.recovery.room.bound import Start
 from clusterproof.checker.recovery.room.growth import Growth
@@ -52,6 +53,16 @@ def room_of(whole: WholeCluster, request: Request) -> Room | None:
     pools = whole.present.pools if whole.request.nodes else ()
     growth = Growth(load=load, pools=pools, volumes=volumes) if pools else None
     return Room(load=load, needs=needs_in(whole, scope), size=_counted_size(request), growth=growth)
+
+
+def counted_capacity(
+    whole: WholeCluster, request: Request, room: Room | None, questions: Sequence[Question]
+) -> Iterator[CountedEvent]:
+    """The answers about the nodes and zones. A dump gets them even if its groups cannot be searched alone."""
+    if room is not None:
+        yield from counted_events(room.load, room.growth, whole, questions)
+    elif whole.dumped.of_workload and Additions.of(request, whole.own).is_plain and not whole.present.pools:
+        yield from counted_events(load_of(whole, request), None, whole, questions)
 
 
 def needs_in(whole: WholeCluster, scope: ClusterScope) -> dict[str, set[str]]:

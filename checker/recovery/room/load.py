@@ -67,6 +67,11 @@ class Load:
         return self.without(pod for each in self.movable for pod in each.placed)
 
     @cached_property
+    def without_place(self) -> Counter[Pods]:
+        """The pods that may be anywhere despite a dump. A Job may start a pod in the place of one that has ended."""
+        return +Counter({each: each.count if each.ends else each.unplaced for each in self.movable})
+
+    @cached_property
     def overcommitted(self) -> frozenset[str]:
         """The nodes that could not hold the successors of all their pods, beside a pod of each DaemonSet."""
         free = self.without((n, each.requests) for each in self.movable for n, _ in each.placed)

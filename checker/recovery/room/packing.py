@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
+from math import inf
 from typing import Any
 
 import attrs
@@ -59,7 +60,7 @@ class Packing:
             waiting = []
             for pods in order:
                 nodes = sorted(self.with_room_for(pods, away), key=partial(prefer, self, pods))
-                if node := next(self._allowed(pods, nodes), ""):
+                if node := next(self.allowed(pods, nodes), ""):
                     self._bind(pods, node)
                 else:
                     waiting.append(pods)
@@ -68,6 +69,10 @@ class Packing:
     def _bind(self, pods: Pods, node: str) -> None:
         self.left.remove(pods)
         self.added.append((pods, node))
+        self.put(pods, node)
+
+    def put(self, pods: Pods, node: str) -> None:
+        """Let a new pod take room on a node."""
         self.on_node[node].append((pods, pods.requests))
         take(self.free[node], pods.requests)
 
@@ -84,9 +89,10 @@ class Packing:
 
     def allows(self, pods: Pods, nodes: Iterable[str]) -> bool:
         """Whether the rules about other pods allow one more pod on any of some nodes."""
-        return any(self._allowed(pods, nodes))
+        return any(self.allowed(pods, nodes))
 
-    def _allowed(self, pods: Pods, nodes: Iterable[str]) -> Iterator[str]:
+    def allowed(self, pods: Pods, nodes: Iterable[str]) -> Iterator[str]:
+        """Those of some nodes on which the rules about other pods allow one more pod."""
         if not pods.related and not pods.pod.spec.required_pod_affinity:
             return iter(nodes)
         specs = self.load.scope.nodes.values()
@@ -111,9 +117,20 @@ class Packing:
 
 def by_scores(packing: Packing, pods: Pods, n: str) -> tuple[int, float]:
     """Like the default scores: apart from its siblings, and on the emptiest node."""
+    return sum(each is pods for each, _ in packing.on_node[n]), emptiest(packing, pods, n)
+
+
+def emptiest(packing: Packing, _pods: Pods, n: str) -> float:
+    """The node with the largest share of free CPU and memory."""
     empty, free = packing.load.empty[n], packing.free[n]
-    room = sum(free[name] / empty[name] for name in SCORED_RESOURCES if empty[name] > 0)
-    return sum(each is pods for each, _ in packing.on_node[n]), -room
+    return -sum(free[name] / empty[name] for name in SCORED_RESOURCES if empty[name] > 0)
+
+
+def closing(victim: Pods, spared: str, packing: Packing, _pods: Pods, n: str) -> tuple[bool, float]:
+    """The node with the most room for the victim. spared: a node that need not be filled."""
+    free = packing.free[n]
+    places = min((free[name] / amount for name, amount in victim.requests.items() if name in free), default=inf)
+    return n == spared or n not in victim.nodes or places < 1, -places
 
 
 def size_of(load: Load, pods: Pods) -> float:
@@ -140,4 +157,4 @@ def best_deployment(load: Load) -> Packing:
 
 
 def _fullest(packing: Packing, pods: Pods, n: str) -> float:
-    return -by_scores(packing, pods, n)[1]
+    return -emptiest(packing, pods, n)

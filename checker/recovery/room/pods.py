@@ -11,6 +11,7 @@ from clusterproof.checker.inputs.clusters.autoscaled import Sizes
 from clusterproof.checker.inputs.clusters.dumped_pods import DumpedPods
 from clusterproof.checker.recovery.questions import JOB_KINDS
 from clusterproof.data_classes import frozen
+from clusterproof.deadlines import stop_if_overdue
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.jobs import CronJob, Job
@@ -159,6 +160,7 @@ class PodsReader:
         return [each for each in self._pools if _has_rules(each.templates[0].spec)]
 
     def _pods(self, pool: PodPool, owner: Owner) -> Pods:
+        stop_if_overdue()
         pod, dumped = pool.templates[0], self.dumped.of_workload.get(pool.name, ())
         requests = +pool.requests()
         candidates = self._pools if _has_rules(pod.spec) else self._with_rules

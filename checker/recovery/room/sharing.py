@@ -8,7 +8,7 @@ from contextlib import suppress
 import attrs
 
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
-from clusterproof.checker.interrupts import immediate_interrupts
+from clusterproof.checker.interrupts import dropped_when, immediate_interrupts
 from clusterproof.checker.recovery.cells import is_false_start, owners_in, repeats, workloads_behind
 from clusterproof.checker.recovery.event_search import EventResult, EventSearch
 from clusterproof.checker.recovery.plan import EventPlan
@@ -20,6 +20,7 @@ from clusterproof.checker.recovery.simplifications import Cover, Simplification
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.deadlines import Overdue
 from clusterproof.groups import grouped
 from clusterproof.limits import LimitKind
 from clusterproof.properties.workloads import CONVERGE
@@ -36,7 +37,7 @@ def with_shortages(
     """The searches with the shortages that a simulation of the whole cluster finds in their cells."""
     for search in searches:
         known = len(witnesses.found)
-        with suppress(KeyboardInterrupt), immediate_interrupts():
+        with suppress(KeyboardInterrupt, Overdue), dropped_when(witnesses.is_overdue):
             witnesses.look_for(search.group, search.question, _open_rows(search))
         for failure in witnesses.found[known:]:
             if not is_false_start(failure.result, search.group.running):
@@ -45,8 +46,14 @@ def with_shortages(
     def completed(search: EventSearch) -> EventSearch:
         names = {each.name for each in chosen_properties(search.request)}
         found = (each.result for each in witnesses.of(search.group, search.question))
-        new = [one for one in found if one.name in names and not repeats(one, search.refuted)]
-        search = attrs.evolve(search, refuted=(*search.refuted, *new))
+        asked = [one for one in found if one.name in names]
+        # The trace of a group alone lacks the other pods on its nodes, and may not begin as the dump does.
+        alone = [
+            one
+            for one in search.refuted
+            if not (all(e.shortage and e.events for e in one.traces) and repeats(one, asked))
+        ]
+        search = attrs.evolve(search, refuted=(*alone, *(one for one in asked if not repeats(one, alone))))
         is_all = names == {CONVERGE} and len(search.group.workloads) == 1 and not _open_rows(search)
         return attrs.evolve(search, is_decided=search.is_decided or is_all)
 

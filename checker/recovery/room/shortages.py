@@ -5,14 +5,13 @@ from __future__ import annotations
 import random
 from collections.abc import Iterator, Sequence
 from functools import cached_property, partial
-from math import inf
 
 import attrs
 
 from clusterproof.checker.inputs.clusters.placement import Placement
 from clusterproof.checker.recovery.room.bound import is_replaced
 from clusterproof.checker.recovery.room.load import Load
-from clusterproof.checker.recovery.room.packing import Packing, as_written, best_deployment, by_scores, size_of
+from clusterproof.checker.recovery.room.packing import Packing, as_written, best_deployment, by_scores, closing, size_of
 from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
@@ -35,6 +34,8 @@ class Suspect:
     """The workloads whose pods are bound after that, the victim among them."""
     struck: str = ""
     """The worker that is lost or drained."""
+    last: frozenset[str] = frozenset()
+    """Further workloads whose pods are bound last, with those of the victim."""
     after: dict[str, list[str]] = attrs.Factory(dict)
     """The nodes of the moving pods if the victim comes last, by workload."""
 
@@ -71,7 +72,7 @@ class Suspects:
         if not _is_followed(pods, event):
             return
         for n in [""] if event.rolls_out else sorted(pods.homes, key=pods.nodes.__contains__):
-            yield _suspect(self._best, self._best, [pods], n)
+            yield suspect_of(self._best, self._best, [pods], n)
 
     @cached_property
     def _as_written(self) -> Packing:
@@ -99,7 +100,7 @@ class Suspects:
             # Large pods first leave the fewest without a node. Later orders are mixed more.
             sizes = [(-self._sizes[each] * (1 + chance.random() * min(seed, 3)), each) for each in packing.left]
             order = [each for _, each in sorted(sizes, key=lambda pair: pair[0])]
-            prefer = partial(_closing, pods, "" if event.rolls_out else home)
+            prefer = partial(closing, pods, "" if event.rolls_out else home)
             packing.place(order, partial(_at_home, home) if pods.is_daemon_set else prefer)
             if len(packing.left) <= len(self._best.left):
                 yield packing
@@ -114,28 +115,19 @@ def _at_home(home: str, _packing: Packing, _pods: Pods, n: str) -> bool:
     return n != home
 
 
-def _closing(victim: Pods, spared: str, packing: Packing, _pods: Pods, n: str) -> tuple[bool, float]:
-    """The node with the most room for the victim. spared: a node that need not be filled."""
-    free = packing.free[n]
-    places = min((free[name] / amount for name, amount in victim.requests.items() if name in free), default=inf)
-    return n == spared or n not in victim.nodes or places < 1, -places
-
-
 def _in_a_rollout(before: Packing, pods: Pods) -> Iterator[Suspect]:
     """The first new pod finds no node, after an old one has stopped if the strategy allows that."""
     if pods.is_daemon_set:
         if pods.update.needs_surge and len(before.with_room_for(pods)) < len(pods.nodes):
-            yield _suspect(before, before, [pods])
+            yield suspect_of(before, before, [pods])
         return
     for n in [""] if pods.update.needs_surge else dict.fromkeys(before.nodes_of(pods)):
         packing = before.copy()
         if n:
             packing.remove(pods, n)
-        packing.place(
-            [each for each in packing.left if each is not pods and each.is_exact], partial(_closing, pods, "")
-        )
+        packing.place([each for each in packing.left if each is not pods and each.is_exact], partial(closing, pods, ""))
         if not packing.allows(pods, packing.with_room_for(pods)):
-            yield _suspect(before, packing, [pods])
+            yield suspect_of(before, packing, [pods])
             return
 
 
@@ -143,18 +135,18 @@ def _without_a_worker(before: Packing, pods: Pods, event: Effects, struck: str) 
     """The other pods of the worker move first, and take the gaps of the victim. Only what is known exactly moves."""
     leaving = [each for each, _ in before.on_node[struck] if is_replaced(each, event) and each.is_exact]
     others = [each for each in leaving if each is not pods]
-    for prefer in (by_scores, partial(_closing, pods, "")) if pods in leaving else ():
+    for prefer in (by_scores, partial(closing, pods, "")) if pods in leaving else ():
         packing = before.copy()
         for each in leaving:
             packing.remove(each, struck)
         packing.place(sorted(others, key=lambda each: -size_of(before.load, each)), prefer, away=struck)
         packing.place([each for each in leaving if each is pods], by_scores, away=struck)
         if pods in packing.left:
-            yield _suspect(before, packing, leaving, struck)
+            yield suspect_of(before, packing, leaving, struck)
             return
 
 
-def _suspect(before: Packing, after: Packing, moving: Sequence[Pods], struck: str = "") -> Suspect:
+def suspect_of(before: Packing, after: Packing, moving: Sequence[Pods], struck: str = "") -> Suspect:
     """A pod that already waits may be bound, too."""
     pods = ((each.name, n) for n, there in after.on_node.items() if n != struck for each, _ in there)
     return Suspect(

@@ -62,7 +62,7 @@ class WholeSearch:
         advice = advice_for(plan.room).removesuffix(".")
         group = attrs.evolve(group, joined_by=f"their requests may fill the nodes. {advice}")
         return cls(
-            plan=attrs.evolve(plan, request=request, groups=(group,), room=None, all_groups=()),
+            plan=attrs.evolve(plan, request=request, groups=(group,), room=None, all_groups=(), counted=()),
             is_from_dump=is_from_dump,
             can_prove=_is_complete(load, questions) and _begins_as_dumped(plan.room, is_from_dump=is_from_dump),
             can_refute=_is_exact(plan) and (is_from_dump or not load.has_dump) and not _may_grow(plan, questions),

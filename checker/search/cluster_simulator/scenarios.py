@@ -65,8 +65,8 @@ class Scenario:
     """The seed of the order of steps, and of their choices. With 0, components act in turn, and pods spread out."""
     starts_late: bool = False
     """Whether the first move waits until nothing changes, as after the runs of a CronJob."""
-    last: str = ""
-    """A workload whose pods are bound after all other steps of their instant."""
+    last: frozenset[str] = frozenset()
+    """The workloads whose pods are bound after all other steps of their instant."""
     nodes: NodesOfPods = attrs.field(factory=dict, eq=False)
     """Where the pods should be in the end. A new pod takes such a node if it can."""
 
@@ -79,7 +79,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         first = system.initial_states[placement]
         actions = [each for component in system.components for each in component.actions]
         self._keys: dict[Action[Any], tuple[int]] = {}
-        self._last, self._wanted = "", WantedNodes(first.scope, {})
+        self._last, self._wanted = frozenset[str](), WantedNodes(first.scope, {})
         orders = {each: partial(self._order_of, each) for each in actions}
         maps = (name for name in hints_of_fields(Cluster) if isinstance(getattr(first, name), Map))
         super().__init__(attrs.evolve(system, initial=first), orders=orders, constants=["scope", *maps])
@@ -190,7 +190,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         return not all(each.holds for each in found)
 
     def _order_of(self, action: Action[Any], *arguments: Any) -> tuple[int, ...]:
-        if action is scheduler.bind and self._last and self._wanted.workload_of(*arguments) == self._last:
+        if action is scheduler.bind and self._last and self._wanted.workload_of(*arguments) in self._last:
             return (0,)
         return self._keys.get(action, ())
 

@@ -1,0 +1,42 @@
+"""Finds out whether the nodes that an autoscaler or a provider may add would end a shortage."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from clusterproof.checker.recovery.capacity.moving import MovingPod, Order, Removal
+from clusterproof.checker.recovery.room.growth import Growth, Offer
+from clusterproof.checker.recovery.room.load import take
+from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
+from clusterproof.wording import series
+
+
+def added_by(growth: Growth | None, removal: Removal, orders: Sequence[Order]) -> str:
+    """Who adds the nodes for the pods that these orders leave without room; empty if some pod would get none."""
+    if growth is None or not orders:
+        return ""
+    added = [_new_nodes(growth, removal, each.without_room) for each in orders]
+    return series(sorted({each.pool.by for nodes in added for each in nodes})) if all(added) else ""
+
+
+def _new_nodes(growth: Growth, removal: Removal, waiting: Sequence[MovingPod]) -> list[Offer]:
+    """The nodes that take all these pods; none if there are not enough."""
+    added: list[tuple[Offer, Counter[str]]] = []
+    for pod in waiting:
+        originals = pod.nodes if removal.event.loses_a_zone else (*pod.nodes, *pod.pods.allowed & {*removal.lost})
+        offers = growth.offers(pod.pods, removal.event, originals)
+        usable = [each for each in offers if not each.pool.only_for_drains or each.like.name in removal.lost]
+        shares = (free for each, free in added if each in usable and fits(pod.pods.requests, free))
+        has_rival = any(each is not pod and each.pods.name in pod.pods.rivals for each in waiting)
+        room = None if has_rival else next(shares, None)
+        if room is None:
+            taken = [each.like.name for each, _ in added]
+            possible = [each for each in usable if each.pool.more_like(each.like, taken)]
+            if not possible:
+                return []
+            offer = max(possible, key=lambda each: each.free.get("cpu", 0))
+            room = Counter(offer.free)
+            added.append((offer, room))
+        take(room, pod.pods.requests)
+    return [each for each, _ in added]

@@ -1,0 +1,49 @@
+"""Gives a verdict to each shortage that counting has found, and that no trace shows."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+import attrs
+
+from clusterproof.checker.recovery.capacity.losses import CountedEvent, CountedLoss
+from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.recovery.questions import asks_for_convergence
+from clusterproof.checker.reports.capacity import shortage_sentence
+from clusterproof.checker.results.cell import MAY_WAIT
+from clusterproof.checker.results.reasons import Counted
+from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.properties.workloads import CONVERGE
+
+
+def with_untraced_shortages(plan: EventPlan, result: CheckResult) -> CheckResult:
+    """A sum refutes by itself. A single order is UNDETERMINED, because only its simulation would confirm it."""
+    lasting = (each for each in plan.counted if not each.question.effects.drains)
+    found = (one for each in lasting for losses in each.shortages for one in _verdict(plan, each, losses, result))
+    return (
+        attrs.evolve(result, properties=(*result.properties, *found)) if asks_for_convergence(plan.request) else result
+    )
+
+
+def _verdict(
+    plan: EventPlan, counted: CountedEvent, losses: Sequence[CountedLoss], result: CheckResult
+) -> Iterator[PropertyResult]:
+    event, nodes = counted.question.event, {n for each in losses for n in each.loss.nodes}
+    stranded = {name for each in losses for name in each.stranded}
+    for trace in (each for each in result.traces if event in each.events):
+        if trace.object_name in stranded or (trace.shortage and not nodes.isdisjoint(trace.shortage.struck)):
+            return
+    cells = {each.workload: each for each in result.cells if each.event == event}
+    judged = plan.judged_for_room(counted.question) - {name for name, each in cells.items() if each.word == MAY_WAIT}
+    if not (own := [each for each in losses if each.stranded & judged]):
+        return
+    loss = max((each.loss for each in own), key=lambda each: each.badness)
+    verdict, why = Verdict.REFUTED, "The sum of the requests proves a shortage in every order."
+    if not loss.is_proved_by_sum:
+        if all(name in cells and cells[name].verdict is Verdict.UNDETERMINED for name in stranded & judged):
+            return
+        verdict, why = Verdict.UNDETERMINED, "No simulation has confirmed that."
+    reason = Counted(f"{shortage_sentence(counted.capacity, loss)} {why}")
+    about = f"{counted.capacity.unit.capitalize()}/{loss.name}"
+    yield PropertyResult(name=CONVERGE, object_name=about, verdict=verdict, reason=reason)
