@@ -153,7 +153,7 @@ def with_dumped_state(topology: api.Topology, dumped: DumpedPods) -> api.Topolog
     """The nodes with the taints of their conditions, and without the room that the staying pods take."""
     taints = unhealthy_nodes(topology)
     nodes = (attrs.evolve(each, taints=(*each.taints, *taints.get(each.name, ()))) for each in topology.nodes)
-    control_planes = {each.name for each in topology.nodes if each.role != "worker"}
+    control_planes = {each.name for each in topology.nodes if each.has_assumed_static_pods}
     static = grouped((each.node, each) for each in dumped.staying if each.is_mirror and each.node in control_planes)
     others = as_other_pods(each for each in dumped.staying if not (each.is_mirror and each.node in control_planes))
     return with_other_pods(attrs.evolve(topology, nodes=tuple(nodes)), [*others, *_beyond_the_usual(static)])

@@ -35,6 +35,7 @@ from clusterproof.checker.inputs.clusters.presets import with_check_preset, with
 from clusterproof.checker.inputs.clusters.quotas_in_events import with_quotas_for_events
 from clusterproof.checker.inputs.clusters.running_cluster import RunningCluster
 from clusterproof.checker.inputs.clusters.settings import SCHEDULERS
+from clusterproof.checker.inputs.clusters.shared_servers import with_shared_servers
 from clusterproof.checker.inputs.targets.builtins import with_manifests
 from clusterproof.checker.inputs.targets.errors import UsageError, unknown
 from clusterproof.checker.inputs.targets.object_names import objects_called
@@ -93,6 +94,8 @@ class WholeCluster:
         inputs = attrs.evolve(inputs, applied=tuple(map(with_first_pods, inputs.applied)))
         if request.release >= Release.V0_4:
             inputs = attrs.evolve(inputs, applied=tuple(with_minimum_of_keda(m, request.group) for m in inputs.applied))
+        if request.release >= Release.V0_7 and request.is_on(RECOVERY):
+            inputs = with_shared_servers(inputs)
         running = RunningCluster.of(inputs, request)
         inputs, nodes = with_dependencies(running.inputs, request), len(inputs.topology.nodes)
         if nodes > MAX_NODES and not (request.nodes and reads_dumped_state(request)):

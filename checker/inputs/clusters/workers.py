@@ -10,8 +10,8 @@ from clusterproof.models.kubernetes.state.names import NodeId
 
 
 def workers_of(nodes: Collection[NodeSpec]) -> list[NodeId]:
-    """The workers among the nodes; all nodes if none has the role of a worker."""
-    workers = [NodeId(n.name) for n in nodes if n.role == "worker"]
+    """The nodes that can be lost like workers; all nodes if none can."""
+    workers = [NodeId(n.name) for n in nodes if n.can_be_lost]
     return workers or [NodeId(n.name) for n in nodes]
 
 

@@ -30,7 +30,10 @@ class Release(IntEnum):
     Quotas count pods at the size that a dump shows.
     """
     V0_7 = 7
-    """The pods of a dump keep their labels, ports and rules, and `-n` removes none of its objects."""
+    """The pods of a dump keep their labels, ports and rules, and `-n` removes none of its objects.
+
+    Events also strike the control-plane nodes that take pods, and count the static pods that these really have.
+    """
 
 
 NEWEST = max(Release)

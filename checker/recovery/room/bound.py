@@ -17,7 +17,6 @@ from clusterproof.checker.recovery.room.pods import Pods, reach_of
 from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.components.effects import Absence, Effects, Reach
 from clusterproof.models.kubernetes.decisions.scheduling.filling import may_fill
-from clusterproof.models.kubernetes.state.names import NodeId
 
 NO_EVENT = Effects(Reach.NOTHING, keeps_pods=True)
 """In the place of a fault or a command, for a pod that comes by itself: at the first deployment, or from a Job."""
@@ -100,9 +99,7 @@ def _from_the_dump(load: Load, pods: Pods, event: Effects) -> Iterator[_Situatio
         yield _Situation(load.free_now, loose, parts=pods.parts)
         return
     is_anywhere = loose[pods] > 0
-    for n in sorted(pods.homes | pods.nodes if is_anywhere else pods.homes):
-        if not load.scope.is_worker(NodeId(n)):
-            continue
+    for n in sorted(load.struck_by(event) & (pods.homes | pods.nodes if is_anywhere else pods.homes)):
         leaving = [(each, requests) for each, requests in load.on_node[n] if is_replaced(each, event)]
         free = {**load.free_now, n: Counter(load.free_now[n])}
         if event.drains:  # its pods are gone before the uncordon. After a reboot, they may still be terminating.

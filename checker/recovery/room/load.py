@@ -11,6 +11,7 @@ import attrs
 from clusterproof.checker.inputs.clusters.assumed_capacity import UNLIMITED_UNLESS_STATED
 from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.data_classes import frozen
+from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.decisions.preemption import NEVER
 from clusterproof.models.kubernetes.decisions.scheduling.filling import Amounts
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import capacity_of
@@ -53,6 +54,10 @@ class Load:
             for n in each.nodes | each.homes:
                 take(free[n], each.requests)
         return free
+
+    def struck_by(self, event: Effects) -> frozenset[str]:
+        """The nodes that an event may take away. A drain leaves the control plane running, so it needs no quorum."""
+        return frozenset(filter(self.scope.is_worker if event.drains else self.scope.can_lose, self.scope.nodes))
 
     def without(self, pods: Iterable[tuple[str, Amounts]]) -> Free:
         """The room beside the DaemonSets and some further pods, each with its node."""

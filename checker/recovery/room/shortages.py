@@ -17,7 +17,6 @@ from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components.effects import Effects
-from clusterproof.models.kubernetes.state.names import NodeId
 
 MAX_BINDINGS = 40_000
 """The allowance of the invented placements for one workload, in pods times nodes."""
@@ -56,10 +55,11 @@ class Suspects:
         """The usual placements first, and then some that are made to leave no gap for a workload."""
         if not _is_followed(pods, event):
             return
+        struck = self.load.struck_by(event)
         for packing in self._placements(pods, event):
             if pods in packing.left:
                 continue
-            homes = [n for n in dict.fromkeys(packing.nodes_of(pods)) if self.load.scope.is_worker(NodeId(n))]
+            homes = [n for n in dict.fromkeys(packing.nodes_of(pods)) if n in struck]
             if event.rolls_out:
                 yield from _in_a_rollout(packing, pods)
             else:  # a budget waits on a node with several of its pods
@@ -70,7 +70,8 @@ class Suspects:
         """The event as it strikes a workload where the dump has it, whatever the room."""
         if not _is_followed(pods, event):
             return
-        for n in [""] if event.rolls_out else sorted(pods.homes, key=pods.nodes.__contains__):
+        homes = pods.homes & self.load.struck_by(event)
+        for n in [""] if event.rolls_out else sorted(homes, key=pods.nodes.__contains__):
             yield _suspect(self._best, self._best, [pods], n)
 
     @cached_property

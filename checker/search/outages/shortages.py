@@ -85,7 +85,7 @@ def _filled(c: Cluster, n: NodeId, pods: Sequence[PodId], resources: Sequence[st
     node = c.scope.nodes[n]
     others = [(each.workload, {**each.requests, PODS: 1}) for each in node.other_pods]
     others += (("other pods", {**each.requests, PODS: 1}) for each in c.scope.background if each.node == n)
-    if node.role == "control-plane":
+    if node.has_assumed_static_pods:
         others.append(("the control plane", {**CONTROL_PLANE_REQUESTS}))
     devices = {name: 0 for name in resources if name not in (*STANDARD_RESOURCES, PODS)}  # these are never unlimited
     return FilledNode(

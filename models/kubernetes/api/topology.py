@@ -67,6 +67,20 @@ class NodeSpec:
     """The pods whose requests have been taken from `allocatable`."""
     simplified_from: NodeSpec | None = field(default=None, repr=False, eq=False)
     """The node with all its labels and its exact size, if a search has left out what it need not know."""
+    is_redundant: bool = field(default=False, repr=False)
+    """Whether it is a control-plane node that takes pods, and without which the control plane keeps its quorum."""
+    has_known_static_pods: bool = field(default=False, repr=False)
+    """Whether all static pods of the control plane, if it has any, are among `other_pods`."""
+
+    @property
+    def can_be_lost(self) -> bool:
+        """Whether the faults of workers strike it."""
+        return self.role == "worker" or self.is_redundant
+
+    @property
+    def has_assumed_static_pods(self) -> bool:
+        """Whether the static pods of kubeadm are assumed to take a part of `allocatable`."""
+        return self.role == "control-plane" and not self.has_known_static_pods
 
     @property
     def for_reports(self) -> NodeSpec:

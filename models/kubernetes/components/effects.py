@@ -68,6 +68,11 @@ class Effects:
         return self.absence is Absence.DRAINED
 
     @property
+    def fails_a_worker(self) -> bool:
+        """Whether exactly one worker becomes unreachable, for a while or forever."""
+        return self.takes_a_worker and not self.drains
+
+    @property
     def loses_a_worker(self) -> bool:
         """Whether exactly one worker never returns."""
         return self.absence is Absence.FOREVER

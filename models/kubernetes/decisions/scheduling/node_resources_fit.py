@@ -46,7 +46,7 @@ class InsufficientResource:
 
 def capacity_of(node: NodeSpec) -> Mapping[str, int]:
     """The allocatable resources of a node, less the requests of the control plane's static pods."""
-    taken = CONTROL_PLANE_REQUESTS if node.role == "control-plane" else {}
+    taken = CONTROL_PLANE_REQUESTS if node.has_assumed_static_pods else {}
     return {name: max(0, amount - taken.get(name, 0)) for name, amount in node.allocatable.items()}
 
 

@@ -178,7 +178,7 @@ def workers_for(c: Cluster, spec: PodSpec) -> int:
 
 
 def _workers(c: Cluster) -> list[NodeSpec]:
-    return [node for n, node in c.scope.nodes.items() if n not in c.scope.control_planes]
+    return [node for n, node in c.scope.nodes.items() if c.scope.can_lose(n)]
 
 
 def _has_crashed(c: Cluster, p: PodId) -> bool:

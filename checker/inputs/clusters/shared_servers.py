@@ -1,0 +1,48 @@
+"""Control-plane nodes that also take ordinary pods, like the servers of k3s and RKE2."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.inputs import Inputs
+from clusterproof.models.kubernetes.api import NodeSpec, Topology
+from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS, READY_TAINTS
+
+ETCD_ROLE = "node-role.kubernetes.io/etcd"
+INSTANCE_TYPE = "node.kubernetes.io/instance-type"
+_DOWN = frozenset(READY_TAINTS.values())
+
+
+def shared_servers(nodes: Collection[NodeSpec]) -> list[NodeSpec]:
+    """The control-plane nodes from which no lasting taint keeps pods away."""
+    servers = (each for each in nodes if each.role != "worker")
+    return [e for e in servers if all(t.effect == "PreferNoSchedule" or t.key in HEALTH_TAINTS for t in e.taints)]
+
+
+def with_shared_servers(inputs: Inputs) -> Inputs:
+    """The inputs in which each such node says whether it can be lost, and whether it has unlisted static pods."""
+    topology = inputs.topology
+    shared = {each.name for each in shared_servers(topology.nodes)}
+    if not shared:
+        return inputs
+    pods = (*inputs.applied[0].status.pods, *topology.status.pods)
+    lists_static_pods = any(each.namespace == "kube-system" for each in pods)
+
+    def marked(node: NodeSpec) -> NodeSpec:
+        # k3s runs the control plane in its own process, which requests nothing from the scheduler.
+        is_known = lists_static_pods or node.labels.get(INSTANCE_TYPE) == "k3s"
+        return attrs.evolve(node, is_redundant=_works_without(topology, node), has_known_static_pods=is_known)
+
+    nodes = tuple(marked(each) if each.name in shared else each for each in topology.nodes)
+    return attrs.evolve(inputs, topology=attrs.evolve(topology, nodes=nodes))
+
+
+def _works_without(topology: Topology, lost: NodeSpec) -> bool:
+    """Whether an API server and a majority of etcd are left. Unless labels name the members, each server is one."""
+    down = {name for name, each in topology.status.nodes.items() if any(t.key in _DOWN for t in each.taints)}
+    down.add(lost.name)
+    servers = {each.name for each in topology.nodes if each.role != "worker"}
+    members = {each.name for each in topology.nodes if ETCD_ROLE in each.labels} or servers
+    return bool(servers - down) and 2 * len(members - down) > len(members)
