@@ -50,6 +50,11 @@ class LimitKind(Enum):
         Effect.WEAKENS,
         "the nodes run Kubernetes {about}, which is not modelled. The check uses the nearest version, {detail}",
     )
+    CONTROL_PLANE_NODE = (
+        Effect.WEAKENS,
+        "the loss of the node {about} was not checked, because the control plane may not work without it",
+    )
+    ONLY_NODE = Effect.WEAKENS, "you cannot lose your only {detail}, because its pods would wait until it returns"
     LIKELY_LEADER = (
         Effect.IS_NAMED,
         (
@@ -125,6 +130,14 @@ class LimitKind(Enum):
         return self.name.lower().replace("_", "-")
 
 
+_OF_THE_INPUT = {
+    LimitKind.UNMODELLED_VERSION: "Kubernetes {about} was checked as {detail}",
+    LimitKind.CONTROL_PLANE_NODE: "the loss of the node {about} was not checked",
+    LimitKind.ONLY_NODE: "you cannot lose your only {detail}",
+}
+"""The kinds that hold for a whole input, each with its clause in the last line of a report."""
+
+
 @frozen
 class Limit:
     """One thing that a proof leaves out."""
@@ -144,6 +157,19 @@ class Limit:
     def __str__(self) -> str:
         text = self.kind.sentence  # a name at its beginning keeps its case
         return self._completed(capitalized(text))
+
+    @property
+    def is_of_the_input(self) -> bool:
+        """Whether it holds for all workloads alike, and so says nothing about one of them."""
+        return self.kind in _OF_THE_INPUT
+
+    def briefly(self) -> str:
+        """A limit of the whole input in a few words."""
+        return _OF_THE_INPUT[self.kind].format(about=self.about, detail=self.detail)
+
+    def as_clause(self) -> str:
+        """Its text as a part of another sentence."""
+        return self.after_a_comma().removesuffix(".")
 
     def after_a_comma(self) -> str:
         """The same sentences, of which the first continues another one."""

@@ -25,6 +25,7 @@ from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.room.records import no_room
 from clusterproof.checker.recovery.room.whole_cluster import WholeSearch
 from clusterproof.checker.recovery.simplifications import SEARCHED_SIZES, Simplification, limited_cells
+from clusterproof.checker.recovery.spared_nodes import NO_OTHER_NODE, loses_the_only_node
 from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
@@ -46,6 +47,7 @@ from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.own import workload_of
+from clusterproof.properties.workloads import CONVERGE
 from clusterproof.system import Bounds
 
 EXCEEDS_THE_MODEL = StopReason("There are too many pods or objects for this command. Use clusterproof drill instead.")
@@ -114,6 +116,9 @@ class EventSearch:
         """Build its system and search it. The audit is divided among all searches of the plan."""
         if self.is_decided:
             return self._without_system(())
+        if loses_the_only_node(self.plan, self.question):
+            untested = PropertyResult(name=CONVERGE, reason=NO_OTHER_NODE, untested=True)
+            return self._without_system([attrs.evolve(untested, object_name=row) for row in self.group.workloads])
         if self.group.exceeds_the_model:
             return self.skipped(EXCEEDS_THE_MODEL)
         if not self.plan.can_decide(self.question):
@@ -145,7 +150,7 @@ class EventSearch:
             left = with_time_left(subject, bounds, preparation).system.bounds
             result = with_audit(result, subject.system, left, sum(len(each.questions) for each in self.plan.searched))
         first = subject.system.initial_states[0]
-        limits = [*limits_of_event(self.question, result, first)]
+        limits = [*limits_of_event(self.plan, self.question, result, first)]
         found = self._with_cells(GroupResult.of(subject, result), first.scope, limits)
         if self.limit_if_large is None or not any(map(is_too_large, result.properties)):
             return found

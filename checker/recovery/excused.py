@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
+from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.recovery.plan import EventPlan, Promise
 from clusterproof.checker.recovery.questions import (
     JOB_KINDS,
     ROLLOUT,
     UNASKED_KINDS,
+    Question,
     events_of,
     questions_of,
     with_questions,
 )
+from clusterproof.checker.recovery.spared_nodes import NO_OTHER_NODE, loses_the_only_node, spared_node_limits
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -31,11 +34,6 @@ from clusterproof.wording import dashed, some_of
 MAX_JOBS = 3
 
 
-def shared_control_planes(scope: ClusterScope) -> list[str]:
-    """The control-plane nodes that also take ordinary pods. No fault of a worker strikes them."""
-    return [f"Node/{n}" for n in scope.nodes if n in scope.control_planes and scope.is_worker(n)]
-
-
 def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
     """The excuse of each cell in which a worker may stay away. A DaemonSet misses no pod then, so it does not wait."""
     without_pods = _without_pods(plan)
@@ -43,6 +41,9 @@ def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
         found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
         own = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
         for question in group.questions:
+            if loses_the_only_node(plan, question):
+                yield from _without_any_node(plan, question, set(group.workloads) - without_pods)
+                continue
             waiting = dict.fromkeys(group.promises.get(question, Promise()).waiting, Excuse.NEED.value) | own
             if not waiting:
                 continue
@@ -50,6 +51,13 @@ def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
             if _budgets_of_losses(request) and CONVERGE in map(dashed, request.properties):
                 rows = (row for row in group.rows(question) if row in waiting and row not in without_pods)
                 yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+
+
+def _without_any_node(plan: EventPlan, question: Question, rows: Iterable[str]) -> Iterator[EventCell]:
+    limits = tuple(spared_node_limits(plan, question))
+    for row in rows:
+        if Ref.named(row).kind not in UNASKED_KINDS:
+            yield EventCell(workload=row, event=question.event, excuse=NO_OTHER_NODE, limits=limits)
 
 
 def _budgets_of_losses(request: Request) -> list[int | str]:
@@ -67,7 +75,7 @@ def _without_pods(plan: EventPlan) -> set[str]:
 
 
 def _excuses_in(scope: ClusterScope) -> dict[str, str]:
-    workers = (n for n in scope.nodes if n not in scope.control_planes)
+    workers = filter(scope.can_lose, scope.nodes)
     found = (each for n in workers for each in excuses(scope, n).items())
     return {name: excuse.value for name, excuse in found if Ref.named(name).kind not in UNASKED_KINDS}
 
@@ -117,5 +125,9 @@ def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Requ
         yield DetailLine(f"{', '.join(names)} may wait until a lost node returns, because {excuse}.")
     if _budgets_of_losses(request) != [1] or scopes[0].user.drains:
         yield "While a second node is lost or being drained, no workload is required to recover."
-    if shared := shared_control_planes(scopes[0]):
-        yield f"The loss of a worker node that also runs the control plane is not checked ({some_of(shared)})."
+    servers = shared_servers(scopes[0].nodes.values())
+    if redundant := [f"Node/{each.name}" for each in servers if each.is_redundant]:
+        yield f"The failover of the control plane is assumed to work at once ({some_of(redundant)})."
+    spared = [f"Node/{each.name}" for each in servers if not each.is_redundant]
+    if spared and _budgets_of_losses(plan.request):  # an event has a limit for this, but a named fault has none
+        yield f"No named fault strikes a worker node that the control plane needs ({some_of(spared)})."

@@ -55,6 +55,7 @@ from clusterproof.checker.recovery.room.records import (
     with_settled_room,
 )
 from clusterproof.checker.recovery.room.settling import Room
+from clusterproof.checker.recovery.spared_nodes import input_limits
 from clusterproof.deadlines import stop_if_overdue
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Topology
@@ -141,6 +142,7 @@ def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
     facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
     fields.update(plan=plan, excused=excused, facts=tuple(facts), contradictions=tuple(concerning_its_cells(plan)))
+    fields.update(input_limits=input_limits(plan))
     return EventSubject(**fields)
 
 

@@ -102,7 +102,7 @@ def check_document(outcome: ReportData) -> Document:
     headline, subtitle = _headline_of_cells(outcome) if by_answers else _headline(outcome), ""
     if (answer := room_answer(outcome)) and answer.can_lose is not CanLose.NOT_ASKED:
         headline, subtitle = answer.sentence, answer.counted
-    subtitle = " ".join(filter(None, (subtitle, *outcome.subject.blind_spots.values())))
+    subtitle = " ".join(filter(None, (subtitle, *outcome.about_the_input(headline))))
     names = outcome.terminal.names
     cards = (
         *_broken_now_cards(outcome),

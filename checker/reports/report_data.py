@@ -12,6 +12,7 @@ from clusterproof.checker.check.summary import SpeedWarning
 from clusterproof.checker.inputs.targets.omissions import unread_count
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.evidence_files import Evidence, distinct_traces, trace_names
 from clusterproof.checker.reports.expected import JudgedResult
@@ -27,7 +28,7 @@ from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict, combined
 from clusterproof.data_classes import frozen
 from clusterproof.errors import UnsupportedStep
-from clusterproof.limits import Effect
+from clusterproof.limits import Effect, Limit
 from clusterproof.wording import counted
 
 if TYPE_CHECKING:
@@ -82,9 +83,19 @@ class ReportData:
         return any(each.word != NOT_ASKED for each in self.result.cells)
 
     @property
+    def own_limits(self) -> list[Limit]:
+        """The limits that short reports name, without those that the heading has."""
+        return [each for each in self.result.shown_caveats if each not in self.subject.input_limits]
+
+    def about_the_input(self, said: str) -> list[str]:
+        """The sentences of the heading that hold for the whole input. said: the answer above them."""
+        limits = (each for each in self.subject.input_limits if each.as_clause().lower() not in said.lower())
+        return [*map(str, limits), *self.subject.blind_spots.values()]
+
+    @property
     def has_limits(self) -> bool:
         """Whether the first screen qualifies some proof."""
-        return bool(self.result.shown_caveats) or any(each.word == MAY_WAIT for each in self.result.cells)
+        return bool(self.own_limits) or any(each.word == MAY_WAIT for each in self.result.cells)
 
     @property
     def without_recovery(self) -> list[str]:
@@ -172,7 +183,8 @@ class ReportData:
     def exit_line(self) -> str:
         """The exit code with its reason, and the counts of what that reason does not cover."""
         limits = ", with the limitations above" if self.exit_reason == ALL_PROVED and self.has_limits else ""
-        return "; ".join([f"exit code {self.exit_code}: {self.exit_reason}{limits}", *self.exit_counts])
+        of_input = (printable(each.briefly()) for each in self.subject.input_limits)
+        return "; ".join([f"exit code {self.exit_code}: {self.exit_reason}{limits}", *self.exit_counts, *of_input])
 
     @property
     def exit_counts(self) -> list[str]:
@@ -211,6 +223,8 @@ class ReportData:
             reason = "the change removes the last workload"
         elif self.exit_code == 0 and has_tried_nothing and any(e.is_unchanged for e in self.result.cells):
             reason = "nothing that is checked has changed"
+        elif self.exit_code == 0 and has_tried_nothing and any(e.word == MAY_WAIT for e in self.result.cells):
+            reason = "no pod has to recover"
         elif self.exit_code == 0 and has_tried_nothing:
             reason = "this part has nothing to check" if self.subject.part else "no step tests these properties"
         elif self.exit_code == 0 and any(each.is_excused for each in self.answers):

@@ -85,14 +85,20 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
     cells = [each for each in cells if each.workload not in broken or each.key in refuted]
     if any(each.verdict is Verdict.REFUTED for each in cells) or _failures(outcome):
         return CanLose.NO, _refusal(outcome, cells)
+    if alone := _input_limit(outcome, LimitKind.ONLY_NODE):
+        return CanLose.NO, alone
     if doubt := _doubt(outcome, cells):
         return CanLose.UNKNOWN, f"it is not known whether you can lose {_any_worker(outcome)}, because {doubt}"
     waiting = [each.workload for each in cells if each.word == MAY_WAIT]
-    if _workers(outcome) == 1:
+    if _workers(outcome) == 1 and not _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
         return CanLose.NO, "you cannot lose your only worker, because its pods would wait until the worker returns"
     if len(waiting) == len(cells):
         return CanLose.NO, f"after the loss of a worker, {_names(waiting)} may wait until the worker returns"
     return _approval(outcome, cells, waiting)
+
+
+def _input_limit(outcome: ReportData, kind: LimitKind) -> str:
+    return next((each.as_clause() for each in outcome.subject.input_limits if each.kind is kind), "")
 
 
 def _broken_now(outcome: ReportData) -> list[str]:
@@ -104,9 +110,11 @@ def _broken_now(outcome: ReportData) -> list[str]:
 
 
 def _workers(outcome: ReportData) -> int:
+    from clusterproof.checker.inputs.clusters.workers import workers_of  # loads the model
+
     subject = outcome.subject
-    assert subject.inputs is not None
-    return subject.room.workers if subject.room else sum(e.role == "worker" for e in subject.inputs.topology.nodes)
+    assert subject.topology is not None
+    return subject.room.workers if subject.room else len(workers_of(subject.topology.nodes))
 
 
 def _any_worker(outcome: ReportData) -> str:
@@ -238,7 +246,7 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
 def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence[str]) -> tuple[CanLose, str]:
     subject, is_partial = outcome.subject, _is_partial(outcome)
     margin = subject.room.margin if subject.room else None
-    limits = {limit.kind for each in cells for limit in each.caveats}
+    limits = {limit.kind for each in cells for limit in each.caveats if not limit.is_of_the_input}
     words = f"you can lose {_any_worker(outcome)}"
     if is_partial:
         words = f"for the {counted(len(cells), 'workload')} of this run, {words}"
@@ -251,8 +259,10 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
         words += f", even if resource requests grow by {margin.percent}%"
         words += "" if margin.in_every_placement or is_as_placed else f" {AS_PLACED}"
     reservations = [*_reservations(outcome, waiting, has_limits=bool(limits - {LimitKind.ONE_PLACEMENT}))]
-    can_lose = CanLose.YES_BUT if reservations or limits or is_partial else CanLose.YES
+    can_lose = CanLose.YES_BUT if reservations or limits or subject.input_limits or is_partial else CanLose.YES
     buts = [*reservations, *_other_failures(outcome)]
+    if exception := _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
+        buts.append(exception)
     return can_lose, f"{words}, but {series(buts)}" if buts else words
 
 

@@ -211,8 +211,9 @@ def test_an_unfinished_cell_takes_no_verdict_from_another(run):
 
 
 def test_what_no_search_has_gets_no_proof(run):
-    """The loss of a control-plane node with ordinary pods stays UNDETERMINED."""
-    Path("nodes.yaml").write_text(as_text(node("n1", {"node-role.kubernetes.io/control-plane": "true"})))
+    """The loss of one of two control-plane nodes, which have no workers, stays UNDETERMINED."""
+    role = {"node-role.kubernetes.io/control-plane": "true"}
+    Path("nodes.yaml").write_text(as_text(node("n1", role), node("n2", role)))
     found = run("check --event upgrade --event worker-lost --nodes nodes.yaml", workload(), budget(minAvailable=1))
     assert cells(found) == {("web", "upgrade"): "REFUTED", ("web", "worker-lost"): "UNDETERMINED"}
 

@@ -24,6 +24,7 @@ from clusterproof.checker.results.stop_reason import (
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import define, frozen
+from clusterproof.limits import Limit
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Bounds, System
 
@@ -76,6 +77,8 @@ class Subject:
     """What a dump shows to be broken now, as far as that concerns its questions."""
     blind_spots: Mapping[str, str] = field(factory=dict)
     """What its input lacks, or its count of capacity ignores: a sentence for each code."""
+    input_limits: tuple[Limit, ...] = ()
+    """The limits of a check of events that hold for its whole input. Reports say them once, and not for each row."""
     asked: Request | None = None
     """The request as it was typed, before its target was expanded."""
     applied: tuple[Any, ...] = ()

@@ -179,7 +179,7 @@ class _Drains:
             group = search.group
             drains = [one for one in result.result.properties if one.name == drain_is_not_blocked.name]
             unproved = [one for one in drains if one.verdict not in (Verdict.PROVED, None)]
-            is_limited = any(not each.is_minor for one in drains for each in one.caveats)
+            is_limited = any(not (e.is_minor or e.is_of_the_input) for one in drains for e in one.caveats)
             if unproved and self.shared.may_hold(group):
                 owners = owners_in(group.constants)
                 # A counterexample names one cause, and may hide that another workload of the group blocks a drain.

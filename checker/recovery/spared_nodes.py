@@ -1,0 +1,38 @@
+"""The nodes whose loss no search covers: those that the control plane needs, and the only node of a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
+from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.limits import Limit, LimitKind
+from clusterproof.wording import series
+
+NO_OTHER_NODE = "the cluster has no other node"
+
+
+def loses_the_only_node(plan: EventPlan, question: Question) -> bool:
+    """Whether the answer is no without any search. Named properties and faults still need one."""
+    given = plan.whole.request
+    is_alone = bool(given.nodes or given.cluster) and len(plan.whole.inputs.topology.nodes) == 1
+    return is_alone and question.effects.fails_a_worker and plan.additions.is_plain
+
+
+def spared_node_limits(plan: EventPlan, question: Question) -> Iterator[Limit]:
+    """The limit that all cells of a question share."""
+    if not question.effects.fails_a_worker:
+        return
+    nodes = plan.whole.described.topology.nodes
+    if loses_the_only_node(plan, question):
+        yield Limit(LimitKind.ONLY_NODE, nodes[0].name, "worker" if nodes[0].can_be_lost else "node")
+    elif spared := [each.name for each in shared_servers(nodes) if not each.can_be_lost]:
+        yield Limit(LimitKind.CONTROL_PLANE_NODE, series(spared, "or"))
+
+
+def input_limits(plan: EventPlan) -> tuple[Limit, ...]:
+    """The limits that hold for the whole input, whichever verdicts the cells get."""
+    questions = dict.fromkeys(each for group in plan.groups for each in group.questions)
+    of_nodes = (limit for each in questions for limit in spared_node_limits(plan, each))
+    return (*dict.fromkeys(of_nodes), *plan.whole.facts.of_version())
