@@ -58,6 +58,7 @@ from clusterproof.checker.recovery.room.records import (
     with_settled_room,
 )
 from clusterproof.checker.recovery.room.settling import Room
+from clusterproof.checker.recovery.spared_nodes import input_limits
 from clusterproof.checker.results.stop_reason import INTERRUPTED, StopReason, seconds_bound
 from clusterproof.deadlines import Overdue, stop_if_overdue
 from clusterproof.groups import grouped
@@ -192,7 +193,7 @@ def with_plan(subject: Subject, plan: EventPlan) -> EventSubject:
     facts = [*(each for each in subject.facts if each[0] != "unchecked"), *(("unchecked", each) for each in excused)]
     fields = attrs.asdict(subject, recurse=False)
     fields.update(plan=plan, excused=excused, facts=tuple(facts), contradictions=tuple(concerning_its_cells(plan)))
-    fields.update(capacity=tuple(each.capacity for each in plan.counted))
+    fields.update(capacity=tuple(each.capacity for each in plan.counted), input_limits=input_limits(plan))
     return EventSubject(**fields)
 
 
