@@ -96,10 +96,10 @@ def immediate_interrupts() -> Iterator[None]:
 
 @contextmanager
 def dropped_when(is_overdue: Callable[[], bool]) -> Iterator[None]:
-    """Like `immediate_interrupts`, and raise Overdue wherever the block is when the time of the command ends.
+    """Like `immediate_interrupts`, and raise Overdue wherever the block is when the time is over.
 
-    As after Ctrl-C, a cache may be half written then, so nothing may be searched afterwards. The timer counts CPU time,
-    so it interrupts no system call, and leaves SIGALRM to others. Without it, only `stop_if_overdue` ends the block.
+    As after Ctrl-C, the caller must drop all that the block was building. The timer counts CPU time, so that it
+    interrupts no system call, and leaves SIGALRM to others. Without it, only `stop_if_overdue` ends the block.
     """
 
     def poll(_number: int, _frame: FrameType | None) -> None:

@@ -21,6 +21,7 @@ from clusterproof.checker.render.short_names import ShortNames
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.answers import is_expected
 from clusterproof.checker.reports.broken_now import is_only_broken_now
+from clusterproof.checker.reports.capacity import capacity_sentence
 from clusterproof.checker.reports.change_diffs import snippet_of, with_diffs
 from clusterproof.checker.reports.event_table import meaning, qualifications, table_rows
 from clusterproof.checker.reports.findings import Finding, findings
@@ -268,6 +269,7 @@ def _mistake_cards(outcome: ReportData, *, failing: bool) -> Iterator[Card]:
 
 def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     result, subject = outcome.result, outcome.subject
+    yield "Capacity", tuple(map(capacity_sentence, subject.capacity))
     yield "Accepted", tuple(accepted_lines(outcome.answers))
     yield "Scope", tuple(filter(None, [subject.scope]))
     yield "Unchecked", subject.excused

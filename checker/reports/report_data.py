@@ -14,6 +14,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
 from clusterproof.checker.reports.answers import Answer, is_expected
+from clusterproof.checker.reports.capacity import capacity_sentence
 from clusterproof.checker.reports.evidence_files import Evidence, distinct_traces, trace_names
 from clusterproof.checker.reports.expected import JudgedResult
 from clusterproof.checker.reports.findings import repeated_traces
@@ -143,6 +144,11 @@ class ReportData:
         return [
             *self.mistake_warnings,
             *limits,
+            *(
+                capacity_sentence(e)
+                for e in self.subject.capacity
+                if e.is_asked and e.worst.added_by and not e.is_drain
+            ),
             *(each for each in self.warnings if not isinstance(each, SpeedWarning)),
         ]
 

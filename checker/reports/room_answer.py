@@ -20,6 +20,7 @@ from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
+from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect
 from clusterproof.checker.results.verdict import Verdict
@@ -81,6 +82,10 @@ def _is_partial(outcome: ReportData) -> bool:
 
 
 def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, str]:
+    if counted_loss := _refuted_by_a_sum(outcome):
+        return CanLose.NO, f"it is not safe to lose {counted_loss}, because its pods do not fit on the other nodes"
+    if not outcome.result.cells and any(each.event == WORKER_LOST for each in outcome.subject.capacity):
+        return CanLose.UNKNOWN, "the check ended early, so only the capacity is known, and not whether pods come back"
     if not cells and not any(each.traces[0].shortage for each in _failures(outcome)):
         return CanLose.NOT_ASKED, _without_the_question(outcome)
     broken, refuted = _broken_now(outcome), {cell for e in _failures(outcome) for one in e.traces for cell in one.cells}
@@ -101,6 +106,14 @@ def _answer(outcome: ReportData, cells: Sequence[EventCell]) -> tuple[CanLose, s
 
 def _input_limit(outcome: ReportData, kind: LimitKind) -> str:
     return next((each.as_clause() for each in outcome.subject.input_limits if each.kind is kind), "")
+
+
+def _refuted_by_a_sum(outcome: ReportData) -> str:
+    """The node whose shortage has no trace; empty if there is none."""
+    found = (one for one in outcome.result.properties if one.verdict is Verdict.REFUTED)
+    return next(
+        (e.object_name for e in found if isinstance(e.reason, Counted) and e.object_name.startswith("Node/")), ""
+    )
 
 
 def _broken_now(outcome: ReportData) -> list[str]:
@@ -266,7 +279,9 @@ def _approval(outcome: ReportData, cells: Sequence[EventCell], waiting: Sequence
         words += "" if margin.in_every_placement or is_as_placed else f" {AS_PLACED}"
     unsaid = limits - {LimitKind.ONE_PLACEMENT, LimitKind.NEW_NODE}
     reservations = [*_reservations(outcome, waiting, has_limits=bool(unsaid))]
-    can_lose = CanLose.YES_BUT if reservations or limits or adders or subject.input_limits or is_partial else CanLose.YES
+    can_lose = (
+        CanLose.YES_BUT if reservations or limits or adders or subject.input_limits or is_partial else CanLose.YES
+    )
     buts = [*reservations, *_other_failures(outcome)]
     if exception := _input_limit(outcome, LimitKind.CONTROL_PLANE_NODE):
         buts.append(exception)

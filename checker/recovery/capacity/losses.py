@@ -111,7 +111,8 @@ def _units(load: Load, event: Effects) -> Mapping[str, tuple[str, ...]]:
             zone_name(scope.nodes[n].labels): tuple(nodes_in_zone_of(scope, n)) for n in worker_of_each_zone(scope)
         }
         return zones if len(zones) > 1 else {}
-    return {n: (n,) for n in workers}
+    struck = load.struck_by(event)
+    return {n: (n,) for n in workers if n in struck or len(workers) == 1}
 
 
 @frozen(kw_only=True, eq=False)

@@ -28,6 +28,7 @@ from clusterproof.models.kubernetes.components.effects import Effects
 from clusterproof.models.kubernetes.manifests import ManifestError
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state.names import NodeId
 
 COPIES = (1, 2, 4, 8)
 """The numbers of new nodes that are tried for each set of nodes that a pod tells apart."""
@@ -121,6 +122,10 @@ class _Trials:
         """Some new nodes for each part of the workloads, the largest first, as far as the maximums allow."""
         chosen = list[Offer]()
         parts = [(pods, part) for pods in sorted(waiting, key=lambda each: each.name) for part in pods.parts]
+        if event.loses_a_zone:  # the new nodes of a zone are lost with it
+            zone_of = self.growth.load.scope.zone_of
+            by_zone = ((pods, grouped((zone_of[NodeId(n)], n) for n in part)) for pods, part in parts)
+            parts = [(pods, tuple(own)) for pods, zones in by_zone for own in zones.values()]
         for pods, part in parts * copies:
             offers = [*self.growth.offers(pods, event, part)]
             # A provider copies only the node that it drains, so each node of the part must have such a pool.
@@ -166,6 +171,6 @@ def _moves(question: Question, player: ScenarioPlayer) -> list[Move]:
     """Each worker with a pod is struck, because only one of them may be too large or too rare to lose."""
     player.rewind()
     if not question.effects.takes_a_worker:
-        return moves_for(question, player) if question.effects.rolls_out else []
+        return moves_for(question, player) if question.effects.rolls_out or question.effects.loses_a_zone else []
     action, used = action_of(question), {(pod.node,) for pod in player.state.pods.values()}
     return [Move(action, number) for number, each in enumerate(player.targets(action)) if each in used]

@@ -23,6 +23,7 @@ def cache_last_call(decide: Callable[P, R]) -> Callable[P, R]:
     def decided(*args: P.args, **kwargs: P.kwargs) -> R:
         nonlocal last, result
         if last != (args, kwargs):
+            last = None  # the call may be dropped at any line
             result = decide(*args, **kwargs)
             last = args, kwargs
         return result
