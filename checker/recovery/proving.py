@@ -13,6 +13,7 @@ from typing import Any
 import attrs
 from attrs import field
 
+from clusterproof.assumption_kinds import SpecificAssumption
 from clusterproof.checker import work_clock
 from clusterproof.checker.check.selection import report_refuted
 from clusterproof.checker.inputs.clusters.subjects import chosen_properties
@@ -50,6 +51,7 @@ from clusterproof.checker.search.shared.memory import collect_garbage
 from clusterproof.checker.search.shared.time_left import GroupTime, TimeLeft
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.system import Bounds
 
@@ -84,8 +86,17 @@ def check_events(
     result = with_untraced_shortages(
         plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
     )
-    result = attrs.evolve(result, seconds=work_clock.now() - limit.started)
+    assumed = (*_stand_ins_in_findings(plan, result), *result.assumptions)
+    result = attrs.evolve(result, assumptions=assumed, seconds=work_clock.now() - limit.started)
     return in_requested_order(with_time_limit(result, share_of(limit.over())), subject)
+
+
+def _stand_ins_in_findings(plan: EventPlan, result: CheckResult) -> Iterator[str]:
+    """A finding calls the owner of some pods by the kind that the model has for it."""
+    refuted = {one.object_name for one in result.properties if one.verdict is Verdict.REFUTED}
+    for name, each in plan.whole.dumped.stand_ins.items():
+        if name in refuted and name != str(each.owner):
+            yield SpecificAssumption(f"{each.owner} is assumed to replace its pods like a {Ref.named(name).kind}.")
 
 
 def _unplanned_result(subject: Subject, why: StopReason) -> CheckResult:

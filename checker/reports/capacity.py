@@ -30,10 +30,10 @@ def capacity_sentence(capacity: Capacity) -> str:
         return f"If {worst.name} is {verb}, no other node is left for its pods."
     text = shortage_sentence(capacity, worst)
     if worst.added_by:
-        return f"{text} They fit if {worst.added_by} adds {'nodes' if capacity.unit == 'zone' else 'a node'}."
+        return f"{text} All pods fit if {worst.added_by} adds {'nodes' if capacity.unit == 'zone' else 'a node'}."
     if capacity.is_drain:
         return f"{text} That is a failure only if it blocks the drain, or outlasts the uncordon."
-    return text
+    return text if capacity.is_asked else f"{text} To fail on that, add --event {capacity.event}."
 
 
 def shortage_sentence(capacity: Capacity, loss: Loss) -> str:
@@ -49,14 +49,16 @@ def shortage_sentence(capacity: Capacity, loss: Loss) -> str:
 
 
 def capacity_lines(found: Sequence[Capacity], terminal: Terminal, *, is_whole: bool = False) -> Iterator[str]:
-    """All sentences, with the table of the first event. is_whole: a table for each, with a row for each node."""
+    """All sentences, and a table for the nodes and one for the zones. is_whole: with a row for each node."""
+    asked = grouped((each.unit, each) for each in found if each.is_asked or is_whole)
+    with_table = [first for first, *_ in asked.values()]
     for number, capacity in enumerate(found):
-        has_table = capacity.is_asked and (number == 0 or capacity.unit == "zone")
-        sentences = [capacity_sentence(capacity), *(_about_waiting_pods(capacity) if has_table or is_whole else ())]
+        sentences = [capacity_sentence(capacity), *(_about_waiting_pods(capacity) if capacity in with_table else ())]
         text = printable(terminal.names.sentence(" ".join(sentences)))
         yield from terminal.row("" if number else "CAPACITY", text, COLUMN)
-        if (has_table or is_whole) and capacity.worst.left:
-            yield from _aligned(capacity_table(capacity, is_whole=is_whole))
+    for capacity in (each for each in with_table if each.worst.left):
+        yield ""
+        yield from _aligned(capacity_table(capacity, is_whole=is_whole))
 
 
 def _about_waiting_pods(capacity: Capacity) -> Iterator[str]:
@@ -67,6 +69,7 @@ def _about_waiting_pods(capacity: Capacity) -> Iterator[str]:
 def capacity_table(capacity: Capacity, *, is_whole: bool) -> list[tuple[str, ...]]:
     """The headings and the rows, the worst first."""
     losses = sorted(capacity.losses, key=lambda each: each.badness, reverse=True)
+    worst = "worst to drain" if capacity.is_drain else "worst to lose"
     then = ("CPU", "memory", "result")
     if capacity.unit == "zone":
         return [("zone", "nodes", *then), *((each.name, str(len(each.nodes)), *_outcome(each)) for each in losses)]
@@ -75,7 +78,7 @@ def capacity_table(capacity: Capacity, *, is_whole: bool) -> list[tuple[str, ...
     pools = grouped((each.pool or "-", each) for each in losses)
     rows = [(name, str(len(own)), own[0].name, *_outcome(own[0])) for name, own in pools.items()]
     more = [(f"{len(rows) - MAX_POOLS} more",)] if len(rows) > MAX_POOLS else []
-    return [("pool", "nodes", "worst node", *then), *rows[:MAX_POOLS], *more]
+    return [("pool", "nodes", worst, *then), *rows[:MAX_POOLS], *more]
 
 
 def _outcome(loss: Loss) -> tuple[str, str, str]:

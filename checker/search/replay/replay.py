@@ -31,6 +31,8 @@ MAX_RUNS = MAX_LISTED
 """`Compiled.max_runs` for a replay. It finds out whether an action is possible wherever a check can list its range."""
 MANY_INSTANCES = 5_000
 """A step of the clock asks all instances. With more than these, a replay reuses its own calls, and never a search's."""
+MANY_CALLS = 200_000
+"""It also does so if its steps times the instances exceed this number."""
 
 
 class ReplayError(Exception):
@@ -64,7 +66,8 @@ def replay_steps(
     expected: the rows of the original execution, to compare with.
     """
     before = compiled.evaluate_with, compiled.enabled_with
-    evaluate = Memo(compiled).evaluate if len(compiled.instances) > MANY_INSTANCES else compiled.evaluate
+    is_large = len(compiled.instances) > MANY_INSTANCES or len(compiled.instances) * len(steps) > MANY_CALLS
+    evaluate = Memo(compiled).evaluate if is_large else compiled.evaluate
     compiled.evaluate_with, compiled.enabled_with = evaluate, compiled.enabled
     try:
         rows = [initial_row]
