@@ -15,6 +15,7 @@ from clusterproof.wording import counted, some_of
 COLUMN = 12
 MAX_NAMES = 3
 MAX_POOLS = 8
+MAX_LETTERS = 20
 _RESULTS = {Fit.EVERY_ORDER: "fits in every order", Fit.TRIED_ORDERS: "fits in the orders tried"}
 
 
@@ -62,7 +63,8 @@ def capacity_lines(found: Sequence[Capacity], terminal: Terminal, *, is_whole: b
 
 
 def _about_waiting_pods(capacity: Capacity) -> Iterator[str]:
-    if names := dict.fromkeys(name for each in capacity.losses for name in each.waiting):
+    names = dict.fromkeys(name for each in capacity.losses for name in each.waiting)
+    if names and capacity.worst.left:
         yield f"This leaves out pods of {some_of(names, MAX_NAMES)}, which may wait for their {capacity.unit}."
 
 
@@ -76,9 +78,15 @@ def capacity_table(capacity: Capacity, *, is_whole: bool) -> list[tuple[str, ...
     if is_whole:
         return [("pool", "node", *then), *((each.pool or "-", each.name, *_outcome(each)) for each in losses)]
     pools = grouped((each.pool or "-", each) for each in losses)
-    rows = [(name, str(len(own)), own[0].name, *_outcome(own[0])) for name, own in pools.items()]
+    rows = [(name, str(len(own)), _end_of(own[0].name), *_outcome(own[0])) for name, own in pools.items()]
     more = [(f"{len(rows) - MAX_POOLS} more",)] if len(rows) > MAX_POOLS else []
     return [("pool", "nodes", worst, *then), *rows[:MAX_POOLS], *more]
+
+
+def _end_of(node: str) -> str:
+    """Providers begin a name with the cluster and the pool, or end it with a domain."""
+    name = node if len(node) <= MAX_LETTERS else node.partition(".")[0]
+    return name if len(name) <= MAX_LETTERS else f"...{name[3 - MAX_LETTERS :]}"
 
 
 def _outcome(loss: Loss) -> tuple[str, str, str]:

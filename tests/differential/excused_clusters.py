@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from support.kubernetes.builder import READY, budget, init, service
-from support.kubernetes.tight_clusters import Asked, in_pool, operated, running, sized, worker, workers
+from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker, workers
 
 _POOLS = [worker("n1", 4000, pool="a"), worker("n2", 4000, pool="b")]
 _WAITS = init("until nc -z db 80; do sleep 1; done")
@@ -18,10 +18,6 @@ EXCUSED = {
             *(*workers(4000, 2000), worker("n3", 2000, unschedulable=True)),
             *(*running("web", 2000, "n1"), *running("api", 2000, "n3"), service("web"), service("api")),
         ],
-    ),
-    "operator-without-room": Asked(
-        "worker-lost",
-        [*workers(4000, 1000), *running("web", 100, "n2"), *operated("broker", 3000, "n1"), service("broker")],
     ),
     "drain-waits-for-its-server": Asked(
         "upgrade",

@@ -194,12 +194,6 @@ INTENDED = (
         excuses=_is_short_after_a_move,
     ),
     Difference(
-        "check counts the room that an operator's pods take, but does not ask whether they find a node",
-        "operator-without-room",
-        excuses=lambda failure: failure.is_of("worker-lost", "unschedulable") and not failure.words,
-        until="the answer about capacity places the pods of every owner",
-    ),
-    Difference(
         "check runs no waiting client together with its server, and only says that their drain may be held",
         "drain-waits-for-its-server",
         excuses=_waits_for_a_held_server,

@@ -28,7 +28,6 @@ CLUSTERS = scaled(int(os.environ.get("ENDLESS_CLUSTERS", "75")))
 MAX_STATES = 1_000
 EVENTS_OF_CASES = ("rollout", "upgrade", "worker-lost")
 CASES = dumped_cases()
-TOO_SLOW = ("actual-many-pods-do-not-fit",)
 
 
 def result_of(folder: Path, *words: str):
@@ -74,9 +73,6 @@ def test_a_drawn_cluster_does_not_pass(seed, tmp_path):
 @pytest.mark.parametrize("name", CASES or ["none"])
 def test_a_dump_among_the_cases_does_not_pass(name, tmp_path):
     """The relation holds for a dump, whichever command and event it was written for."""
-    if name.startswith(TOO_SLOW):
-        pytest.skip("it takes minutes in spite of the bound on states")
-
     found = unintended(CASES[name], EVENTS_OF_CASES, tmp_path)
 
     assert not found, str(found)

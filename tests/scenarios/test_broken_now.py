@@ -216,9 +216,9 @@ def test_a_manifest_is_tried_on_a_dump(tmp_path):
     assert codes == [0, 1]
 
 
-@pytest.mark.parametrize(("listed", "code"), [("other", 3), ("settings", 0)])
+@pytest.mark.parametrize(("listed", "code"), [("kube-root-ca.crt", 3), ("other", 0), ("settings", 0)])
 def test_new_pods_need_what_the_cluster_has_lost(tmp_path, listed, code):
-    """A ConfigMap is missing if the dump lists the others of its namespace."""
+    """A ConfigMap is missing if the dump lists all those of its namespace."""
     web, pod = running("web", 100, "n1", container={"envFrom": [{"configMapRef": {"name": "settings"}}]})
 
     assert (

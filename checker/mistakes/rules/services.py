@@ -151,9 +151,10 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
     made = {Ref.to(each) for each in manifests.written if each.made_by}
     for service in manifests.services:
         behind = selected(service, index)
-        if not behind or service.cluster_ip == "None" or ready_pods(service, manifests.status.pods):
+        if not behind or service.cluster_ip == "None":
             continue
-        dead = _dead_ports(service, behind)
+        running = {port.name for pod in ready_pods(service, manifests.status.pods) for port in pod.ports}
+        dead = [each for each in _dead_ports(service, behind) if each.target_port not in running]
         if not made.isdisjoint(map(Ref.to, (service, *behind))) or not dead:
             continue
         if len(dead) < len(service.ports):  # charts leave a port for metrics when its exporter is switched off

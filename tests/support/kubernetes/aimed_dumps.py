@@ -196,7 +196,7 @@ _HELD_DRAINS = {
             options=IN_SHOP,
         ),
         workload=SHOP_WEB,
-        limit="drain-of-others",
+        needs_verdict=False,
     ),
 }
 
@@ -270,7 +270,7 @@ _ONLY_IN_THE_DUMP = {
                 worker("n3", 4000),
             ],
         ),
-        limit="unmodelled-program",
+        needs_verdict=False,
     ),
     "third-dead-node-stops-evictions": Aimed(
         "With three of five nodes of a small zone unhealthy, the node controller evicts nothing.",

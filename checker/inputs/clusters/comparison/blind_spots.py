@@ -27,6 +27,7 @@ def blind_spots(inputs: Inputs, present: Present, *, drains: bool, counts_room: 
             "ignored. To include them, give the file with -f, before your manifests."
         )
     if counts_room:
+        found["namespaces"] = _about_namespaces(present)
         found["injection"] = _about_injections(manifests, present)
         found["vertical-autoscaler"] = _about_vertical_autoscalers(manifests)
     return {code: text for code, text in found.items() if text}
@@ -41,6 +42,16 @@ def _about_budgets(manifests: api.Manifests, present: Present) -> str:
             f"The input has no {BUDGET}s, so no budget blocks a drain in this check. "
             "To include those of your cluster, add the output of kubectl get pdb -A -o yaml with -f."
         )
+    return ""
+
+
+def _about_namespaces(present: Present) -> str:
+    """Without -A, kubectl get lists one namespace, and cluster-info dump adds kube-system."""
+    status = present.status
+    namespaces = sorted({each.namespace for each in status.pods})
+    is_real = any(each.version for each in status.nodes.values()) and not status.inventory.is_recorded
+    if is_real and (len(namespaces) == 1 or namespaces == ["default", "kube-system"]):
+        return f"The dump has only the pods of {series(namespaces)}. To count all pods, take the dump with -A."
     return ""
 
 

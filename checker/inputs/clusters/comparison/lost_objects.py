@@ -10,6 +10,7 @@ from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.admission import Webhook
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.decisions.webhooks import CREATE, Attributes, may_call_hook
+from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of
 from clusterproof.wording import some_of
 
@@ -23,12 +24,18 @@ def lost_objects(cluster: Snapshot) -> Iterator[Contradiction]:
     running = [each for each in running if not isinstance(each, api.Pod)]
     for workload in running:
         name, needed = full_name(workload), cluster.named_by(template_of(workload).spec, workload.metadata.namespace)
-        if missing := dict.fromkeys(str(ref) for ref, exists in needed if exists is False):
+        if missing := dict.fromkeys(str(ref) for ref, exists in needed if exists is False and _is_listed(ref, cluster)):
             text = f"New pods of {name} cannot start without {some_of(missing)}, which the dump does not list."
             yield Contradiction(codes=CODES, about=name, text=text, workloads=(name,))
     for configuration in cluster.manifests.webhook_configurations:
         for webhook in configuration.webhooks:
             yield from _without_its_service(str(Ref.to(configuration)), webhook, cluster)
+
+
+def _is_listed(ref: Ref, cluster: Snapshot) -> bool:
+    """A support bundle may pick single objects. A whole list has the object that Kubernetes puts in each namespace."""
+    built_in = dict(MADE_IN_EACH_NAMESPACE).get(ref.kind)
+    return cluster.inventory.is_recorded or (ref.kind, ref.namespace, built_in) in cluster.inventory.objects
 
 
 def _without_its_service(about: str, webhook: Webhook, cluster: Snapshot) -> Iterator[Contradiction]:

@@ -48,7 +48,7 @@ def rule_contradictions(cluster: Snapshot) -> Iterator[Contradiction]:
             about = name_in_the_cluster(workload, cluster.manifests)
             text = (
                 f"The pod {pod.status.name} of {about} {difference}. "
-                "This check does not cover pods whose scheduling rules differ from those of their template."
+                "This check does not cover pods that the scheduler would place differently today."
             )
             concerned = tuple(dict.fromkeys((name, *others)))
             yield Contradiction(codes=("rollout-now",), about=about, text=text, workloads=concerned)
@@ -72,6 +72,10 @@ def _difference(cluster: Snapshot, pod: LivePod, workload: Workload, placed: Seq
             certain = add_or_update_daemon_pod_tolerations(certain)
         if _allows_more(new, certain, nodes):
             return "tolerates a taint that its template does not tolerate"
+    if isinstance(workload, api.DaemonSet) and nodes:  # without any node, the model would want no pod of it
+        rules = node_rules(add_or_update_daemon_pod_tolerations(new))
+        if not any(passes_node_filters(rules, each) for each in nodes):
+            return "would get no successor on any node"
     has_new_rules = confined != new or any(each not in old_rules for each in new_rules)
     if has_new_rules and not _may_take_its_place(pod, new, nodes, placed):
         return "runs where its template does not allow it"
