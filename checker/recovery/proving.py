@@ -137,8 +137,8 @@ class _Simulations:
 
     def prepared(self, plan: EventPlan, bounds: Bounds) -> tuple[EventPlan, list[EventSearch]]:
         """The plan that allows for the guards of its groups, and all its searches. bounds: those of the user."""
-        # A client needs its server to recover, even if the user asks only whether drains end.
         witnesses = None if plan.room is None else self._confirmed(plan, plan.room)
+        # A client needs its server to recover, even if the user asks only whether drains end.
         guarantees = Guarantees(plan.with_default_question(), self.scheduler)
         plan = Guards(plan, guarantees, lambda: self.scheduler.limit.left(SIMULATED_SHARE) != 0).divided_plan()
         if guarantees.is_interrupted:

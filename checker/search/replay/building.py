@@ -18,7 +18,7 @@ from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Change, FieldHistory, Starved, Trace, TraceStep, Why, Witness, place_of
 from clusterproof.checker.search.replay.deadlocks import spent_budgets, waiting_processes
-from clusterproof.checker.search.replay.differences import Differences, objects_present, state_values
+from clusterproof.checker.search.replay.differences import Differences, objects_present, values_of_states
 from clusterproof.checker.search.replay.false_claims import false_states
 from clusterproof.checker.search.replay.messages import follow_messages, with_single_messages
 from clusterproof.checker.search.replay.narrated import arrows_of, narrated, with_line
@@ -127,7 +127,7 @@ class _TraceBuilder:
             final=() if compiled.system.narration.summarizes else state_parts(compiled, rows[-1], self.serials[-1]),
             steps=tuple(steps),
             messages=(*messages, *arrows_of(narrations)),
-            states=tuple(state_values(compiled, rows[number]) for number in (0, *self.shown)),
+            states=tuple(values_of_states(compiled, (rows[number] for number in (0, *self.shown)))),
             fields=self._fields(frozenset[int]().union(*false.values())),
             false_in=tuple(at for at, number in enumerate((0, *self.shown)) if number in marked),
             loop_from=None if found.loop_from is None else self._shown_number(found.loop_from),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
 from functools import partial
 from typing import Any
@@ -145,23 +145,22 @@ def _shown_changes(before: Shown, after: Shown) -> Iterator[ChangedField]:
 
 def state_values(compiled: Compiled, row: str) -> dict[str, Any]:
     """The full state as {slot path: value}. Missing objects have only one entry."""
+    return next(values_of_states(compiled, [row]))
+
+
+def values_of_states(compiled: Compiled, rows: Iterable[str]) -> Iterator[dict[str, Any]]:
+    """The same for each of some rows. The slots of each object are found only once."""
     schema = compiled.schema
     if show := compiled.system.narration.show:
-        shown = show(schema.state(row)).items()
-        return {f"{name}{path}": value for name, fields in shown for path, value in fields.items()}
-    absent: set[int] = set()
-    for shape in schema.root.walk():
-        if shape.kind == "table":
-            for child in shape.children.values():
-                if not schema.value_at(row, child.slot):
-                    absent.update(below.slot for below in child.walk() if below is not child)
-    values: dict[str, Any] = {}
-    for slot in schema.slots:
-        if slot.number not in absent:
-            value = schema.value_at(row, slot.number)
-            plain = value is None or isinstance(value, (bool, int, str))
-            values[slot.path] = value if plain else text_of(value)
-    return values
+        for shown in (show(schema.state(row)).items() for row in rows):
+            yield {f"{name}{path}": value for name, fields in shown for path, value in fields.items()}
+        return
+    objects = (child for shape in schema.root.walk() if shape.kind == "table" for child in shape.children.values())
+    slots_of = [(each.slot, [below.slot for below in each.walk() if below is not each]) for each in objects]
+    for row in rows:
+        absent = set[int]().union(*(own for slot, own in slots_of if not schema.value_at(row, slot)))
+        values = ((slot.path, schema.value_at(row, slot.number)) for slot in schema.slots if slot.number not in absent)
+        yield {path: each if each is None or isinstance(each, (int, str)) else text_of(each) for path, each in values}
 
 
 def objects_present(compiled: Compiled, row: str) -> tuple[str, ...]:

@@ -14,9 +14,7 @@ from clusterproof.models.kubernetes.api import Manifests, NodeSpec
 from clusterproof.models.kubernetes.api.quantity import rounded_amount
 from clusterproof.models.kubernetes.api.status import ClusterStatus
 from clusterproof.models.kubernetes.api.written import WrittenObject
-from clusterproof.models.kubernetes.explain.catalogue.more_nodes import new_node_like, pool_name
-
-__all__ = ["GrowingPool", "Maximum", "growing_pools", "new_node_like"]
+from clusterproof.models.kubernetes.explain.catalogue.more_nodes import pool_name
 
 KARPENTER, CLUSTER_AUTOSCALER = "Karpenter", "cluster-autoscaler"
 _KARPENTER_LABELS = ("karpenter.sh/nodepool", "karpenter.sh/provisioner-name")
@@ -115,9 +113,8 @@ def _of_cluster_autoscaler(
     """If its groups are not listed, it counts only where no other pool can be the one that it scales."""
     names = {each.name: pool_name(each) for each in workers}
     pools = grouped((pool, node) for node, pool in names.items())
-    total = [Maximum(autoscaler.max_nodes_total - all_nodes, dict.fromkeys(names, 1))] * bool(
-        autoscaler.max_nodes_total
-    )
+    most = autoscaler.max_nodes_total
+    total = [Maximum(most - all_nodes, dict.fromkeys(names, 1))] if most else []
 
     def pool_of(nodes: Sequence[str], *maximums: Maximum) -> GrowingPool:
         return GrowingPool(name=names[nodes[0]], by=CLUSTER_AUTOSCALER, nodes=(*nodes,), maximums=(*total, *maximums))
