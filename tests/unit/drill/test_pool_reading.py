@@ -25,6 +25,15 @@ nodeGroups:
     cloudProviderTarget: 1
     maxSize: 3
 """
+SORTED_STATUS = """autoscalerStatus: Running
+nodeGroups:
+- health:
+    maxSize: 1
+  name: zones/z/instanceGroups/gke-a-1f-grp
+- health:
+    maxSize: 9
+  name: b
+"""
 
 
 def scaler(*flags: str, name: str = "cluster-autoscaler", replicas: int = 1) -> Object:
@@ -56,6 +65,9 @@ CASES = {
     "a total": ([scaler("--nodes=1:5:b", "--max-nodes-total=3")], TWO_POOLS, {"b-1": 1}),
     "a status as text": ([status(OLD_STATUS)], TWO_POOLS, {"gke-a-1f-x": 3}),
     "a status as YAML": ([status(NEW_STATUS)], TWO_POOLS, {"b-1": 2}),
+    "a status with sorted keys": ([status(SORTED_STATUS)], TWO_POOLS, {"gke-a-1f-x": 0, "b-1": 8}),
+    "a failed scale-up": ([status(NEW_STATUS + "  scaleUp:\n    status: Backoff\n")], TWO_POOLS, {"b-1": 0}),
+    "an unhealthy group": ([status(OLD_STATUS.replace("Healthy", "Unhealthy"))], TWO_POOLS, {"gke-a-1f-x": 0}),
     "a status without groups": ([status("autoscalerStatus: Running")], [node("n")], {}),
 }
 

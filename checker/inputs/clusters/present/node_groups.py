@@ -15,6 +15,8 @@ STATUS = "cluster-autoscaler-status"
 _WORKLOAD = re.compile(r"(.*-)?cluster-autoscaler(-default)?")
 _PROGRAM = re.compile(r"(\S*/)?cluster-autoscaler(-amd64|-arm64)?([:@\s]|$)")
 """The beginning of its image, or of its command."""
+_CANNOT_GROW = re.compile(r"(status|Health|ScaleUp): +(Unhealthy|Backoff)\b")
+"""The states in which it skips a group, such as after the cloud has refused a machine."""
 
 
 class NodeGroup(NamedTuple):
@@ -79,10 +81,11 @@ def _named_groups(flags: str) -> Iterator[NodeGroup]:
 
 
 def _reported_groups(report: str) -> Iterator[NodeGroup]:
-    """The report is YAML since 1.30, and was a similar text before."""
-    _, *parts = re.split(r"(?m)^[ -]*[Nn]ame: +(\S+)", report)
-    for name, text in zip(parts[::2], parts[1::2], strict=True):
-        yield NodeGroup(name, _number_after("maxSize", text), _number_after("cloudProviderTarget", text))
+    """The report is YAML since 1.30, with its keys in any order. Before, it was a text with the name first."""
+    for text in re.split(r"(?m)^ *(?:- |(?=Name: ))", report)[1:]:
+        if name := re.search(r"""(?m)^ *[Nn]ame: +["']?([^\s"']+)""", text):
+            maximum = 0 if _CANNOT_GROW.search(text) else _number_after("maxSize", text)
+            yield NodeGroup(name[1], maximum, _number_after("cloudProviderTarget", text))
 
 
 def _number_after(key: str, text: str) -> int:
