@@ -6,8 +6,10 @@ import json
 
 import attrs
 import pytest
+from support.kubernetes import full_nodes
 from support.kubernetes.builder import (
     HOSTNAME,
+    apart,
     app,
     as_text,
     autoscaler,
@@ -115,3 +117,18 @@ def test_the_drains_of_other_groups_are_still_searched(drained, name):
     """A pod that needs the uncordon has a limit while another workload blocks the drain."""
     cell = drained(name, workload(pod=PINNED), workload("b"), budget("b", minAvailable=1))
     assert "drain-of-others" in [each["code"] for each in cell["limits"]]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("allowed", "wanted"), [(0, (3, "UNDETERMINED")), (1, (0, "PROVED, but"))])
+def test_a_pod_without_room_needs_the_drain_of_its_own_group(allowed, wanted, tmp_path, monkeypatch):
+    """A budget in the same group may prevent the uncordon, although no named property is about the drain."""
+    monkeypatch.chdir(tmp_path)
+    lock = workload("lock", replicas=1, pod=apart("web", "rack")), budget("lock", maxUnavailable=allowed)
+    objects = [full_nodes.asking("web"), full_nodes.asking("mail"), *lock]
+
+    found = full_nodes.checked(
+        objects, full_nodes.nodes(2), "--event=upgrade", f"--property={CONVERGE}", "--workload=web"
+    )
+
+    assert (found.exit_code, full_nodes.cell_of(found)[0]) == wanted

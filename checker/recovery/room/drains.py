@@ -83,6 +83,8 @@ class _Drains:
         passed = _passed_rows(result)
         if not passed or _is_whole_cluster(search):
             return result
+        if not result.refuted and (own := self._unasked_holders(group)):
+            return search.skipped(INTERRUPTED if self._is_interrupted else _waits_for(own))
         # The guarantee about a server assumes the uncordon, just as the server's own proof does.
         guards = group.guards if result.lifted else group.modelled_guards  # the other waits have kept their limits
         needed = (group, *(each.server for each in guards))
@@ -97,11 +99,7 @@ class _Drains:
         # Counting needs the end of the drain as a premise, and more capacity resolves the doubt.
         short = {name for each in rows if lacks_room(each) for name in near[each]}
         if not result.refuted and (others := [name for name in holding if name in short]):
-            why = (
-                f"A pod may not fit on any node until the drain has finished, and {some_of(others)} may block "
-                "the drain. Resolve that first, and then run the check again."
-            )
-            return search.skipped(StopReason(why))
+            return search.skipped(_waits_for(others))
         # A tied pod waits for the end of every drain by design, and only the other workload has a finding. Whoever
         # accepts that finding ends the drain by hand. So the cell names its condition, and fails no run.
         clients = self._clients_of(group, result.lifted)
@@ -109,6 +107,12 @@ class _Drains:
         awaited = ((row, name) for name in doubtful for each in rows if name in near[each] for row in rows[each])
         cells = (self._limited_cell(row, names) for row, names in grouped(dict.fromkeys(awaited)).items())
         return attrs.evolve(result, cells=(*result.cells, *cells))
+
+    def _unasked_holders(self, group: WorkloadGroup) -> list[str]:
+        """A late binding comes even if the group blocks its own drain, which named properties may leave unchecked."""
+        if self._is_asked or not (lacks_room(group) and self.shared.may_hold(group)):
+            return []
+        return [name for name in self._doubts.holding if name in group.workloads]
 
     def _clients_of(self, server: WorkloadGroup, answered: Collection[Limit]) -> set[str]:
         """The workloads that may hold up a drain until a group answers, if its cells have a limit that says so."""
@@ -146,11 +150,16 @@ class _Drains:
         return self._movable.get(key, set())
 
     @cached_property
+    def _is_asked(self) -> bool:
+        """Whether the end of the drain is among the properties."""
+        asked = with_questions(self.shared.plan.request, [self.drain]).properties
+        return drain_is_not_blocked.name in map(dashed, asked)
+
+    @cached_property
     def _unsearched(self) -> list[WorkloadGroup]:
         """A selection may have left a group out, and named properties may lack the one about drains."""
         plan = self.shared.plan
-        asked = map(dashed, with_questions(plan.request, [self.drain]).properties)
-        is_answered = drain_is_not_blocked.name in asked and not plan.additions.properties
+        is_answered = self._is_asked and not plan.additions.properties
         searched = {name for each in self.results for name in each.group.workloads if is_answered}
         return self.shared.holders(each for each in plan.all_groups if not searched.issuperset(each.workloads))
 
@@ -187,6 +196,13 @@ class _Drains:
             elif is_limited and self.shared.may_hold(group):
                 limited += group.workloads
         return _Doubts([*dict.fromkeys(holding)], [*dict.fromkeys(limited)])
+
+
+def _waits_for(holders: Collection[str]) -> StopReason:
+    return StopReason(
+        f"A pod may not fit on any node until the drain has finished, and {some_of(holders)} may block "
+        "the drain. Resolve that first, and then run the check again."
+    )
 
 
 def _has_interrupt(results: Results) -> bool:
