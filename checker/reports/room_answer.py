@@ -29,6 +29,8 @@ from clusterproof.limits import LimitKind
 from clusterproof.wording import capitalized, counted, series, some_of
 
 AS_PLACED = "while the pods are where the dump shows them"
+CONVERGE = "replicas-converge"
+"""Importing this name would load the model."""
 MAX_NAMES = 3
 _SIZES = {"min": "their smallest size", "max": "their largest size", "written": "their written size"}
 
@@ -240,7 +242,7 @@ def _doubt(outcome: ReportData, cells: Sequence[EventCell]) -> str:
     subject = outcome.subject
     if errors_of(subject):
         return "a part of the manifests was NOT READ"
-    if subject.omits_recovery:
+    if subject.omits_recovery and CONVERGE not in subject.named:  # the other parts are about other events
         return f"only {series(subject.named)} was checked, and not whether the pods come back"
     if not cells:
         return f"what is broken now leaves no answer for {_names(_broken_now(outcome))}"

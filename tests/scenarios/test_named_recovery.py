@@ -132,3 +132,14 @@ def test_a_pod_without_room_needs_the_drain_of_its_own_group(allowed, wanted, tm
     )
 
     assert (found.exit_code, full_nodes.cell_of(found)[0]) == wanted
+
+
+@pytest.mark.slow
+def test_convergence_answers_for_a_lost_worker(tmp_path, monkeypatch):
+    """The first sentence does not depend on the properties of other events."""
+    monkeypatch.chdir(tmp_path)
+    words = "--event=worker-lost", "--event=upgrade", f"--property={CONVERGE}"
+
+    found = full_nodes.checked([full_nodes.asking("web")], full_nodes.nodes(2), *words)
+
+    assert (found.exit_code, found.data["room"]["can_lose_a_worker"]) == (0, "yes")
