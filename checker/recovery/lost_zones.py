@@ -33,7 +33,7 @@ _REASONS = {
 
 def refuse_without_zones(whole: WholeCluster, request: Request) -> None:
     """Raise UsageError unless described nodes have several zones. Assumed zones would say nothing about a cluster."""
-    workers = (each for each in whole.described.topology.nodes if each.role == "worker" or not each.taints)
+    workers = (each for each in whole.described.topology.nodes if each.can_be_lost or not each.taints)
     if not whole.request.nodes or len({zone_name(each.labels) for each in workers} - {""}) < 2:
         instead = f"give Nodes that differ in the label {ZONE} with --nodes FILE or --live"
         place = request.place("events") or "--event"

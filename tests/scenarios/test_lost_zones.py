@@ -15,7 +15,7 @@ from clusterproof.checker.recovery import proving
 from clusterproof.checker.recovery.room.records import no_room
 from clusterproof.checker.search.cluster_simulator.scenarios import ScenarioPlayer
 from clusterproof.checker.search.simulator import LimitError
-from clusterproof.models.kubernetes.api.topology import ZONE
+from clusterproof.models.kubernetes.api.topology import ETCD_ROLE, ZONE
 
 pytestmark = pytest.mark.slow
 
@@ -60,6 +60,9 @@ def web(**pod) -> list[dict]:
 
 
 LARGE = [workload(name, requests(cpu=3), replicas=1) for name in ("api", "web")]
+DOWN = dumps.changed(servers("a")[0], "status", conditions=[dumps.condition("Ready", False)])
+MEMBER = node("s0", {ZONE: "a", ROLE: "", ETCD_ROLE: "true"}, SIZE)
+AVOIDED = [dumps.changed(e, "spec", taints=[{"key": ROLE, "effect": "PreferNoSchedule"}]) for e in servers("abc")]
 CASES = {
     "one host is left": (web(**apart()), workers("aab"), "", 1),
     "two hosts are left": (web(**apart()), workers("aabb"), "", 0),
@@ -78,6 +81,9 @@ CASES = {
     "servers take the pods": (web(), servers("abc", take_pods=True), "", 0),
     "servers leave too few hosts": ([workload(pod=apart(), replicas=4)], [*servers("abc"), *workers("aabcd")], "", 1),
     "a zone has the quorum": (web(), [*servers("aab"), *workers("ab")], "", 3),
+    "a server is down already": (web(), [DOWN, *servers("abc")[1:], *workers("abc")], "", 3),
+    "one server runs etcd": (web(), [MEMBER, *servers("abc", take_pods=True)[1:]], "", 3),
+    "servers only prefer no pods": (web(), AVOIDED, "", 0),
     "a further fault": (web(), workers("ab"), "--fault crash-container=1", 3),
     "no clock": (web(), workers("ab"), "--timing untimed", 3),
 }

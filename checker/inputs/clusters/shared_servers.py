@@ -9,8 +9,8 @@ import attrs
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.models.kubernetes.api import NodeSpec, Topology
 from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS, READY_TAINTS
+from clusterproof.models.kubernetes.api.topology import has_quorum_without
 
-ETCD_ROLE = "node-role.kubernetes.io/etcd"
 INSTANCE_TYPE = "node.kubernetes.io/instance-type"
 _DOWN = frozenset(READY_TAINTS.values())
 
@@ -40,9 +40,5 @@ def with_shared_servers(inputs: Inputs) -> Inputs:
 
 
 def _works_without(topology: Topology, lost: NodeSpec) -> bool:
-    """Whether an API server and a majority of etcd are left. Unless labels name the members, each server is one."""
     down = {name for name, each in topology.status.nodes.items() if any(t.key in _DOWN for t in each.taints)}
-    down.add(lost.name)
-    servers = {each.name for each in topology.nodes if each.role != "worker"}
-    members = {each.name for each in topology.nodes if ETCD_ROLE in each.labels} or servers
-    return bool(servers - down) and 2 * len(members - down) > len(members)
+    return has_quorum_without(topology.nodes, {*down, lost.name})

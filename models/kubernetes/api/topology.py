@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from attrs import Factory, field
 
@@ -24,6 +24,9 @@ ZONE = "topology.kubernetes.io/zone"
 
 REGION = "topology.kubernetes.io/region"
 """The label with the region of a node."""
+
+ETCD_ROLE = "node-role.kubernetes.io/etcd"
+"""The label with which k3s and RKE2 mark the members of etcd."""
 
 
 @frozen(kw_only=True)
@@ -121,3 +124,12 @@ class Topology:
     """The fields of the cluster's own configuration that the model ignores, as in `Manifests`."""
     status: ClusterStatus = field(factory=ClusterStatus, repr=False, eq=False)
     """The conditions of the nodes if they come from a cluster, and the pods that only the file of `--nodes` shows."""
+
+
+def has_quorum_without(nodes: Collection[NodeSpec], down: Collection[str]) -> bool:
+    """Whether an API server and a majority of etcd are left. Unless labels name the members, each server is one."""
+    servers = {each.name for each in nodes if each.role != "worker"}
+    if not servers:  # the control plane is managed
+        return True
+    members = {each.name for each in nodes if ETCD_ROLE in each.labels} or servers
+    return bool(servers.difference(down)) and 2 * len(members.difference(down)) > len(members)

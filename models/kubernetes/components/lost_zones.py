@@ -7,6 +7,8 @@ Source: https://kubernetes.io/docs/concepts/architecture/nodes/#rate-limits-on-e
 
 from __future__ import annotations
 
+from clusterproof.models.kubernetes.api.status import READY_TAINTS
+from clusterproof.models.kubernetes.api.topology import has_quorum_without
 from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
@@ -29,10 +31,14 @@ def worker_of_each_zone(scope: ClusterScope) -> list[NodeId]:
 
 
 def can_lose_zone_of(scope: ClusterScope, n: NodeId) -> bool:
-    """Whether a node has a zone, and a majority of the control plane is outside it.
+    """Whether a node has a zone, and a majority of the control plane is ready outside it.
 
     Without that majority, no object changes any more, so the lost pods would look ready forever.
     """
     lost = nodes_in_zone_of(scope, n)
     left = [each for each in scope.control_planes if each not in lost]
-    return bool(lost) and 2 * len(left) > len(scope.control_planes)
+    if not lost or 2 * len(left) <= len(scope.control_planes):  # the model runs etcd on each of them
+        return False
+    nodes = [*scope.nodes.values()]
+    down = [each.name for each in nodes if any(taint.key in READY_TAINTS.values() for taint in each.taints)]
+    return has_quorum_without(nodes, [*lost, *down])
