@@ -9,6 +9,8 @@ from support.kubernetes import dumps
 from support.kubernetes.builder import Object, apart, budget, node, thing
 from support.kubernetes.full_nodes import Checked, asking, cell_of, checked, nodes
 
+from clusterproof.models.kubernetes.api.topology import ZONE
+
 pytestmark = pytest.mark.slow
 
 KARPENTER, AKS = {"karpenter.sh/nodepool": "main"}, {"kubernetes.azure.com/agentpool": "main"}
@@ -124,3 +126,13 @@ def test_explore_does_not_fail_on_the_condition(name: str) -> None:
     """That includes the scenarios in which several workers are lost."""
     assert is_conditional(checked(SHORTAGES[name], pool(KARPENTER), "--examples=20", command="explore"))
     assert checked(SHORTAGES[name], pool({}), "--examples=20", command="explore").exit_code == 1
+
+
+@pytest.mark.parametrize(("zones", "is_enough"), [("ab", True), ("abc", True), ("aabc", False)])
+def test_the_last_node_goes_to_a_zone_that_is_left(zones: str, *, is_enough: bool) -> None:
+    """A maximum that allows one further node covers the loss of any zone with one node."""
+    workers = [node(f"main-{n}", {**KARPENTER, ZONE: zone}, {"cpu": 2}) for n, zone in enumerate(zones)]
+
+    found = checked([asking("web", 2, len(zones)), limited(2 * len(zones) + 2)], workers, "--event=zone-lost")
+
+    assert (found.exit_code, is_conditional(found)) == (0 if is_enough else 1, is_enough)

@@ -126,15 +126,24 @@ class _Trials:
             zone_of = self.growth.load.scope.zone_of
             by_zone = ((pods, grouped((zone_of[NodeId(n)], n) for n in part)) for pods, part in parts)
             parts = [(pods, tuple(own)) for pods, zones in by_zone for own in zones.values()]
+        is_counted = event.loses_a_zone and self._do_maximums_cover_each_zone(waiting)
         for pods, part in parts * copies:
             offers = [*self.growth.offers(pods, event, part)]
             # A provider copies only the node that it drains, so each node of the part must have such a pool.
             if {each.like.name for each in offers} != {*part}:
                 offers = [each for each in offers if not each.pool.only_for_drains]
-            allowed = [each for each in offers if each.pool.more_like(each.like, _competing(each, chosen, part))]
+            near = [each for each in chosen if each.like.name in part] if is_counted else chosen
+            allowed = [each for each in offers if each.pool.more_like(each.like, _competing(each, near, part))]
             if allowed and sum(each in offers for each in chosen) < copies:
                 chosen.append(max(allowed, key=lambda e: (not e.pool.only_for_drains, e.free.get("cpu", 0))))
         return chosen
+
+    def _do_maximums_cover_each_zone(self, waiting: Collection[Pods]) -> bool:
+        """Whether counting has placed these pods after each loss. The new nodes of two zones are alternatives then."""
+        losses = [loss for each in self.plan.counted if each.capacity.unit == "zone" for loss in each.capacity.losses]
+        if any(pods.related or pods.name in each.waiting for pods in waiting for each in losses):
+            return False
+        return any(each.added_by for each in losses) and not any(each.is_short for each in losses)
 
     def _stranded(self, new_nodes: tuple[str, ...], questions: Sequence[Question]) -> set[Pods]:
         """The workloads with a pod that has no node at the end of a failing run, with or without an event."""
