@@ -102,3 +102,11 @@ def test_an_unmodelled_version_qualifies_no_row(replicas: int, words: list[str],
     assert [each.count("Kubernetes 1.99") for each in found.screen.split("exit code")] == [1, 1]
     assert "Kubernetes 1.99" in page
     assert "PROVED, but" not in found.screen + page
+
+
+def test_full_servers_need_a_worker_of_their_size() -> None:
+    """A trial confirms the new node, which is not suggested for pods that select the control plane."""
+    [free] = checked([asking("web", replicas=3)], servers(3), "--try-fixes=on").data["shortages"]
+    [tied] = checked([asking("web", replicas=3, pod={"nodeSelector": ROLE})], servers(3)).data["shortages"]
+
+    assert (free["enough"], tied["like"]) == ([{"like": "server-1", "number": 1}], "")

@@ -25,6 +25,9 @@ ZONE = "topology.kubernetes.io/zone"
 REGION = "topology.kubernetes.io/region"
 """The label with the region of a node."""
 
+CONTROL_PLANE_LABELS = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
+"""The labels that mark a control-plane node."""
+
 ETCD_ROLE = "node-role.kubernetes.io/etcd"
 """The label with which k3s and RKE2 mark the members of etcd."""
 

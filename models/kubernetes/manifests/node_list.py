@@ -14,7 +14,7 @@ from attrs import evolve
 from clusterproof.models.kubernetes.api import NodeSpec, Taint, Topology
 from clusterproof.models.kubernetes.api.inventory import Inventory
 from clusterproof.models.kubernetes.api.status import HEALTH_TAINTS
-from clusterproof.models.kubernetes.api.topology import HOSTNAME
+from clusterproof.models.kubernetes.api.topology import CONTROL_PLANE_LABELS, HOSTNAME
 from clusterproof.models.kubernetes.api.versions import DEFAULT_VERSION, Accepted, accepted_version, nearest_version
 from clusterproof.models.kubernetes.api.yaml_nodes import ParsedDocument
 from clusterproof.models.kubernetes.decisions.scheduling.node_unschedulable import UNSCHEDULABLE_TAINT
@@ -31,7 +31,6 @@ from clusterproof.models.kubernetes.manifests.status import StatusReader
 from clusterproof.models.kubernetes.manifests.topology import CONTROL_PLANE, DEFAULT_ALLOCATABLE, WORKER
 
 CLUSTER_NAME = "cluster"
-CONTROL_PLANE_LABELS = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
 
 
 def load_nodes(

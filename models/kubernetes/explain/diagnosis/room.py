@@ -60,6 +60,7 @@ def _lack_of(c: Cluster, p: PodId, pod: Pod) -> LackOfRoom | None:
     if not (short and all(short)):
         return None
     useful = [] if _has_local_volume(c, p, pod) else [*_worth_a_copy(c, incoming, nodes)]
+    useful = [node for node in useful if node.role == "worker"] or useful
     resources = tuple(dict.fromkeys(each.resource for own in short for each in own))
     useful.sort(key=lambda node: _preference(node, resources))
     # The pool that has lost a node needs one, even if the pod could also go to another pool.
@@ -99,8 +100,8 @@ def _has_local_volume(c: Cluster, p: PodId, pod: Pod) -> bool:
 
 
 def _worth_a_copy(c: Cluster, pod: PlacedPod, nodes: Sequence[NodeInfo]) -> Iterator[NodeSpec]:
-    """The workers whose copy would take a pod."""
-    for node in (each.spec for each in nodes if each.spec.role == "worker"):
+    """The workers, and the servers that are lost like workers, whose copy would take a pod."""
+    for node in (each.spec for each in nodes if each.spec.can_be_lost):
         if c.scope.zones_may_be_lost and c.machines[NodeId(node.name)].lost:  # its copy would be lost with it
             continue
         copy = _new_node(c, NodeId(node.name))
@@ -137,6 +138,7 @@ def _pool_of(member: NodeSpec, pod: PlacedPod, nodes: Sequence[NodeSpec]) -> tup
 
     def is_alike(node: NodeSpec) -> bool:
         copy = new_node_like(node, ())
-        return copy.taints == healthy and passes_node_filters(pod.spec, attrs.evolve(copy, name=node.name))
+        copy = attrs.evolve(copy, name=node.name, labels={**node.labels, **copy.labels})
+        return copy.taints == healthy and passes_node_filters(pod.spec, copy)
 
     return tuple(e.name for e in nodes if pool_name(e) == name and (name or e is member or is_alike(e)))
