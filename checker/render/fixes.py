@@ -51,7 +51,7 @@ def trial_text(trial: Trial, property_name: str, objects: Sequence[str]) -> str:
         whose += f" after {series(trial.events)}"
     refuted = f"{series(trial.properties)} {'are' if len(trial.properties) > 1 else 'is'}" if trial.properties else ""
     reason = f": {with_full_stop(trial.reason)}" if trial.reason else "."
-    runs = "random runs of the same events"
+    runs = "simulations of the same events"
     text = {
         Effect.PROVED: f"With {change}, {property_name} is PROVED{whose}{_reservations(trial, property_name)}",
         Effect.NOT_FOUND: f"With {change}, {runs} found no violation of {property_name}{whose}. {trial.reason}",

@@ -77,7 +77,7 @@ def test_a_flaw_is_not_hidden_behind_too_few_pods(tmp_path):
         ("fault.crash_node", "user.rollout"),
     ]
     assert "Start the new pod first" in text
-    assert "random runs of the same events found no violation of" in text
+    assert "simulations of the same events found no violation of" in text
     assert text.splitlines()[-2:] == [
         "REFUTED     service-available: one fault or drain stops the only pod of Service/db",
         "REFUTED     service-available: 2 faults or drains stop all 2 pods of Service/web",
