@@ -10,7 +10,7 @@ from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.manifests.node_list import CONTROL_PLANE_LABELS
+from clusterproof.models.kubernetes.api.topology import CONTROL_PLANE_LABELS
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, template_of, workloads_of
 
 GIVE_NODES = "To check your own nodes, add --nodes FILE."
