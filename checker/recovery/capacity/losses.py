@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import islice
 
+from clusterproof.checker.inputs.clusters.dumped_pods import unhealthy_nodes
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
 from clusterproof.checker.inputs.clusters.whole import WholeCluster
 from clusterproof.checker.recovery.capacity.added_nodes import added_by
@@ -132,10 +133,11 @@ class _Counter:
         bad = [each for each in orders if each.without_room]
         worst = max(orders, key=lambda each: len(each.without_room))
         fit = Fit.TRIED_ORDERS if unsure or removal.start.added else Fit.EVERY_ORDER
-        if bad or all(n in removal.lost for n in scope.nodes if scope.is_worker(n)):
+        if bad or self._takes_the_last_worker(removal):
             fit = Fit.NO
         waiting = [pods for pods, _ in removal.leaving if not removal.is_replaced(pods)]
         waiting += (each.pods for each in removal.moving if each.is_excused or each in worst.held)
+        held = {pod.pods for order in orders for pod in order.held if pod.nodes}
         loss = Loss(
             name=name,
             nodes=removal.lost,
@@ -144,10 +146,14 @@ class _Counter:
             left=room_left(removal),
             without_room=self._names(each.pods for each in worst.without_room),
             waiting=self._names(waiting),
-            is_proved_by_sum=bool(bad) and is_short_in_every_order(removal),
+            is_proved_by_sum=bool(bad) and is_short_in_every_order(removal, held),
             added_by=added_by(self.growth, removal, bad),
         )
         return CountedLoss(loss=loss, removal=removal, bad_orders=bad if loss.is_short else ())
+
+    def _takes_the_last_worker(self, removal: Removal) -> bool:
+        scope, away = removal.start.load.scope, {*removal.lost, *unhealthy_nodes(self.whole.inputs.topology)}
+        return all(n in away for n in scope.nodes if scope.is_worker(n))
 
     def _orders(self, removal: Removal, unsure: Sequence[MovingPod]) -> Iterator[Order]:
         """The largest pods first and last, on the emptiest nodes. Then each kind last, with the others in its gaps."""
@@ -168,11 +174,18 @@ class _Counter:
 
 
 def _may_lack_room(removal: Removal) -> list[MovingPod]:
-    """The pods for which the bound fails. Without any, no pod preempts another for its room either."""
+    """The pods for which the bound fails. Without any, no pod preempts another either."""
     load = removal.start.load
     arriving, found = Counter(each.pods for each in removal.moving), list[MovingPod]()
     asked = (each for each in removal.moving if not each.is_excused or each.pods in load.preempting)
     for first, *others in grouped((each.kind, each) for each in asked).values():
-        if not has_room_beside(load, first.pods, removal.event, arriving, first.nodes):
+        has_room = has_room_beside(load, first.pods, removal.event, arriving, first.nodes)
+        if not has_room or _may_preempt_by_rule(load, first.pods):
             found += (first, *others)
     return found
+
+
+def _may_preempt_by_rule(load: Load, pods: Pods) -> bool:
+    """A pod also preempts one that a rule keeps it from, whatever the room. The bound does not follow that victim."""
+    related = (load.pods[name] for name in pods.related if name in load.pods)
+    return pods in load.preempting and any(each.pod.spec.priority < pods.pod.spec.priority for each in related)

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from clusterproof.checker.inputs.clusters.present.successors import shared
 from clusterproof.checker.recovery.capacity.moving import MovingPod, Removal
 from clusterproof.checker.recovery.room.load import Free, take
+from clusterproof.checker.recovery.room.pods import Pods
 from clusterproof.models.kubernetes.decisions.scheduling.filling import fits
 from clusterproof.models.kubernetes.decisions.scheduling.node_resources_fit import SCORED_RESOURCES
 
@@ -22,14 +23,20 @@ def room_left(removal: Removal) -> dict[str, int]:
     return {name: min(amounts) for name, amounts in known.items() if amounts}
 
 
-def is_short_in_every_order(removal: Removal) -> bool:
-    """Whether a sum proves that some pod lacks room. It counts only the pods whose places and sizes are certain."""
+def is_short_in_every_order(removal: Removal, held: Collection[Pods]) -> bool:
+    """Whether a sum proves that some pod lacks room. It counts only the pods whose places and sizes are certain.
+
+    held: the workloads whose rules may keep a pod from all nodes, so that it needs no room.
+    """
     load = removal.start.load
     if removal.start.added:
         return False
     certain = [each for each in load.movable if each.is_certain and not each.ends]
     free = load.without(pod for each in certain for pod in each.placed)
-    needing = [each for each in removal.moving if each.nodes and each.pods.is_exact and not each.is_excused]
+    exact = [each for each in removal.moving if each.pods.is_exact and not each.is_excused]
+    if any(map(removal.is_cordoned_out, exact)):
+        return True
+    needing = [each for each in exact if each.nodes and each.pods not in held]
     preempts = any(each.pods in load.preempting for each in removal.moving)
     if not preempts and any(not any(fits(each.pods.requests, free[n]) for n in each.nodes) for each in needing):
         return True
