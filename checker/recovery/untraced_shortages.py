@@ -29,19 +29,28 @@ def with_untraced_shortages(plan: EventPlan, result: CheckResult) -> CheckResult
 def _verdict(
     plan: EventPlan, counted: CountedEvent, losses: Sequence[CountedLoss], result: CheckResult
 ) -> Iterator[PropertyResult]:
-    event, nodes = counted.question.event, {n for each in losses for n in each.loss.nodes}
-    stranded = {name for each in losses for name in each.stranded}
-    for trace in (each for each in result.traces if event in each.events):
-        if trace.object_name in stranded or (trace.shortage and not nodes.isdisjoint(trace.shortage.struck)):
-            return
+    event = counted.question.event
     cells = {each.workload: each for each in result.cells if each.event == event}
-    judged = plan.judged_for_room(counted.question) - {name for name, each in cells.items() if each.word == MAY_WAIT}
-    if not (own := [each for each in losses if each.stranded & judged]):
+    traces = [each for each in result.traces if event in each.events]
+    shown = {each.object_name for each in traces} | {name for name, e in cells.items() if e.verdict is Verdict.REFUTED}
+    struck = {n for each in traces if each.shortage for n in each.shortage.struck}
+    unshown = [each for each in losses if shown.isdisjoint(each.stranded) and struck.isdisjoint(each.loss.nodes)]
+    if len(unshown) < len(losses):  # the pool's finding may be accepted, and must not hide a sum about other pods
+        unshown = [each for each in unshown if each.loss.is_proved_by_sum]
+    judged = plan.judged_for_room(counted.question)
+    may_wait = {name for name, each in cells.items() if each.word == MAY_WAIT}
+
+    def failing(one: CountedLoss) -> set[str]:
+        """A workload may wait for its own lost node. That does not excuse its preemption after the loss of another."""
+        return (one.stranded & judged) - may_wait.intersection(pods.name for pods, _ in one.removal.leaving)
+
+    if not (own := [each for each in unshown if failing(each)]):
         return
     loss = max((each.loss for each in own), key=lambda each: each.badness)
     verdict, why = Verdict.REFUTED, "The sum of the requests proves a shortage in every order."
     if not loss.is_proved_by_sum:
-        if all(name in cells and cells[name].verdict is Verdict.UNDETERMINED for name in stranded & judged):
+        stranded = (name for each in own for name in failing(each))
+        if all(name in cells and cells[name].verdict is Verdict.UNDETERMINED for name in stranded):
             return
         verdict, why = Verdict.UNDETERMINED, "No simulation has confirmed that."
     reason = Counted(f"{shortage_sentence(counted.capacity, loss)} {why}")

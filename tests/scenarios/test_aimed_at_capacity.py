@@ -68,3 +68,18 @@ def test_the_last_healthy_worker_is_needed(tmp_path):
     """A node that is not ready does not count as another node."""
     _, loss = without_n1(tmp_path, [worker("n1", 1000), not_ready(worker("n2", 1000)), *running("web", 100, "n1")])
     assert loss["fit"] == "does not fit"
+
+
+def test_a_preempted_stateful_set_has_no_excuse(tmp_path):
+    """A StatefulSet that loses its healthy node to a preemption fails the run."""
+    pods = [*running("web", 600, "n1", pod=URGENT), *running("db", 600, "n2", kind="StatefulSet")]
+    found, loss = without_n1(tmp_path, [HIGH, *workers(2000, 1000), *pods], states=50_000)
+    assert found.verdicts["db"] == "PROVED"  # the cell reads `may wait`
+    assert (found.code, loss["without_room"]) == (1, ["StatefulSet/db"])
+
+
+def test_an_accepted_shortage_hides_no_other(tmp_path):
+    """A sum about other nodes and pods of the same pool still fails the run."""
+    pods = [*running("web", 2900, "n1"), *operated("op", 900, "n2", "n3")]
+    found, _ = without_n1(tmp_path, [*workers(3000, 1000, 1000), *pods], "--accept=web:replicas-converge")
+    assert found.code == 1
