@@ -1,6 +1,6 @@
 """Draws small clusters. In `crossed_from`, all features can meet, also in unhealthy dumps.
 
-`manifests` and `tight_cluster` draw from the same parts, but only what the oracles of their tests can judge. They draw
+The other strategies draw from the same parts, but only what the oracles of their tests can judge. They draw
 from a seed, because Hypothesis' own examples resemble each other too much.
 """
 
@@ -115,6 +115,28 @@ def _tight_from(chance: Random) -> DrawnCluster:
             free = size_nodes(chance, cluster)
             if chance.random() < 0.4:
                 add_pending_pod(chance, cluster, free)
+            return cluster
+
+
+def busy_dump() -> st.SearchStrategy[DrawnCluster]:
+    """Draw a healthy dump in several zones. It has more pods than a search could take, so that their order matters."""
+    return st.randoms(use_true_random=True).map(_busy_from)
+
+
+def _busy_from(chance: Random) -> DrawnCluster:
+    while True:
+        names = ("web", "api", "mail", "cart")
+        apps = [App(name, "Deployment", chance.choice((1, 2, 2, 3)), drawn_size(chance, 4), {}) for name in names]
+        zones = chance.choice(("aab", "abc", "aabb", "aabc"))
+        nodes = [Node(f"n{number}", zone) for number, zone in enumerate(zones, 1)]
+        event = chance.choice(("worker-lost", "worker-lost", "zone-lost", "upgrade"))
+        cluster = DrawnCluster(form=Form.DUMP, event=event, apps=apps, nodes=nodes)
+        chosen = {*chance.sample(OF_ROOM, chance.randint(0, 3))} - {features.holding_budget}
+        chosen.update(chance.sample((features.urgent, features.stateful, features.zonal_disks), chance.randint(0, 2)))
+        for feature in sorted(chosen, key=FEATURES.index):
+            feature(Target(chance, cluster, *chance.sample(apps, 2)))
+        if place(chance, cluster) and all(each.homes for each in apps):
+            size_nodes(chance, cluster)
             return cluster
 
 
