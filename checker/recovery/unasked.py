@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import attrs
 
-from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS, EVENTS_OF_ALL
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
@@ -31,7 +31,7 @@ MAX_STEPS = 6_000
 UNTRIED = tuple(
     name
     for name, each in CHECKED_EVENTS.items()
-    if not each.is_for_cycles and not DEFAULT_FAULTS.keys() >= set(each.starts)
+    if name in EVENTS_OF_ALL and not each.is_for_cycles and not DEFAULT_FAULTS.keys() >= set(each.starts)
 )
 """The events that the default faults leave out, except for circular waits: a proof names the needs that it ignores."""
 

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from support.kubernetes.builder import READY, budget, init, service
+from support.kubernetes.builder import READY, budget, init, service, with_metadata
 from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker, workers
 
 _POOLS = [worker("n1", 4000, pool="a"), worker("n2", 4000, pool="b")]
+_GROWING = {"karpenter.sh/nodepool": "main"}
 _WAITS = init("until nc -z db 80; do sleep 1; done")
 
 EXCUSED = {
@@ -17,6 +18,13 @@ EXCUSED = {
         [
             *(*workers(4000, 2000), worker("n3", 2000, unschedulable=True)),
             *(*running("web", 2000, "n1"), *running("api", 2000, "n3"), service("web"), service("api")),
+        ],
+    ),
+    "pool-can-grow": Asked(
+        "rollout",
+        [
+            *(with_metadata(each, labels=each["metadata"]["labels"] | _GROWING) for each in workers(4000, 4000)),
+            *(*running("web", 3000, "n1", "n2"), service("web")),
         ],
     ),
     "drain-waits-for-its-server": Asked(

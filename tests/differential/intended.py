@@ -119,6 +119,11 @@ def _is_short_after_a_move(failure: Failure) -> bool:
     return is_short and failure.needs_another_placement and "one-placement" in failure.limits
 
 
+def _waits_for_a_new_node(failure: Failure) -> bool:
+    is_short = failure.is_of("rollout", "unschedulable") or failure.is_of("upgrade", "eviction-refused")
+    return is_short and "new-node" in failure.limits
+
+
 def _waits_for_a_held_server(failure: Failure) -> bool:
     """Whether a budget that allows evictions now holds a drain, because new pods need a server that cannot move."""
     found = failure.results
@@ -192,6 +197,11 @@ INTENDED = (
         "check proves the capacity only for the placement of the dump, and says so, while the drill also moves pods",
         "full-after-a-move",
         excuses=_is_short_after_a_move,
+    ),
+    Difference(
+        "check relies on the node that an autoscaler adds, and says so, while a rollout or upgrade of the drill waits",
+        "pool-can-grow",
+        excuses=_waits_for_a_new_node,
     ),
     Difference(
         "check runs no waiting client together with its server, and only says that their drain may be held",

@@ -189,6 +189,7 @@ def test_a_planted_mistake_gives_a_false_proof(tmp_path, monkeypatch, name):
     assert not INPUTS[failing].recovers
 
     plant(monkeypatch)
+    monkeypatch.setattr(planning, "counted_capacity", lambda *_: iter(()))  # the count would catch some mistakes
 
     assert INPUTS[failing].cell(tmp_path)["verdict"] == "PROVED"
 

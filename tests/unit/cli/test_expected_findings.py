@@ -141,7 +141,7 @@ def test_an_event_without_a_duration_accepts_no_outage(here: Path, command: Call
     ("annotation", "says"),
     [
         ("container-crsh<=1s", "cart.yaml:5: clusterproof/accept: there is no event or property 'container-crsh'"),
-        ("zone-lost", "write for example worker-lost<=60s"),
+        ("worker-reboot", "write for example worker-lost<=60s"),
         ("container-crash<=", "write for example worker-lost<=60s"),
         ("container-crash<=1s until May", "'May' is not a date; write for example until 2030-12-31"),
         ("replicas-converge<=1s", "a property has no duration; write replicas-converge"),
