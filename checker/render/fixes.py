@@ -25,10 +25,17 @@ def fix_rows(traces: Sequence[Trace]) -> list[tuple[str, Sequence[str]]]:
         tried = (each for each in traces if each.why and each.why.trial == trial and each.property_name == name)
         rows = [
             (NO_FIX, [NONE_WORKS, *trial.changes]) if trial.has_failed else (FIX, trial.changes),
-            (TRIED, [trial_text(trial, name, [about for each in tried for about in each.shown_objects if about])]),
+            (TRIED, [trial_text(trial, name, [about for each in tried for about in _tried_objects(each) if about])]),
             (UNTRIED, [*dict.fromkeys((*trial.untried, *rest))]),
         ]
     return [(heading, lines) for heading, lines in rows if lines]
+
+
+def _tried_objects(trace: Trace) -> Sequence[str]:
+    """The workloads of one shortage share a trace, and each copy has the cells of its own workload."""
+    if trace.shortage and trace.cells:
+        return [workload for workload, _ in trace.cells]
+    return trace.shown_objects
 
 
 def fix_paragraph(traces: Sequence[Trace]) -> str:

@@ -194,7 +194,10 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     in_the_key = {"ports.environment", "ports.data", "missing_keys.data"}  # the variable PORT, and names of keys
     in_the_key |= {"playback.described"}  # the guess and its Service
     in_the_key |= {"shared_drains.facts"}  # which other groups may hold a drain; `--from` compares their keys
-    assert found == in_the_key | {"excused.described"}  # for a line of the report, and no cell
+    in_the_key |= {"impossible.described", "lost_zones.described", "spared_nodes.described"}  # the nodes
+    beside_searches = {"excused.described", "spared_nodes.facts"}  # for lines of the report, and no cell
+    beside_searches |= {"broken_now.described", "broken_now.facts"}  # what a dump shows, which `--from` never skips
+    assert found == in_the_key | beside_searches
 
 
 def test_only_a_new_finding_fails() -> None:
