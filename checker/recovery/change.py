@@ -97,7 +97,9 @@ class EarlierVersion:
                 question.effects.drains and any(drains.may_wait_for(e, holding) for e in needed)
             )
 
-        return {*cells_of(plan)} - {*cells_of(plan.only(is_changed))}
+        # No key has the status of the pods, or says that a server of the group is broken.
+        broken = {name for each in {*plan.contradictions} - {*old_plan.contradictions} for name in each.workloads}
+        return {each for each in cells_of(plan) if each[0] not in broken} - {*cells_of(plan.only(is_changed))}
 
     def same_errors(self, new: Subject) -> list[Omission]:
         """The bad objects of the new version that this one has, too. A missing source may hide any change."""

@@ -82,6 +82,18 @@ def test_nothing_is_proved_that_the_dump_contradicts(tmp_path, name):
     assert (accepted.code, accepted.data["findings"]) == (0, [])
 
 
+@pytest.mark.parametrize("name", BROKEN)
+def test_a_comparison_skips_nothing_that_has_broken_since(tmp_path, name):
+    """The manifest of the workload is the same in both dumps."""
+    pods, code = BROKEN[name]
+    earlier = tmp_path / "earlier.yaml"
+    earlier.write_text(builder.as_text(*NODES, NOW, *API, WEB, FIRST, SECOND))
+
+    found = checked(tmp_path, [*NODES, NOW, *API, WEB, *pods], CRASH, f"--from={earlier}")
+
+    assert (found.code, found.broken_now) == (3, [code])
+
+
 @pytest.mark.parametrize("name", HEALTHY)
 def test_an_untidy_cluster_is_not_broken(tmp_path, name):
     """Pods that start, leave or have ended take no proof away."""

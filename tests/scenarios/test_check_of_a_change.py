@@ -196,7 +196,7 @@ def test_no_search_reads_what_the_key_leaves_out(checkout: Checkout) -> None:
     in_the_key |= {"shared_drains.facts"}  # which other groups may hold a drain; `--from` compares their keys
     in_the_key |= {"impossible.described", "lost_zones.described", "spared_nodes.described"}  # the nodes
     beside_searches = {"excused.described", "spared_nodes.facts"}  # for lines of the report, and no cell
-    beside_searches |= {"broken_now.described", "broken_now.facts"}  # what a dump shows, which `--from` never skips
+    beside_searches |= {"broken_now.described", "broken_now.facts"}  # `--from` compares what is broken now
     assert found == in_the_key | beside_searches
 
 
