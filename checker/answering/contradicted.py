@@ -10,13 +10,11 @@ import attrs
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.contradiction import Contradiction
 from clusterproof.checker.results.coverage import PROVES_NOTHING
+from clusterproof.checker.results.property_names import CONVERGE, DRAIN
 from clusterproof.checker.results.reasons import joined_reasons, parts_of
 from clusterproof.checker.results.result import CheckResult, PropertyResult
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.groups import grouped
-
-CONVERGE, DRAIN = "replicas-converge", "drain-is-not-blocked"
-"""Importing these names would load the model."""
 
 
 def with_contradictions(result: CheckResult, found: Sequence[Contradiction]) -> CheckResult:

@@ -20,6 +20,7 @@ from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.unread import errors_of
 from clusterproof.checker.results.cell import MAY_WAIT, NOT_ASKED, UNCHANGED, WORKER_LOST, ZONE_LOST, EventCell
+from clusterproof.checker.results.property_names import CONVERGE
 from clusterproof.checker.results.reasons import Counted
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Effect
@@ -29,8 +30,6 @@ from clusterproof.limits import LimitKind
 from clusterproof.wording import capitalized, counted, series, some_of
 
 AS_PLACED = "while the pods are where the dump shows them"
-CONVERGE = "replicas-converge"
-"""Importing this name would load the model."""
 MAX_NAMES = 3
 _SIZES = {"min": "their smallest size", "max": "their largest size", "written": "their written size"}
 
