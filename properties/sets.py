@@ -31,13 +31,15 @@ def stateful_sets_converge(c: Cluster, s: StatefulSetId) -> Claims:
     Pods below the partition, and all pods with OnDelete, may keep their revision. Source: Anvil's eventually stable
     reconciliation of StatefulSets.
     """
-    stateful_set = c.stateful_sets.get(s)
-    if stateful_set is None:
+    if s not in c.stateful_sets:
         yield from was_created(c, f"StatefulSet/{s}", s)
-        return
-    if lost_workers(c):
-        return
-    manifest = statefulset_controller.manifest_of(c, s)
+    elif not lost_workers(c):
+        yield from stateful_set_is_complete(c, s)
+
+
+def stateful_set_is_complete(c: Cluster, s: StatefulSetId) -> Claims:
+    """The claims about an existing StatefulSet that has no excuse."""
+    stateful_set, manifest = c.stateful_sets[s], statefulset_controller.manifest_of(c, s)
     wanted = range(manifest.start, manifest.start + stateful_set.replicas)
     first_updated = manifest.start + manifest.partition if manifest.strategy == "RollingUpdate" else wanted.stop
     held = statefulset_controller.pods_of(c, s)
@@ -67,13 +69,15 @@ def daemon_sets_converge(c: Cluster, d: DaemonSetId) -> Claims:
     A node that is permanently lost does not count, not even if the pods tolerate its taints. With OnDelete, pods may be
     old.
     """
-    daemon_set = c.daemon_sets.get(d)
-    if daemon_set is None:
+    if d not in c.daemon_sets:
         yield from was_created(c, f"DaemonSet/{d}", d)
-        return
-    if lost_workers(c):
-        return
-    desired = daemonset_controller.desired_nodes(c, d)
+    elif not lost_workers(c):
+        yield from daemon_set_is_complete(c, d)
+
+
+def daemon_set_is_complete(c: Cluster, d: DaemonSetId) -> Claims:
+    """The claims about an existing DaemonSet that has no excuse."""
+    daemon_set, desired = c.daemon_sets[d], daemonset_controller.desired_nodes(c, d)
     running = [n for n in desired if not c.machines[n].lost]
     may_be_old = daemonset_controller.manifest_of(c, d).strategy == "OnDelete"
     without = []

@@ -20,7 +20,7 @@ from clusterproof.models.kubernetes.state.names import (
     WorkloadId,
 )
 from clusterproof.models.kubernetes.state.pods import is_active
-from clusterproof.properties.excuses import is_excused, lost_workers
+from clusterproof.properties.excuses import excuse_of, lost_workers
 
 CONVERGE = "replicas-converge"
 _CONTROLLERS = ("deployment-controller", "replicaset-controller")
@@ -65,10 +65,13 @@ def deployments_converge(c: Cluster, d: DeploymentId) -> Claims:
     deployment = c.deployments.get(d)
     if deployment is None or deployment.deleting:
         yield from was_created(c, f"Deployment/{d}", d)
-        return
-    if is_excused(c, d):
-        return
-    wanted = deployment.replicas
+    elif not excuse_of(c, c.scope.full_name_of(d)):
+        yield from deployment_is_complete(c, d)
+
+
+def deployment_is_complete(c: Cluster, d: DeploymentId) -> Claims:
+    """The claims about an existing Deployment that has no excuse."""
+    wanted = c.deployments[d].replicas
     up_to_date = deployment_controller.new_replica_set_of(c, d)
     pods = c.scope.pods_of_deployment[d]
     right = c.pods.count(_is_not_deleting, c, among=pods) == wanted
@@ -102,10 +105,13 @@ def bare_replica_sets_converge(c: Cluster, r: BareReplicaSetId) -> Claims:
     owned = c.scope.replica_sets[r].deployment is not None and not ownership.is_orphaned(c, r)
     if rs is None or owned:
         yield from was_created(c, f"ReplicaSet/{r}", r)
-        return
-    if lost_workers(c):
-        return
-    pods = c.scope.replica_sets[r].pods
+    elif not lost_workers(c):
+        yield from replica_set_is_complete(c, r)
+
+
+def replica_set_is_complete(c: Cluster, r: ReplicaSetId) -> Claims:
+    """The claims about an existing ReplicaSet that has no excuse."""
+    rs, pods = c.replica_sets[r], c.scope.replica_sets[r].pods
     staying = c.pods.count(_is_not_deleting, c, among=pods)
     ready = c.pods.count(_is_ready_or_standby, c, among=pods)
     wanted = rs.replicas

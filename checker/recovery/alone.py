@@ -8,8 +8,10 @@ from typing import Any
 
 from clusterproof import Action
 from clusterproof.checker.inputs.targets.subject import Preparation
+from clusterproof.checker.recovery.excused import waiting_cells
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.questions import ROLLOUT, Question
+from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.result import PropertyKey, PropertyResult
 from clusterproof.checker.running.simulation import Simulation, with_sampled_start
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario, ScenarioPlayer
@@ -43,11 +45,16 @@ def action_of(question: Question) -> Action[Any]:
 
 
 def played_alone(
-    plan: EventPlan, group: WorkloadGroup, simulation: Simulation, may_play: Callable[[Question], bool]
+    plan: EventPlan,
+    group: WorkloadGroup,
+    simulation: Simulation,
+    may_play: Callable[[Question], bool],
+    waiting: list[EventCell] | None = None,
 ) -> Iterator[tuple[Question | None, PropertyResult]]:
     """What each question breaks. It is None for what is broken without any event.
 
     may_play: is asked before each run of a question.
+    waiting: gets a part for each cell whose runs have needed an excuse.
     """
     if simulation.subject.unstarted or not simulation.subject.system.is_timed:
         return
@@ -68,6 +75,8 @@ def played_alone(
                 break
             judges_steps = asks_more or question.effects.stops_the_control_plane
             found = simulation.broken_by(Scenario((move,), starts_late=starts_late), known, judges_steps=judges_steps)
+            if waiting is not None:
+                waiting += waiting_cells(plan, group, question, simulation.needed_excuses)
             known.update(each.instance.key for each in found)
             own = (each for each in found if dashed(each.instance.prop.name) in asked)  # not those of other events
             yield from ((question, simulation.result(each, [question.event])) for each in own)

@@ -91,11 +91,19 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
                 results += scenarios.drawn(group, known, groups_left=len(plan.groups) - number)
     result = joined_searches(results)
     parts = [part for each in results for part in each.cells]
-    several = grouped((each.key, each) for each in parts if each.event == SEVERAL and each.verdict is Verdict.REFUTED)
-    cells = (*joined_cells(plan, parts), *(joined_cell(*each) for each in several.items()))
+    cells = (*joined_cells(plan, parts), *_combined_cells(parts))
     properties = tuple(map(with_one_trace_for_each_cell, result.properties))
     result = attrs.evolve(result, properties=(*properties, *scenarios.without_row), cells=cells)
     return in_requested_order(with_untraced_shortages(EventPlan.of(subject), result), subject)
+
+
+def _combined_cells(parts: Sequence[EventCell]) -> Iterator[EventCell]:
+    """The column for several events has only the cells that are refuted, or whose runs have needed an excuse."""
+    for key, own in grouped((each.key, each) for each in parts if each.event == SEVERAL).items():
+        refuted = [each for each in own if each.verdict is Verdict.REFUTED]
+        waiting = [attrs.evolve(e, verdict=Verdict.UNDETERMINED, reason=NOTHING_FOUND) for e in own if e.excuse]
+        if refuted or waiting:
+            yield joined_cell(key, refuted or waiting)
 
 
 @define(eq=False)
@@ -133,8 +141,8 @@ class _Scenarios:
         """The result for single events. Unless all were played, it is incomplete."""
         end = self.started + self.search.seconds
         simulation = simulation_of(self.plan, group, attrs.evolve(self._preparation(end), for_walks=True))
-        found = []
-        for failure in played_alone(self.plan, group, simulation, lambda _: not self._cut(end)):
+        found, waiting = [], list[EventCell]()
+        for failure in played_alone(self.plan, group, simulation, lambda _: not self._cut(end), waiting):
             found.append(failure)
             self.has_finding = True
         records = tuple(each for each in group.simplifications if each.cover in PLAYED and not found)
@@ -149,7 +157,7 @@ class _Scenarios:
         by_question = grouped((each, one) for by, one in found for each in ([by] if by else group.questions))
         result = self._result(group, simulation, by_question, cut)
         others = self._open_cells(group, simulation, result.properties)
-        return attrs.evolve(result, cells=(*result.cells, *others, *limits))
+        return attrs.evolve(result, cells=(*result.cells, *others, *limits, *waiting))
 
     def _shortages(self, group: WorkloadGroup) -> list[Failure]:
         """What the pods of the other groups do to it on described nodes."""

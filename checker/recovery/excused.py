@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.assumption_kinds import DetailLine
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
@@ -10,13 +10,14 @@ from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.shared_servers import shared_servers
 from clusterproof.checker.inputs.targets.request import Request
-from clusterproof.checker.recovery.lost_zones import waiting_lines
-from clusterproof.checker.recovery.plan import EventPlan, Promise
+from clusterproof.checker.recovery.lost_zones import reason_for_a_zone, waiting_lines
+from clusterproof.checker.recovery.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.recovery.questions import (
     JOB_KINDS,
     ROLLOUT,
     UNASKED_KINDS,
     Question,
+    asks_for_convergence,
     events_of,
     questions_of,
     with_questions,
@@ -35,12 +36,33 @@ from clusterproof.wording import dashed, some_of
 MAX_JOBS = 3
 
 
+def waiting_cells(
+    plan: EventPlan, group: WorkloadGroup, question: Question, needed: Mapping[str, Excuse]
+) -> Iterator[EventCell]:
+    """The parts that make the cells of a question read `may wait`. needed: the excuses that a run has needed."""
+    if not needed or not asks_for_convergence(plan.request):
+        return
+    needed = {name: excuse for name, excuse in needed.items() if Ref.named(name).kind not in UNASKED_KINDS}
+    # The cell of a rollout answers for its whole group, apart from the workloads whose own cells always say it.
+    if question.workload and needed.keys() - _standing_excuses(group).keys():
+        needed.setdefault(question.workload, Excuse.NEIGHBOUR)
+    for row in group.rows(question):
+        if excuse := needed.get(row):
+            why = reason_for_a_zone(excuse) if group.loses_a_zone else excuse.value
+            yield EventCell(workload=row, event=question.event, excuse=why)
+
+
+def _standing_excuses(group: WorkloadGroup) -> dict[str, str]:
+    """The excuses that follow from the manifests. Nobody misses the pod of a DaemonSet on a lost worker."""
+    found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
+    return {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
+
+
 def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
-    """The excuse of each cell in which a worker may stay away. A DaemonSet misses no pod then, so it does not wait."""
+    """The excuses that are known without any run, for each cell in which a worker may stay away."""
     without_pods = _without_pods(plan)
     for group in plan.groups:
-        found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
-        own = {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
+        own = _standing_excuses(group)
         for question in group.questions:
             if loses_the_only_node(plan, question):
                 yield from _without_any_node(plan, question, set(group.workloads) - without_pods)

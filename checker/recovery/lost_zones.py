@@ -48,7 +48,7 @@ def limits_of_zones(scope: ClusterScope) -> Iterator[Limit]:
 
 
 def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
-    """What may wait for a lost zone, by reason. No cell says so. without_pods: what is scaled to zero."""
+    """What may wait for a lost zone, by reason. without_pods: what is scaled to zero."""
     groups = [each for each in plan.groups if each.loses_a_zone]
     found = [pair for each in groups for pair in _waiting_in(each, plan.whole) if pair[1] not in without_pods]
     with_claims = (each for each in plan.whole.dumped.lasting if each.has_claims)
@@ -56,7 +56,12 @@ def waiting_lines(plan: EventPlan, without_pods: set[str]) -> Iterator[str]:
     by_excuse = grouped(found)
     for excuse in (each for each in dict.fromkeys([*_REASONS, *Excuse]) if each in by_excuse):
         names = some_of(sorted({*by_excuse[excuse]}), MAX_NAMES)
-        yield f"{names} may wait until a lost zone returns, because {_REASONS.get(excuse, excuse.value)}."
+        yield f"{names} may wait until a lost zone returns, because {reason_for_a_zone(excuse)}."
+
+
+def reason_for_a_zone(excuse: Excuse) -> str:
+    """The words for an excuse after the loss of a zone."""
+    return _REASONS.get(excuse, excuse.value)
 
 
 def _waiting_in(group: WorkloadGroup, whole: WholeCluster) -> Iterator[tuple[Excuse, str]]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from clusterproof.checker.recovery.capacity.losses import CountedEvent, CountedLoss
+from clusterproof.checker.recovery.excused import excused_cells
 from clusterproof.checker.recovery.plan import EventPlan
 from clusterproof.checker.recovery.questions import asks_for_convergence
 from clusterproof.checker.reports.capacity import shortage_sentence
@@ -38,7 +39,8 @@ def _verdict(
     if len(unshown) < len(losses):  # the pool's finding may be accepted, and must not hide a sum about other pods
         unshown = [each for each in unshown if each.loss.is_proved_by_sum]
     judged = plan.judged_for_room(counted.question)
-    may_wait = {name for name, each in cells.items() if each.word == MAY_WAIT}
+    excused = {each.key for each in excused_cells(plan)}  # the excuse of a single run covers no other loss
+    may_wait = {name for name, each in cells.items() if each.word == MAY_WAIT and each.key in excused}
 
     def failing(one: CountedLoss) -> set[str]:
         """A workload may wait for its own lost node. That does not excuse its preemption after the loss of another."""

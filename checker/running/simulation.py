@@ -24,6 +24,8 @@ from clusterproof.checker.search.replay.replay import ReplayError
 from clusterproof.checker.search.shared.answers import Counterexample, EngineAnswer
 from clusterproof.checker.search.simulator import LimitError
 from clusterproof.data_classes import define
+from clusterproof.properties.excuses import Excuse
+from clusterproof.properties.needed_excuses import needed_excuses
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
 
@@ -45,6 +47,8 @@ class Simulation:
     seconds: float = field(init=False, default=0.0)
     failure: str = field(init=False, default="")
     """Why the last of the other scenarios has no answer."""
+    needed_excuses: dict[str, Excuse] = field(init=False, factory=dict)
+    """The workloads that still wait for a lost worker at the end of the last scenario. No repair brings one back."""
     _players: dict[int, ScenarioPlayer] = field(init=False, factory=dict)
     _compiled: Compiled | None = field(init=False, default=None)
 
@@ -79,6 +83,7 @@ class Simulation:
         judges_steps: also judge a run that ends well. That takes several times as long.
         """
         started, found = work_clock.now(), []
+        self.needed_excuses = {}
         try:
             player = self.player(placement)
             if player.play(scenario) or judges_steps:
@@ -88,6 +93,7 @@ class Simulation:
             self.failure = f"a simulated run has no answer: {error}"
         else:
             self.runs += 1
+            self.needed_excuses = needed_excuses(player.state)
         self.seconds += work_clock.now() - started
         return found
 

@@ -53,6 +53,7 @@ ABOUT_CLUSTERS = (
     "checker/reports/starter_summary.py",
     "checker/reports/starter_workflow.py",
     "checker/recovery/",
+    "checker/running/simulation.py",
     "checker/search/cluster_simulator/",
     "checker/search/outages/",
     "checker/mistakes/",
