@@ -4,32 +4,34 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 
 import attrs
-from hypothesis import strategies as st
+from hypothesis.database import ReadOnlyDatabase
 
 from clusterproof.checker import work_clock
-from clusterproof.checker.explore.minimal import minimal_failure
 from clusterproof.checker.explore.profiles import profile_named
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import PLACEMENT
 from clusterproof.checker.inputs.targets.subject import SHARE_OF_SECONDS, Preparation, Subject
-from clusterproof.checker.interrupts import deferred_interrupts, dropped_when
-from clusterproof.checker.recovery.alone import action_of, one_placement, played_alone, simulation_of
+from clusterproof.checker.interrupts import deferred_interrupts, dropped_when, was_interrupted
+from clusterproof.checker.recovery.alone import one_placement, played_alone, simulation_of
 from clusterproof.checker.recovery.cells import (
     Owners,
     joined_cells,
     owners_in,
     with_cells,
     with_one_trace_for_each_cell,
-    without_bystanders,
 )
 from clusterproof.checker.recovery.lost_zones import limits_of_zones
 from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
 from clusterproof.checker.recovery.playback import Playback
 from clusterproof.checker.recovery.questions import Question
-from clusterproof.checker.recovery.room.new_nodes import waits_for_new_nodes, with_new_nodes
+from clusterproof.checker.recovery.room.new_nodes import with_new_nodes
 from clusterproof.checker.recovery.room.whole_cluster import for_simulations
 from clusterproof.checker.recovery.room.witnesses import Witnesses
+from clusterproof.checker.recovery.scenarios.exploring import WrittenSearch
+from clusterproof.checker.recovery.scenarios.stage import SEVERAL
 from clusterproof.checker.recovery.simplifications import SIMULATED_SIZES, Cover, limited_cells
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.recovery.variants import Failure
@@ -37,7 +39,8 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell, joined_cell
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import joined_reasons
-from clusterproof.checker.results.result import CheckResult, PropertyResult
+from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
+from clusterproof.checker.results.scenarios import Skipped
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason, quoting, seconds_bound
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.trial import Trial
@@ -45,27 +48,18 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.errors import message_and_code
 from clusterproof.checker.running.fix_trials import NotTried, trial_of
 from clusterproof.checker.running.joined_groups import in_requested_order
-from clusterproof.checker.running.joined_searches import joined_searches
+from clusterproof.checker.running.joined_properties import joined
+from clusterproof.checker.running.joined_searches import found_nothing, joined_searches
 from clusterproof.checker.running.one_search import OneSearch
 from clusterproof.checker.running.random_trials import NO_TIME
 from clusterproof.checker.running.simulation import Simulation
-from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
-from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.data_classes import define
 from clusterproof.deadlines import Overdue
 from clusterproof.groups import grouped
-from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.wording import dashed
 
-SEVERAL = "combined"
-"""The column for scenarios of several events."""
-MAX_MOVES = 4
-INSTANTS = (None, 0, 1, 2, 3, 5, 8)
-"""The delays after a move, the simplest first."""
-ORDERS = 256
-DRAWING_END = 0.8
-"""The share of the time after which only fixes are tried."""
+MIN_TRIAL_EXAMPLES = 100
 PLAYED = (Cover.NOTHING, *SIMULATED_SIZES, Cover.RUN_WITH_GUESS)
 """The simplifications that matter without a proof."""
 NOTHING_FOUND = joined_reasons(["no scenario broke it", PROVES_NOTHING])
@@ -82,24 +76,41 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
     with deferred_interrupts() as interrupted:
         started = work_clock.now()
         plan = with_new_nodes(plan, lambda: not interrupted and work_clock.now() <= started + search.seconds)
-        scenarios = _Scenarios(plan, search, started, interrupted)
-        results = [*map(scenarios.alone, plan.groups)]
-        for number, group in enumerate(plan.groups):
-            progress.tasks("groups of workloads", number, len(plan.groups))
-            known = [one for one in results[number].properties if one.traces]
-            if draws and results[number].transitions and not (known and search.stops_after_finding):
-                results += scenarios.drawn(group, known, groups_left=len(plan.groups) - number)
-    result = joined_searches(results)
-    parts = [part for each in results for part in each.cells]
+        single = _SingleEvents(plan, search, started, interrupted)
+        results = [*map(single.alone, plan.groups)]
+        result, parts = joined_searches(results), [part for each in results for part in each.cells]
+        if draws and not interrupted:
+            earlier = [one for one in result.properties if one.traces]
+            written = WrittenSearch(
+                subject=subject, search=search, seed=single.seed, started=started, progress=progress, earlier=earlier
+            )
+            written.run()
+            result, parts = _with_scenarios(result, written), [*parts, *written.parts]
     cells = (*joined_cells(plan, parts), *_combined_cells(parts))
     properties = tuple(map(with_one_trace_for_each_cell, result.properties))
-    result = attrs.evolve(result, properties=(*properties, *scenarios.without_row), cells=cells)
+    result = attrs.evolve(result, properties=(*properties, *single.without_row), cells=cells)
     return in_requested_order(with_untraced_shortages(EventPlan.of(subject), result), subject)
+
+
+def _with_scenarios(result: CheckResult, written: WrittenSearch) -> CheckResult:
+    """The result of the single events, with the findings and the counts of the scenarios."""
+    played, coverage = written.played, result.coverage
+    assert coverage is not None
+    runs, seconds = coverage.walks + played.runs, work_clock.now() - written.started
+    coverage = attrs.evolve(coverage, examples=runs, walks=runs, steps=coverage.steps + played.steps, seconds=seconds)
+    cut, properties = quoting("", PROVES_NOTHING), result.properties
+    if was_interrupted():
+        cut = INTERRUPTED
+        properties = tuple(attrs.evolve(one, reason=cut) if found_nothing(one) else one for one in properties)
+    exploration = Exploration(states=0, transitions=played.steps, stuttering=0, depth=0, seconds=0.0, cut=cut)
+    result = attrs.evolve(result, coverage=coverage, scenarios=played, explorations=(*result.explorations, exploration))
+    assumptions = tuple(each for each in result.assumptions if each not in written.followed_waits)
+    return joined(attrs.evolve(result, properties=(*properties, *written.results), assumptions=assumptions))
 
 
 def _combined_cells(parts: Sequence[EventCell]) -> Iterator[EventCell]:
     """The column for several events has only the cells that are refuted, or whose runs have needed an excuse."""
-    for key, own in grouped((each.key, each) for each in parts if each.event == SEVERAL).items():
+    for key, own in grouped((each.key, each) for each in parts if each.event == SEVERAL.event).items():
         refuted = [each for each in own if each.verdict is Verdict.REFUTED]
         waiting = [attrs.evolve(e, verdict=Verdict.UNDETERMINED, reason=NOTHING_FOUND) for e in own if e.excuse]
         if refuted or waiting:
@@ -107,8 +118,8 @@ def _combined_cells(parts: Sequence[EventCell]) -> Iterator[EventCell]:
 
 
 @define(eq=False)
-class _Scenarios:
-    """Plays the scenarios of a plan within one time limit."""
+class _SingleEvents:
+    """Plays each event of a plan alone, within one time limit."""
 
     plan: EventPlan
     search: OneSearch
@@ -178,45 +189,6 @@ class _Scenarios:
             own = [one for one in results if dashed(one.name) in asked and not one.traces]
             yield from with_cells(group, question, own, owners)[1]
 
-    def drawn(self, group: WorkloadGroup, earlier: Sequence[PropertyResult], groups_left: int) -> Iterator[CheckResult]:
-        """The result for the scenarios that Hypothesis draws in a share of the time; none if no time is left."""
-        now = work_clock.now()
-        end = now + (self.started + DRAWING_END * self.search.seconds - now) / groups_left
-        if self._cut(end):
-            return
-        preparation = attrs.evolve(self._preparation(now + SHARE_OF_SECONDS * (end - now)), first_only=False)
-        simulation = simulation_of(self.plan, group, preparation, times=MAX_MOVES)
-        if simulation.subject.unstarted:
-            return
-        asks_more, known = self.plan.additions.properties, {one.key for one in earlier}
-
-        def broken_by(drawn: tuple[Scenario, int]) -> list[Counterexample]:
-            """A scenario judges only the properties of its own events."""
-            scenario, placement = drawn
-            actions = {move.action for move in scenario.moves}
-            asked = self.plan.properties_for(group, [each for each in group.questions if action_of(each) in actions])
-            broken = simulation.broken_by(scenario, known, placement, judges_steps=asks_more)
-            if broken and not asks_more and waits_for_new_nodes(self.plan, group, simulation.player(placement).state):
-                return []  # several events may need more new nodes than any one of them
-            return [each for each in broken if dashed(each.instance.prop.name) in asked]
-
-        found = minimal_failure(
-            _scenarios(simulation),
-            broken_by,
-            examples=self.search.examples or profile_named(self.search.profile).scenarios,
-            seed=self.seed,
-            database=self.search.database,
-            name=" ".join([self.plan.title, *self.plan.request.events, *group.workloads]),
-            may_go_on=lambda: not self._cut(end),
-        )
-        self.has_finding |= bool(found)
-        results = grouped(
-            (_question_of(each, group, simulation), simulation.result(each, _events_in(each, group, simulation)))
-            for each in found or ()
-        )
-        results = {by: [*without_bystanders(own, _owners(simulation), earlier)] for by, own in results.items()}
-        yield self._result(group, simulation, results, INTERRUPTED if self.interrupted else None)
-
     def _preparation(self, end: float) -> Preparation:
         seconds = 0.0 if self._cut(end) else (end - work_clock.now()) / SHARE_OF_SECONDS
         return attrs.evolve(one_placement(max(seconds, 0.0)), interrupted=self.interrupted)
@@ -248,41 +220,6 @@ def _owners(simulation: Simulation) -> Owners:
     return owners_in(simulation.subject.system.initial_states[0].scope)
 
 
-def _scenarios(simulation: Simulation) -> st.SearchStrategy[tuple[Scenario, int]]:
-    """A scenario, and the placement in which it begins. Its moves include the user's own faults and actions."""
-    player = simulation.player()
-    moves = st.builds(
-        Move,
-        action=st.sampled_from(player.disturbances),
-        target=st.integers(0, max(len(player.targets(each)) for each in player.disturbances)),
-        instants=st.sampled_from(INSTANTS),
-        is_repaired=st.sampled_from((True, False)),
-    )
-    scenarios = st.builds(
-        Scenario,
-        moves=st.lists(moves, min_size=1, max_size=MAX_MOVES).map(tuple),
-        order=st.integers(0, ORDERS),
-        starts_late=st.sampled_from(player.late_starts),
-    )
-    return st.tuples(scenarios, st.integers(0, len(simulation.subject.system.initial_states) - 1))
-
-
-def _question_of(found: Counterexample, group: WorkloadGroup, simulation: Simulation) -> Question:
-    """The only event of a scenario, if it has just one. All other scenarios share a column."""
-    moves = [step for step, _ in found.path.steps if step.action in simulation.player().disturbances]
-    for each in group.questions if len(moves) == 1 else ():
-        is_target = not each.workload or Ref.named(each.workload).qualified_name in moves[0].arguments
-        if action_of(each) is moves[0].action and is_target:
-            return each
-    return Question(SEVERAL, "")
-
-
-def _events_in(found: Counterexample, group: WorkloadGroup, simulation: Simulation) -> list[str]:
-    names = {each: dashed(each.name) for each in simulation.player().disturbances}
-    names |= {action_of(each): each.event for each in group.questions}
-    return [names[step.action] for step, _ in found.path.steps if step.action in names]
-
-
 @define(eq=False, kw_only=True)
 class ScenarioTrials:
     """Tries fixes by the same scenarios, on the changed manifests."""
@@ -297,16 +234,26 @@ class ScenarioTrials:
     def of(self, traces: Sequence[Trace]) -> Trial:
         """Try the fixes of a finding."""
         first = attrs.evolve(self.first, properties=tuple(one for one in self.first.properties if one.traces))
-        needs_one_event = all(len(each.events) <= 1 for each in traces)
-        return trial_of(traces, first, lambda changes: self._explored(changes, needs_one_event=needs_one_event))
+        draws = any(each.summary or PLACEMENT in each.run["request"]["settings"] for each in traces)
+        return trial_of(traces, first, partial(self._explored, draws=draws))
 
-    def _explored(self, changes: Sequence[SuggestedChange], *, needs_one_event: bool) -> CheckResult:
+    def _explored(self, changes: Sequence[SuggestedChange], *, draws: bool) -> CheckResult:
+        """The failing example comes first if there is a database, and then at least as many as it took to find it."""
         assert self.subject.prepare_changed is not None
         if work_clock.now() > self.until:
             raise NotTried(NO_TIME)
-        search = attrs.evolve(self.search.until(self.until), database=None, stop_at_first=False)
+        search = attrs.evolve(
+            self.search.until(self.until),
+            examples=self.search.examples or max(self.first.scenarios.runs, MIN_TRIAL_EXAMPLES),
+            database=self.search.database and ReadOnlyDatabase(self.search.database),
+            stop_at_first=False,
+            stops_after_finding=False,
+        )
         try:
             changed = self.subject.prepare_changed(changes, Preparation(separate_groups=True))
-            return explore_events(changed, search, self.progress, draws=not needs_one_event)
+            result = explore_events(changed, search, self.progress, draws=draws)
         except Exception as error:  # noqa: BLE001  (no trial may cost the user the verdict)
             raise NotTried(message_and_code(error)[0]) from None
+        if any(why is Skipped.NO_TIME for _, why in result.scenarios.skipped):
+            raise NotTried(NO_TIME)
+        return result

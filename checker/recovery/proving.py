@@ -33,6 +33,8 @@ from clusterproof.checker.recovery.room.new_nodes import with_new_nodes
 from clusterproof.checker.recovery.room.settling import Room
 from clusterproof.checker.recovery.room.sharing import in_every_placement, with_shortages, with_whole_searches
 from clusterproof.checker.recovery.room.witnesses import Witnesses
+from clusterproof.checker.recovery.scenarios.beside_proofs import RunsBesideProofs
+from clusterproof.checker.recovery.scenarios.written import WrittenCluster
 from clusterproof.checker.recovery.unsearched import simulated_result
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.reports.progress import ProgressLine
@@ -72,17 +74,20 @@ def check_events(
         return CheckResult(engine=subject.request.engine, timing=subject.system.timing)
     limit = TimeLeft(bounds.seconds)
     scheduler = Scheduler(check=check, bounds=bounds, limit=limit, progress=progress.search, machines=machines)
+    runs = RunsBesideProofs(WrittenCluster(subject), limit, partial(progress.tasks, "scenarios"))
     with deferred_interrupts() as interrupted:
         simulations = _Simulations(scheduler=scheduler, progress=progress, interrupted=interrupted)
         plan, searches = simulations.prepared(plan, subject.system.bounds)
-    if interrupted or (check.stop_at_first and any(each.refuted for each in searches)):
+        has_failed = simulations.as_written(runs, searches)
+    if interrupted or (check.stop_at_first and (has_failed or any(each.refuted for each in searches))):
         found = [each.skipped(INTERRUPTED if interrupted else FIRST_REFUTATION) for each in searches]
     else:
         found = scheduler.run(searches, _progress_of(searches, progress), simulations.times_of(searches))
         search_others = partial(_searched_quietly, scheduler, subject.system.bounds)
         found = with_drains_of_others(plan, dict(zip(searches, found, strict=True)), scheduler, search_others)
         found = [each.simulated or each for each in found]
-    result = _joined(subject, plan, searches, found)
+    with deferred_interrupts():
+        result = runs.after_the_searches(_joined(subject, plan, searches, found))
     result = with_untraced_shortages(
         plan, attrs.evolve(result, properties=(*result.properties, *simulations.without_row))
     )
@@ -222,6 +227,19 @@ class _Simulations:
         prove = partial(self._proved, bounds)
         searches = with_whole_searches(searches, self.of, prove)
         return in_every_placement(searches, prove) if self.scheduler.check.is_strict else searches
+
+    def as_written(self, runs: RunsBesideProofs, searches: Sequence[EventSearch]) -> bool:
+        """Play the scenarios of tied workloads, which a large search must not leave without time. True if one fails."""
+        if not self._may_go_on():
+            return False
+        unbroken = (each for each in searches if not each.refuted)
+        groups = {(row, e.question.event): e.group for e in unbroken for row in e.group.rows(e.question)}
+        refuted = runs.before_the_searches(groups, SIMULATED_SHARE)
+        for one in refuted:
+            self._note(one)
+            for cell in one.traces[0].cells:
+                self._times[groups[cell]].note_refutation()
+        return bool(refuted)
 
     def times_of(self, searches: Sequence[EventSearch]) -> list[GroupTime]:
         """For each search, the time of its group. A simulated shortage lets it begin, too."""

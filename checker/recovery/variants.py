@@ -55,6 +55,22 @@ class Played:
         return self.is_deployed and question not in self.unfinished
 
 
+def within_the_allowance() -> Preparation:
+    """The options for a deployment whose end does not depend on the time that it takes."""
+    return Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)
+
+
+def deployed(plan: EventPlan, group: WorkloadGroup, preparation: Preparation, times: int = 1) -> Simulation | None:
+    """As `simulation_of`; None if the group is too large, or its deployment does not end."""
+    if group.scope.timing != "timed":  # the simulator needs a clock, and each of its runs is an untimed one, too
+        plan = plan.altered({"timing": "timed"})
+    try:
+        simulation = simulation_of(plan, group, preparation, times)
+    except (UsageError, ManifestError):  # it has more pods or nodes than the model allows
+        return None
+    return None if simulation.subject.unstarted else simulation
+
+
 def played(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> Played:
     """Simulate the questions of a group. Each has its own allowance, so that it ends in the same way without others."""
     with suppress(KeyboardInterrupt), immediate_interrupts():
@@ -64,14 +80,7 @@ def played(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool])
 
 
 def _played(plan: EventPlan, group: WorkloadGroup, may_go_on: Callable[[], bool]) -> Played:
-    if group.scope.timing != "timed":  # the simulator needs a clock, and each of its runs is an untimed one, too
-        plan = plan.altered({"timing": "timed"})
-    preparation = Preparation(bounds=Bounds(states=MAX_STEPS), first_only=True, max_instances=MAX_INSTANCES)
-    try:
-        simulation = simulation_of(plan, group, preparation)
-    except (UsageError, ManifestError):  # it has more pods or nodes than the model allows
-        return Played()
-    if simulation.subject.unstarted:
+    if (simulation := deployed(plan, group, within_the_allowance())) is None:
         return Played()
     began: dict[Question, int] = {}
     unfinished = set[Question]()

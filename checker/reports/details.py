@@ -16,6 +16,7 @@ from clusterproof.checker.reports.first_screen import extent
 from clusterproof.checker.reports.mistakes import mistake_sections
 from clusterproof.checker.reports.proof_basis import audit_lines, between_timers, reductions_by_basis, with_caveats
 from clusterproof.checker.reports.report_data import ReportData
+from clusterproof.checker.reports.scenario_lines import scenario_lines
 from clusterproof.checker.reports.terminal import Terminal
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
@@ -38,7 +39,7 @@ def details(outcome: ReportData) -> str:
     result, terminal = outcome.result, outcome.terminal
     counts = _counts(outcome) if result.coverage is None else _each_alone(coverage_rows(result, result.coverage))
     if result.coverage is not None and outcome.subject.request.events:
-        counts = _each_alone([("searched", extent(outcome))])
+        counts = iter([("searched", [extent(outcome), *scenario_lines(result)])])
     written = [
         ("wrote", [", ".join(map(str, outcome.evidence.files))]),
         ("", [outcome.evidence.message, outcome.evidence.warning]),
@@ -140,6 +141,7 @@ def _counts(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
         "searched",
         [", ".join(parts), extent, *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)],
     )
+    yield "", [*scenario_lines(result)]
     if kept:
         yield "", [f"some orders of steps were left out: {counted(sum(one.states for one in kept), 'state')} kept"]
     if result.symmetry != "none":

@@ -61,6 +61,7 @@ class Finding:
                 [("happened" if isinstance(self.says, Counted) else "expected", [self.says])], COLUMN
             )
             return
+        yield from terminal.rows([("", [self.traces[0].summary])], COLUMN)
         yield from terminal.rows([("events", limited(self._event_lines(), MAX_REASONS, MORE_LINES))], COLUMN)
         yield from self.cause_lines(terminal)
         outage = self.traces[0].outage

@@ -25,6 +25,7 @@ from clusterproof.checker.reports.proof_basis import (
     notes_on_names,
 )
 from clusterproof.checker.reports.report_data import ReportData
+from clusterproof.checker.reports.scenario_lines import scenario_lines
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.cell import NOT_ASKED, SIMULATED, UNCHANGED
 from clusterproof.checker.results.coverage import PROVES_NOTHING
@@ -268,6 +269,7 @@ def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     yield "together", subject.together[:MAX_GROUPS]
     yield "part", [subject.part.description] if subject.part else []
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]
+    yield "", scenario_lines(result)
     for heading, text in frequency_rows(result.coverage, MAX_FREQUENCIES) if result.coverage else ():
         yield heading, [text]
     yield "based on", basis_in_plain_words(result, is_cluster=subject.is_cluster)

@@ -30,6 +30,7 @@ from clusterproof.checker.reports.proof_basis import audit_lines, reductions_by_
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.report_files import Report
 from clusterproof.checker.reports.room_answer import CanLose, room_answer
+from clusterproof.checker.reports.scenario_lines import scenario_lines
 from clusterproof.checker.reports.trace_story import trace_story
 from clusterproof.checker.reports.version import day_of_report, installed_version
 from clusterproof.checker.reports.words import in_files
@@ -274,7 +275,7 @@ def _facts(outcome: ReportData) -> Iterator[tuple[str, tuple[str, ...]]]:
     yield "Scope", tuple(filter(None, [subject.scope]))
     yield "Unchecked", subject.excused
     yield "Part", (subject.part.description,) if subject.part else ()
-    yield "Searched", (extent(outcome), *in_files(result.disk_bytes))
+    yield "Searched", (extent(outcome), *scenario_lines(result), *in_files(result.disk_bytes))
     yield "Based on", tuple(reductions_by_basis(result))
     yield "Audit", tuple(audit_lines(result))
     yield "Assumed", tuple(line for line in result.assumptions if not isinstance(line, BudgetAssumption))

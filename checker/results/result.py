@@ -13,6 +13,7 @@ from clusterproof.checker.results.coverage import Coverage
 from clusterproof.checker.results.displayed import Displayed
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
+from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import StopReason
 from clusterproof.checker.results.trace import ERROR_KIND, Trace
@@ -216,6 +217,8 @@ class CheckResult(Displayed):
     """For a check of events, the verdict on each workload and event."""
     unrecovered: tuple[PropertyResult, ...] = ()
     """What events break, if a command has simulated them without being asked. They change no exit code."""
+    scenarios: PlayedScenarios = attrs.Factory(PlayedScenarios)
+    """With events, the runs of the cluster as it is written."""
 
     @property
     def caveats(self) -> dict[Limit, list[str]]:
@@ -365,6 +368,7 @@ class CheckResult(Displayed):
             **({"ticking": self.ticking.to_json()} if self.ticking else {}),
             **({"cells": [each.to_json() for each in self.cells]} if self.cells else {}),
             **({"unrecovered": [*map(_unrecovered, self.unrecovered)]} if self.unrecovered else {}),
+            **({"scenarios": self.scenarios.to_json()} if self.scenarios else {}),
             **covered,
             **verified,
             **({"warnings": list(self.warnings)} if self.warnings else {}),

@@ -196,6 +196,8 @@ class Trace(Displayed):
     messages: tuple[Message, ...] = ()
     events: tuple[str, ...] = ()
     """The faults and user actions that it needs, as `component.action`, if a search by events has found it."""
+    summary: str = ""
+    """These events and their outcome in one sentence, if a scenario has found it."""
     cells: tuple[tuple[str, str], ...] = field(default=(), eq=False)
     """In a check of events, the workload and the event of each cell that it refutes. Its file does not keep them."""
     outnumbered_pods: int = 0

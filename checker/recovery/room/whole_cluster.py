@@ -126,14 +126,20 @@ def _has_offers(plan: EventPlan) -> bool:
     )
 
 
+def with_shared_room(plan: EventPlan) -> EventPlan | None:
+    """The plan in which a small cluster is one group; None if that adds no real run."""
+    if plan.room is None or plan.room.load.is_ample or _has_offers(plan) or not plan.groups:
+        return None
+    rows = [*dict.fromkeys(name for each in plan.groups for name in each.workloads)]
+    questions = [*dict.fromkeys(question for each in plan.groups for question in each.questions)]
+    apart = grouped((each.effects.loses_a_zone, each) for each in questions).values()
+    searches = (WholeSearch.of(plan, rows, each, from_dump=True) for each in apart)
+    plans = [each.plan for each in searches if each is not None and each.can_refute]
+    if len(plans) < len(apart):
+        return None
+    return attrs.evolve(plans[0], groups=tuple(group for each in plans for group in each.groups))
+
+
 def for_simulations(plan: EventPlan) -> EventPlan:
     """The plan for runs that prove nothing. Each group has its guards, and a small cluster shares its room."""
-    if plan.room is not None and not plan.room.load.is_ample and not _has_offers(plan):
-        rows = [*dict.fromkeys(name for each in plan.groups for name in each.workloads)]
-        questions = [*dict.fromkeys(question for each in plan.groups for question in each.questions)]
-        apart = grouped((each.effects.loses_a_zone, each) for each in questions).values()
-        searches = (WholeSearch.of(plan, rows, each, from_dump=True) for each in apart)
-        plans = [each.plan for each in searches if each is not None and each.can_refute]
-        if len(plans) == len(apart):
-            return attrs.evolve(plans[0], groups=tuple(group for each in plans for group in each.groups))
-    return attrs.evolve(plan, groups=tuple(with_its_guards(plan, each) for each in plan.groups))
+    return with_shared_room(plan) or attrs.evolve(plan, groups=tuple(with_its_guards(plan, e) for e in plan.groups))

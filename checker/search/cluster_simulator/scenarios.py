@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import itertools
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
@@ -20,6 +21,7 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.monitor import LIVENESS
 from clusterproof.checker.search.simulator import Simulator
+from clusterproof.checker.search.simulator.records import StepLimitError
 from clusterproof.checker.search.simulator.tasks import draw
 from clusterproof.checker.search.simulator.traces import Rows
 from clusterproof.checker.search.walks.context import WalkContext
@@ -27,9 +29,11 @@ from clusterproof.checker.search.walks.fair_suffix import liveness_violations
 from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
 from clusterproof.equal_names import is_all_built_in
-from clusterproof.models.kubernetes.components import scheduler
+from clusterproof.models.kubernetes.api.refs import Ref
+from clusterproof.models.kubernetes.components import apiserver, scheduler
+from clusterproof.models.kubernetes.one_way_needs import CREATIONS
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
-from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
@@ -41,6 +45,7 @@ ROUNDS = 3
 """How often a cluster that does not come to rest gets that many instants, and its repairs."""
 MIN_STEPS, STEPS_PER_POD = 2_000, 500
 """The limit of one instant."""
+_CREATIONS = frozenset(map(str, CREATIONS))
 
 
 @frozen
@@ -54,6 +59,20 @@ class Move:
     """The number of instants that pass afterwards. With 0 no controller acts, and None waits until nothing changes."""
     is_repaired: bool = True
     """Whether machines return and drained workers are uncordoned after these instants. At the end, all do."""
+    steps: int = 0
+    """The number of steps that follow these instants, so that the next move comes in the middle of one."""
+    workload: str = ""
+    """Restricts the targets to this workload, its pods or their nodes. The fullest node then comes first."""
+
+
+@frozen
+class MadeMove:
+    """A move that was possible."""
+
+    move: Move
+    target: tuple[Any, ...]
+    during: tuple[MadeMove, ...]
+    """The earlier moves from which the cluster had not recovered yet."""
 
 
 @frozen
@@ -69,6 +88,8 @@ class Scenario:
     """The workloads whose pods are bound after all other steps of their instant."""
     nodes: NodesOfPods = attrs.field(factory=dict, eq=False)
     """Where the pods should be in the end. A new pod takes such a node if it can."""
+    creates_last: bool = False
+    """Whether pods are created after all other steps of their instant, so that no replacement wins a race."""
 
 
 class ScenarioPlayer(Simulator[Cluster]):
@@ -78,8 +99,14 @@ class ScenarioPlayer(Simulator[Cluster]):
         assert system.is_timed
         first = system.initial_states[placement]
         actions = [each for component in system.components for each in component.actions]
-        self._keys: dict[Action[Any], tuple[int]] = {}
-        self._last, self._wanted = frozenset[str](), WantedNodes(first.scope, {})
+        self._scenario, self._wanted = Scenario(), WantedNodes(first.scope, {})
+        self._priorities: dict[Hashable, int] = {}
+        self._taken = Counter[Hashable]()
+        self._creations = {each for each in actions if str(each) in _CREATIONS}
+        self._pools = {each.name: each.pods for each in pod_pools(first.scope)}
+        self._is_settled = True
+        self.made: list[MadeMove] = []
+        """The moves of the last scenario."""
         orders = {each: partial(self._order_of, each) for each in actions}
         maps = (name for name in hints_of_fields(Cluster) if isinstance(getattr(first, name), Map))
         super().__init__(attrs.evolve(system, initial=first), orders=orders, constants=["scope", *maps])
@@ -91,7 +118,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         self._repairs = [each for each in possible if each.fairness is not None]
         self._patience = MIN_INSTANTS + INSTANTS_PER_POD * len(first.pods)
         self.max_steps = MIN_STEPS + STEPS_PER_POD * len(first.pods)
-        self.prefer = self._preferred_node
+        self.prefer, self.on_step = self._preferred_node, self._note_step
         self.recording = True
         self.settle()
         self._start = self.mark()
@@ -124,14 +151,18 @@ class ScenarioPlayer(Simulator[Cluster]):
         return moves or [Move(action)]
 
     def rewind(self) -> None:
-        """Return to the initial state."""
+        """Return to the state in which scenarios begin."""
         self.undo(self._start)
+
+    def begin_after(self, scenario: Scenario) -> None:
+        """Let all further scenarios continue this one. Their counterexamples have its steps. Raises LimitError."""
+        self.play(scenario)
+        self._start = self.mark()
 
     def play(self, scenario: Scenario) -> bool:
         """Play a scenario to its end. Return whether a liveness property looks broken there. Raises LimitError."""
-        self.seed = scenario.order
-        self._keys = {each: (draw(self.seed, str(each)),) for each in self._actions if scenario.order}
-        self._last, self._wanted.nodes = scenario.last, scenario.nodes
+        self._scenario, self.seed, self._wanted.nodes = scenario, scenario.order, scenario.nodes
+        self._priorities, self._taken, self.made = {}, Counter(), []
         self.rewind()
         try:
             if scenario.starts_late:
@@ -140,15 +171,47 @@ class ScenarioPlayer(Simulator[Cluster]):
                 self._make(move)
             return self._ends_badly()
         finally:
-            self.steps_played += self.steps
+            self.steps_played += self.steps - self._start.steps
 
     def _make(self, move: Move) -> None:
-        targets = self.targets(move.action)
+        targets, during = self._targets_of(move), self._unfinished_moves()
         first = move.target % max(len(targets), 1)
-        if any(self.do(move.action, *each) for each in dict.fromkeys(targets[first:] + targets[:first])):
-            self._wait(self._patience if move.instants is None else move.instants)
-            if move.is_repaired:
-                self._repair()
+        for target in dict.fromkeys(targets[first:] + targets[:first]):
+            if self.do(move.action, *target):
+                self.made.append(MadeMove(move, target, during))
+                self._pause_after(move)
+                return
+
+    def _targets_of(self, move: Move) -> list[tuple[Any, ...]]:
+        targets, pods = self.targets(move.action), self.state.pods
+        if not move.workload:
+            return targets
+        own = [p for p in self._pools.get(move.workload, ()) if p in pods]
+        load = Counter(each.node for each in pods.values())
+        nodes = sorted((pods[p].node for p in own), key=load.__getitem__, reverse=True)
+        names = dict.fromkeys([Ref.named(move.workload).qualified_name, *own, *nodes])
+        return [(each,) for each in names if (each,) in targets] or targets
+
+    def _pause_after(self, move: Move) -> None:
+        self._wait(self._patience if move.instants is None else move.instants)
+        self._is_settled = move.instants != 0
+        if move.steps and (not self._is_settled or self.advance()):
+            self._is_settled = False
+            with suppress(StepLimitError):
+                self._settle(self.steps + move.steps - 1)
+                self._is_settled = True
+        if move.is_repaired:
+            self._repair()
+
+    def _unfinished_moves(self) -> tuple[MadeMove, ...]:
+        if not self.made:
+            return ()
+        recent = (*self.made[-1].during, self.made[-1])
+        if not self._is_settled or not apiserver.is_serving(self.state) or self._looks_broken(only_built_in=True):
+            return recent
+        c = self.state
+        away = [(n,) for n in c.scope.nodes if not c.machines[n].up or c.drains[n] is not DrainState.NONE]
+        return tuple(each for each in recent if each.target in away)
 
     def _wait(self, instants: int) -> bool:
         """Let some instants pass. Return whether the cluster has come to rest."""
@@ -177,8 +240,9 @@ class ScenarioPlayer(Simulator[Cluster]):
                 break
         return True  # only rows show whether it is a loop, and what holds there
 
-    def _looks_broken(self) -> bool:
-        properties = (each for each in self.system.properties if each.kind in LIVENESS)
+    def _looks_broken(self, *, only_built_in: bool = False) -> bool:
+        liveness = (each for each in self.system.properties if each.kind in LIVENESS)
+        properties = filter(is_all_built_in, liveness) if only_built_in else liveness
         return any(self._is_false(each, ids) for each in properties for ids in itertools.product(*self._domains(each)))
 
     def _is_false(self, prop: Property[Any], arguments: tuple[Any, ...]) -> bool:
@@ -190,9 +254,21 @@ class ScenarioPlayer(Simulator[Cluster]):
         return not all(each.holds for each in found)
 
     def _order_of(self, action: Action[Any], *arguments: Any) -> tuple[int, ...]:
-        if action is scheduler.bind and self._last and self._wanted.workload_of(*arguments) in self._last:
-            return (0,)
-        return self._keys.get(action, ())
+        last = self._scenario.last
+        is_late = self._scenario.creates_last and action in self._creations
+        if action is scheduler.bind and last:
+            is_late = self._wanted.workload_of(*arguments) in last
+        if not self.seed:
+            return (is_late,) if is_late else ()
+        if (instance := (action, arguments)) not in self._priorities:
+            self._priorities[instance] = draw(self.seed, str(action), arguments, self._taken[instance])
+        return is_late, self._priorities[instance]
+
+    def _note_step(self, action: Action[Any], arguments: tuple[Any, ...]) -> None:
+        """An instance gets a new priority after each of its steps. Other moves leave it alone, so scenarios shrink."""
+        if self.seed:
+            self._taken[action, arguments] += 1
+            self._priorities.pop((action, arguments), None)
 
     def _preferred_node(self, action: Action[Any], arguments: tuple[Any, ...], options: Sequence[Any]) -> Any:
         """A wanted node, or else the one with the fewest pods."""

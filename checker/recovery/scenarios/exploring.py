@@ -1,0 +1,151 @@
+"""Divides the time of `explore` among the written groups. Those with ties come first, and get what is left."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import cached_property, partial
+from typing import TypeVar
+
+from attrs import field
+
+from clusterproof.checker import work_clock
+from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.inputs.targets.subject import Subject
+from clusterproof.checker.interrupts import dropped_when, was_interrupted
+from clusterproof.checker.recovery.alone import one_placement
+from clusterproof.checker.recovery.cells import cells_of
+from clusterproof.checker.recovery.plan import EventPlan
+from clusterproof.checker.recovery.scenarios.choosing import MAX_MOVES
+from clusterproof.checker.recovery.scenarios.mixing import failing_mix, with_fewest_events
+from clusterproof.checker.recovery.scenarios.stage import SEVERAL, RunVerdicts, Stage
+from clusterproof.checker.recovery.scenarios.starts import Starts
+from clusterproof.checker.recovery.scenarios.written import WrittenCluster, WrittenGroup
+from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.cell import CellKey, EventCell
+from clusterproof.checker.results.result import PropertyKey, PropertyResult
+from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
+from clusterproof.checker.running.one_search import OneSearch
+from clusterproof.data_classes import define
+from clusterproof.deadlines import Overdue
+
+T = TypeVar("T")
+
+TIED_SHARE = 10
+"""Each tie of a group gets this many times the time of a workload that stands alone."""
+ENDLESS = 10**9
+DRAWING_END = 0.8
+"""The share of the time after which findings are only shrunk, and their fixes tried."""
+
+
+@define(eq=False, kw_only=True)
+class WrittenSearch:
+    """Plays the fixed scenarios and the mixes of all groups, until each has a finding."""
+
+    subject: Subject
+    search: OneSearch
+    seed: int
+    started: float
+    progress: ProgressLine
+    earlier: Sequence[PropertyResult]
+    """What single events have refuted without the waits."""
+    results: list[PropertyResult] = field(init=False, factory=list)
+    parts: list[EventCell] = field(init=False, factory=list)
+    played: PlayedScenarios = field(init=False, factory=PlayedScenarios)
+    followed_waits: set[str] = field(init=False, factory=set)
+    """The assumptions of the single events that these scenarios have done without."""
+    _tested: set[str] = field(init=False, factory=set)
+    _mixed: set[WrittenGroup] = field(init=False, factory=set)
+    """The groups that have had their turn."""
+    _unplayable: set[WrittenGroup] = field(init=False, factory=set)
+
+    @cached_property
+    def _cells(self) -> set[CellKey]:
+        cells = cells_of(EventPlan.of(self.subject))
+        return {*cells, *((row, SEVERAL.event) for row, _ in cells)}
+
+    def run(self) -> None:
+        """Search until the examples or the time are used up. Ctrl-C must be deferred."""
+        cluster = WrittenCluster(self.subject)
+        groups = self._in_time(partial(cluster.groups_for, self._cells))
+        unreached = EventPlan.of(self.subject).groups
+        if groups is not None:
+            self._round(groups, self.search.examples or profile_named(self.search.profile).scenarios, self.seed)
+            if not self.search.examples:
+                self._round([each for each in groups if each.ties], ENDLESS, self.seed + 1)
+            unreached = tuple(each.group for each in groups if self._is_open(each) and each not in self._mixed)
+            self.followed_waits = cluster.followed_waits(self._tested)
+        for each in unreached:
+            self.played += PlayedScenarios.skipping(each.workloads, Skipped.NO_TIME)
+
+    def _in_time(self, build: Callable[[], T]) -> T | None:
+        """None if the time or Ctrl-C ends the work."""
+        end = self._at(DRAWING_END)
+        with suppress(KeyboardInterrupt, Overdue), dropped_when(lambda: work_clock.now() > end):
+            if _is_before(end):
+                return build()
+        return None
+
+    def _at(self, share: float) -> float:
+        return self.started + share * self.search.seconds
+
+    def _round(self, groups: Sequence[WrittenGroup], examples: int, seed: int) -> None:
+        groups = [*filter(self._is_open, groups)]
+        shares = [1 + TIED_SHARE * each.ties for each in groups]
+        for number, written in enumerate(groups):
+            self.progress.tasks("groups of workloads", number, len(groups))
+            starts = Starts(written=written, preparation=one_placement, times=MAX_MOVES, known=self._known())
+            if self._is_open(written) and (stage := self._in_time(partial(Stage, starts))):
+                now = work_clock.now()
+                end = now + (self._at(DRAWING_END) - now) * shares[number] / sum(shares[number:])
+                self._play_fixed(stage, (now + end) / 2)
+                self._play_mixes(stage, examples, seed, end)
+                self.played += stage.played
+                self._tested.update(written.group.workloads if stage.played.runs else ())
+                self.parts += (each for each in stage.waiting if each.key in self._cells)
+
+    def _known(self) -> set[PropertyKey]:
+        return {one.key for one in (*self.earlier, *self.results)}
+
+    def _is_open(self, written: WrittenGroup) -> bool:
+        """Whether a group is worth further scenarios."""
+        traces = [trace for one in (*self.earlier, *self.results) for trace in one.traces]
+        if written in self._unplayable:
+            return False
+        if not (traces and self.search.stops_after_finding):
+            return True
+        refuted = {row for each in traces for row, _ in each.cells}
+        return not self.search.stop_at_first and refuted.isdisjoint(written.group.workloads)
+
+    def _play_fixed(self, stage: Stage, end: float) -> None:
+        """The scenarios of `check` come first, because a finding with one event says the most."""
+        written = stage.starts.written
+        for each in stage.broken_placements():
+            self._note(each)
+        if not stage.starts.healthy:
+            self._unplayable.add(written)
+        if not written.ties or written in self._mixed:
+            return
+        for question in sorted(written.group.questions, key=lambda each: not each.effects.takes_a_worker):
+            if self._is_open(written) and _is_before(end) and (failed := stage.first_failure(question)):
+                self._note(stage.verdicts_of(failed, self.earlier))
+
+    def _play_mixes(self, stage: Stage, examples: int, seed: int, end: float) -> None:
+        if not self._is_open(stage.starts.written):
+            return
+        stage.starts.known, runs, may_go_on = self._known(), stage.played.runs, partial(_is_before, end)
+        failed = failing_mix(stage, examples=examples, seed=seed, database=self.search.database, may_go_on=may_go_on)
+        if failed:
+            failed = with_fewest_events(stage, failed, partial(_is_before, self._at(1)))
+            self._note(stage.verdicts_of(failed, [*self.earlier, *self.results]))
+        if stage.played.runs > runs:
+            self._mixed.add(stage.starts.written)
+
+    def _note(self, run: RunVerdicts) -> None:
+        results, parts = run.refuting(lambda part: part.key in self._cells)
+        self.results += results
+        self.parts += parts
+
+
+def _is_before(moment: float) -> bool:
+    return not was_interrupted() and work_clock.now() < moment

@@ -1,0 +1,122 @@
+"""The groups for scenarios: each client with its servers, its certain waits, its webhooks and its written size."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from contextlib import suppress
+from functools import cached_property
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.facts.dependencies.checks import SETTING
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import AUTOSCALED
+from clusterproof.checker.inputs.targets.subject import Preparation, Subject
+from clusterproof.checker.recovery.cells import cells_of
+from clusterproof.checker.recovery.plan import EventPlan, WorkloadGroup
+from clusterproof.checker.recovery.planning import events_subject, planned_group
+from clusterproof.checker.recovery.questions import Question
+from clusterproof.checker.recovery.room.whole_cluster import with_shared_room
+from clusterproof.checker.results.cell import CellKey
+from clusterproof.data_classes import define, frozen
+from clusterproof.groups import grouped
+from clusterproof.models.kubernetes.manifests.errors import ManifestError
+from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
+
+
+@frozen(eq=False)
+class WrittenGroup:
+    """A group whose model lacks nothing that its pods need."""
+
+    plan: EventPlan
+    """The plan with the settings of that model."""
+    group: WorkloadGroup
+    """Its servers have rows and rollouts in it, too."""
+
+    @property
+    def ties(self) -> int:
+        """In how many ways its pods may wait for each other. The event for circular waits is mixed with no other."""
+        return 0 if all(each.is_added for each in self.group.questions) else _ties_of(self.group)
+
+    @property
+    def cells(self) -> set[CellKey]:
+        """The cells of all its questions."""
+        return {cell for each in self.group.questions for cell in self.cells_of(each)}
+
+    def cells_of(self, question: Question) -> set[CellKey]:
+        """The cells that a run of one event may refute."""
+        return {(row, question.event) for row in self.group.rows(question)}
+
+
+@define(eq=False)
+class WrittenCluster:
+    """Divides a cluster in the same way whichever cells are selected, so that a selection proves no more."""
+
+    subject: Subject
+
+    @cached_property
+    def _plan(self) -> EventPlan:
+        """The setting follows only certain waits, so a guess refutes nothing."""
+        plan, request = EventPlan.of(self.subject), self.subject.request
+        if SETTING not in request.settings and (plan.whole.facts.waits or plan.whole.facts.cycles.workloads):
+            request = attrs.evolve(request, settings={**request.settings, SETTING: "on"})
+            with suppress(UsageError, ManifestError):  # the waits join more pods than a model allows
+                preparation = Preparation(inputs=self.subject.inputs, own=plan.whole.own)
+                plan = events_subject(plan.title, request, preparation).plan
+        groups = (each for each in plan.all_groups if not each.is_idle and all(map(plan.whole.has_row, each.workloads)))
+        return attrs.evolve(plan, groups=tuple(groups)).only(lambda _, each: plan.can_decide(each))
+
+    @cached_property
+    def _shared(self) -> EventPlan | None:
+        return with_shared_room(self._plan.only(lambda _, each: not each.is_added))
+
+    def followed_waits(self, workloads: Collection[str]) -> set[str]:
+        """What a search assumes about some workloads, and their scenarios do not."""
+        without, followed = (
+            {str(each.limit) for each in plan.whole.facts.limits(plan.whole.facts.scope, workloads)}
+            for plan in (EventPlan.of(self.subject), self._plan)
+        )
+        return without - followed
+
+    def tied_cells(self) -> set[CellKey]:
+        """The cells of the workloads that need or influence each other in more ways than by taking room."""
+        tied = (each for each in self._plan.groups if each.modelled_guards or _ties_of(each))
+        return {cell for each in tied if not each.questions[0].is_added for cell in self._cells_of(each)}
+
+    def groups_for(self, cells: Collection[CellKey]) -> list[WrittenGroup]:
+        """The groups that have some of these cells, those with the most ties first."""
+        own = [each for each in self._plan.groups if not self._cells_of(each).isdisjoint(cells)]
+        found = list[WrittenGroup]()
+        if own and self._shared:
+            found += (WrittenGroup(_at_written_size(self._shared), each) for each in self._shared.groups)
+            own = [each for each in own if each.questions[0].is_added]
+        # The events that a proof keeps apart for the sake of circular waits can be mixed here.
+        alike = grouped(((e.with_modelled_guards, e.loses_a_zone, e.questions[0].is_added), e) for e in own)
+        found += map(self._joined, alike.values())
+        return sorted(found, key=lambda each: each.ties, reverse=True)
+
+    def _joined(self, alike: Sequence[WorkloadGroup]) -> WrittenGroup:
+        plan, group = self._plan, alike[0]
+        if len(alike) > 1 or group.modelled_guards:
+            questions = dict.fromkeys(one for each in alike for part in _with_servers(each) for one in part.questions)
+            request = attrs.evolve(plan.request, group=group.with_modelled_guards)
+            group = planned_group(plan.whole, request, [*filter(plan.can_decide, questions)], None)
+        return WrittenGroup(_at_written_size(plan), group)
+
+    def _cells_of(self, group: WorkloadGroup) -> set[CellKey]:
+        return {*cells_of(attrs.evolve(self._plan, groups=_with_servers(group)))}
+
+
+def _with_servers(group: WorkloadGroup) -> tuple[WorkloadGroup, ...]:
+    return group, *(each.server for each in group.modelled_guards)
+
+
+def _ties_of(group: WorkloadGroup) -> int:
+    model = group.constants
+    return max(len(pod_pools(model)) - 1, 0) + sum(map(bool, (model.webhooks, model.quotas, model.needed)))
+
+
+def _at_written_size(plan: EventPlan) -> EventPlan:
+    if AUTOSCALED in plan.request.settings or plan.additions.needs_autoscalers:
+        return plan
+    return plan.altered({AUTOSCALED: "written"})

@@ -1,0 +1,54 @@
+"""What the row `searched` says about the scenarios of a cluster as it is written."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Collection, Iterator
+
+from clusterproof.checker.results.result import CheckResult
+from clusterproof.checker.results.scenarios import PlayedScenarios, Skipped
+from clusterproof.checker.results.verdict import Verdict
+from clusterproof.groups import grouped
+from clusterproof.wording import counted, series, some_of
+
+_SKIPPED = {
+    Skipped.TOO_LARGE: "Some scenarios for {} were skipped, because they exceed the allowance of steps.",
+    Skipped.UNHEALTHY: "Some scenarios for {} were skipped, because not all pods become ready even without an event.",
+    Skipped.NO_TIME: "No time was left to mix events for {}. To reach them, set a higher --bound seconds=N.",
+}
+
+
+def scenario_lines(result: CheckResult) -> Iterator[str]:
+    """The runs beside the proofs of a check, or the overlaps of a random search, and then the skipped groups."""
+    played = result.scenarios
+    if result.coverage is None and played.runs:
+        yield _beside_proofs(played)
+    elif result.coverage is not None and played and not result.traces:
+        yield _overlaps(played.overlapped)
+    refuted = {each.workload for each in result.cells if each.verdict is Verdict.REFUTED}
+    skipped = ((why, name) for names, why in played.skipped for name in names if name not in refuted)
+    for why, names in grouped(skipped).items():
+        yield _SKIPPED[why].format(some_of(dict.fromkeys(names)))
+
+
+def _beside_proofs(played: PlayedScenarios) -> str:
+    kinds = ((played.crowded, "with a crowded worker"), (played.after_a_drain, "after an earlier drain"))
+    line = f"{counted(played.runs, 'simulated run')} of the cluster as it is written"
+    if special := [f"{count:,} {words}" for count, words in kinds if count]:
+        return f"{line}, including {series(special)}"
+    return line
+
+
+def _overlaps(pairs: Collection[tuple[str, str]]) -> str:
+    """Names the pairs that were played, or else those that were not if these are fewer."""
+    if not pairs:
+        return "No two events overlapped."
+    events = sorted({event for each in pairs for event in each})
+    missing = [each for each in itertools.combinations(events, 2) if each not in pairs]
+    twice = [each for each in events if (each, each) in pairs]
+    if len(pairs) <= len(missing) + len(events) + len(twice):
+        return f"These events overlapped: {series(map(' + '.join, sorted(pairs)))}."
+    line = f"Every pair of {series(events)} overlapped"
+    if missing:
+        line += f", except {series(map(' + '.join, missing))}"
+    return f"{line}. Two events of one kind overlapped for {series(twice)}." if twice else f"{line}."

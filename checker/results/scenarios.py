@@ -1,0 +1,62 @@
+"""What the scenarios of a cluster as it is written have covered."""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import Any
+
+from clusterproof.data_classes import frozen
+
+
+class Skipped(Enum):
+    """Why a group has not met all its scenarios."""
+
+    TOO_LARGE = "too-large"
+    UNHEALTHY = "unhealthy"
+    """Some pods do not become ready in one of its placements, even without an event."""
+    NO_TIME = "no-time"
+
+
+@frozen(kw_only=True)
+class PlayedScenarios:
+    """The counts of some scenarios, which can be added up."""
+
+    runs: int = 0
+    steps: int = 0
+    crowded: int = 0
+    """The runs that began with a crowded worker."""
+    after_a_drain: int = 0
+    """The runs that began after a finished drain."""
+    overlapped: frozenset[tuple[str, str]] = frozenset()
+    """The pairs of events of which one began before the cluster had recovered from the other."""
+    skipped: tuple[tuple[tuple[str, ...], Skipped], ...] = ()
+    """The workloads of each group that has missed some scenarios."""
+
+    @classmethod
+    def skipping(cls, workloads: tuple[str, ...], why: Skipped) -> PlayedScenarios:
+        """The record of one skipped group."""
+        return cls(skipped=((workloads, why),))
+
+    def __bool__(self) -> bool:
+        return bool(self.runs or self.skipped)
+
+    def __add__(self, other: PlayedScenarios) -> PlayedScenarios:
+        return PlayedScenarios(
+            runs=self.runs + other.runs,
+            steps=self.steps + other.steps,
+            crowded=self.crowded + other.crowded,
+            after_a_drain=self.after_a_drain + other.after_a_drain,
+            overlapped=self.overlapped | other.overlapped,
+            skipped=tuple(dict.fromkeys((*self.skipped, *other.skipped))),
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        """As JSON."""
+        return {
+            "runs": self.runs,
+            "steps": self.steps,
+            "crowded": self.crowded,
+            "after_a_drain": self.after_a_drain,
+            "overlapped": sorted(map(list, self.overlapped)),
+            "skipped": [{"workloads": [*names], "reason": why.value} for names, why in self.skipped],
+        }
