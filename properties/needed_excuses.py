@@ -5,7 +5,6 @@ from __future__ import annotations
 from itertools import islice
 
 from clusterproof import Claims, claim, eventually_always
-from clusterproof.equal_names import ignores_names
 from clusterproof.models.kubernetes.components import daemonset_controller
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster
@@ -56,7 +55,6 @@ def _of_daemon_set(c: Cluster, d: DaemonSetId) -> Excuse | None:
 
 
 @eventually_always(name=NEEDS_NO_EXCUSE)
-@ignores_names
 def deployments_need_no_excuse(c: Cluster, d: DeploymentId) -> Claims:
     """After the last fault, a Deployment does not wait for a lost worker."""
     yield from _claim_none(_of_deployment(c, d) if lost_workers(c) else None)

@@ -15,6 +15,12 @@ from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.checker.recovery.additions import may_divide
 from clusterproof.checker.recovery.cells import Owners, owners_in, repeats, with_cells, workloads_behind
+from clusterproof.checker.recovery.excuse_search import (
+    searched_excuses,
+    simulated_returns,
+    unsearched_return,
+    with_returning_workers,
+)
 from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.impossible import limits_of_event
 from clusterproof.checker.recovery.large_searches import allowance_of, as_simulated, is_too_large, only_simulated
@@ -32,7 +38,7 @@ from clusterproof.checker.reports.progress import ProgressLine
 from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyKey, PropertyResult, limited
-from clusterproof.checker.results.stop_reason import INTERRUPTED, StoppedBy, StopReason, stopped_by
+from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.trace import Trace
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.running.joined_groups import GroupResult
@@ -85,6 +91,8 @@ class EventSearch:
     question: Question
     refuted: tuple[PropertyResult, ...] = ()
     """What the simulator has found for its cells."""
+    waiting: tuple[EventCell, ...] = ()
+    """The parts of its cells for the excuses that simulations and other searches have needed."""
     within_reach: frozenset[PropertyKey] = frozenset()
     """Those of them whose runs this search has, too. It must not prove them."""
     is_decided: bool = False
@@ -138,7 +146,24 @@ class EventSearch:
 
     def searched(self, check: OneCheck, bounds: Bounds, progress: ShowProgress, delays: Delay) -> EventResult:
         """Search the model of its group once. delays: what its guards may do to it."""
-        request = self.request
+        limit = TimeLeft(bounds.seconds)
+        subject, result = self._checked(self.request, check, bounds, progress, delays)
+        first = subject.system.initial_states[0]
+        limits = [*limits_of_event(self.plan, self.question, result, first)]
+        found = self._with_cells(GroupResult.of(subject, result), first.scope, limits)
+        if self.limit_if_large is not None and any(map(is_too_large, result.properties)):
+            return attrs.evolve(found, simulated=self._only_simulated(subject, result, limits))
+
+        def unreported(request: Request) -> CheckResult:
+            whole = attrs.evolve(check, checkpoints=None, stop_at_first=False, expects_findings=True)
+            return self._checked(request, whole, attrs.evolve(bounds, seconds=limit.left()), progress, delays)[1]
+
+        waiting = searched_excuses(self.plan, self.group, self.question, found.cells, unreported)
+        return attrs.evolve(found, cells=(*found.cells, *waiting))
+
+    def _checked(
+        self, request: Request, check: OneCheck, bounds: Bounds, progress: ShowProgress, delays: Delay
+    ) -> tuple[Subject, CheckResult]:
         separate = may_divide(self.plan.request)
         preparation = Preparation(bounds=bounds, separate_groups=separate, known_models=self.plan.known_models)
         subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
@@ -154,12 +179,7 @@ class EventSearch:
             result = joined(check.result(subject, progress))
             left = with_time_left(subject, bounds, preparation).system.bounds
             result = with_audit(result, subject.system, left, sum(len(each.questions) for each in self.plan.searched))
-        first = subject.system.initial_states[0]
-        limits = [*limits_of_event(self.plan, self.question, result, first)]
-        found = self._with_cells(GroupResult.of(subject, result), first.scope, limits)
-        if self.limit_if_large is None or not any(map(is_too_large, result.properties)):
-            return found
-        return attrs.evolve(found, simulated=self._only_simulated(subject, result, limits))
+        return subject, result
 
     def _without_search(self) -> EventResult:
         """The result of the simulations, with the limits that nothing has answered since."""
@@ -238,7 +258,7 @@ class EventSearch:
             initial_states=found.initial_states,
             incomplete=found.incomplete,
             independence_property="",
-            cells=(*cells, *self._limited_cells()),
+            cells=(*cells, *self._limited_cells(), *self.waiting),
             lifted=self.lifted,
         )
 
@@ -299,7 +319,21 @@ class _Attempts:
             if found.is_stopped_by(StoppedBy.USER):
                 return search.skipped(INTERRUPTED)
             search = _with_other_size(search, record, found)
-        return self.beside_guards(search)
+        return self.after_the_return(search, self.beside_guards(search))
+
+    def after_the_return(self, search: EventSearch, found: EventResult) -> EventResult:
+        """A rollout that may wait for a lost worker must end if the worker returns."""
+        plan = with_returning_workers(search.plan, search.group, search.question, found.cells)
+        if plan is None:
+            return found
+        refuted = simulated_returns(plan, search.group, search.question, self._limit)
+        returning = EventSearch(plan=plan, group=search.group, question=search.question, refuted=refuted)
+        other = returning.skipped(FIRST_REFUTATION) if refuted else self._optional().once(returning)
+        if other.refuted:
+            return _with_refutations(found, other)
+        if _is_proved(other):
+            return found
+        return attrs.evolve(found, cells=(*found.cells, unsearched_return(plan, search.question)))
 
     def beside_guards(self, search: EventSearch) -> EventResult:
         """Search with the delays that other groups may cause. No trace may rest on one, because none need happen."""
@@ -352,12 +386,20 @@ class _Attempts:
 
 def _with_other_size(search: EventSearch, record: Simplification, found: EventResult) -> EventSearch:
     """A proof at another size answers its record, unless it has needed a limit that the smallest may do without."""
+    search = attrs.evolve(search, waiting=(*search.waiting, *(each for each in found.cells if each.excuse)))
     if _is_proved(found) and found.lifted >= search.group.promises.get(search.question, Promise()).answered:
         return attrs.evolve(search, unanswered=tuple(each for each in search.unanswered if each is not record))
     size = SEARCHED_SIZES[record.cover]
     refuted = (e for e in found.result.properties if e.verdict is Verdict.REFUTED and not repeats(e, search.refuted))
     real = (one for one in refuted if is_real(search.plan, size, has_event=all(each.events for each in one.traces)))
     return attrs.evolve(search, refuted=(*search.refuted, *real))
+
+
+def _with_refutations(found: EventResult, other: EventResult) -> EventResult:
+    refuted = {one.key: one for one in other.result.properties if one.verdict is Verdict.REFUTED}
+    properties = (*refuted.values(), *(one for one in found.result.properties if one.key not in refuted))
+    cells = (*found.cells, *(each for each in other.cells if each.verdict is Verdict.REFUTED))
+    return attrs.evolve(found, result=attrs.evolve(found.result, properties=properties), cells=cells)
 
 
 def _proved(found: EventResult) -> set[PropertyKey]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterproof.assumption_kinds import DetailLine
+from clusterproof.checker.inputs.clusters.cluster_scope import upgrades_of
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
 from clusterproof.checker.inputs.clusters.facts.scalers import scalers
@@ -13,6 +14,7 @@ from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.recovery.lost_zones import reason_for_a_zone, waiting_lines
 from clusterproof.checker.recovery.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.recovery.questions import (
+    DRAIN,
     JOB_KINDS,
     ROLLOUT,
     UNASKED_KINDS,
@@ -30,6 +32,7 @@ from clusterproof.models.kubernetes.check_scope import EFFECTS
 from clusterproof.models.kubernetes.setup.workloads import full_name, replicas_of, workloads_of
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.properties.excuses import Excuse, excuses
+from clusterproof.properties.nodes import drain_is_not_blocked
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.wording import dashed, some_of
 
@@ -44,7 +47,7 @@ def waiting_cells(
         return
     needed = {name: excuse for name, excuse in needed.items() if Ref.named(name).kind not in UNASKED_KINDS}
     # The cell of a rollout answers for its whole group, apart from the workloads whose own cells always say it.
-    if question.workload and needed.keys() - _standing_excuses(group).keys():
+    if question.workload and needed.keys() - standing_excuses(group).keys():
         needed.setdefault(question.workload, Excuse.NEIGHBOUR)
     for row in group.rows(question):
         if excuse := needed.get(row):
@@ -52,7 +55,7 @@ def waiting_cells(
             yield EventCell(workload=row, event=question.event, excuse=why)
 
 
-def _standing_excuses(group: WorkloadGroup) -> dict[str, str]:
+def standing_excuses(group: WorkloadGroup) -> dict[str, str]:
     """The excuses that follow from the manifests. Nobody misses the pod of a DaemonSet on a lost worker."""
     found = _excuses_in(group.constants) if group.scope.may_wait_for_a_worker() else {}
     return {name: excuse for name, excuse in found.items() if excuse != Excuse.DAEMON_SET.value}
@@ -62,18 +65,28 @@ def excused_cells(plan: EventPlan) -> Iterator[EventCell]:
     """The excuses that are known without any run, for each cell in which a worker may stay away."""
     without_pods = _without_pods(plan)
     for group in plan.groups:
-        own = _standing_excuses(group)
+        own = standing_excuses(group)
         for question in group.questions:
             if loses_the_only_node(plan, question):
                 yield from _without_any_node(plan, question, set(group.workloads) - without_pods)
                 continue
             waiting = dict.fromkeys(group.promises.get(question, Promise()).waiting, Excuse.NEED.value) | own
-            if not waiting:
-                continue
-            request = plan.request_for(group, [question])
-            if _budgets_of_losses(request) and CONVERGE in map(dashed, request.properties):
-                rows = (row for row in group.rows(question) if row in waiting and row not in without_pods)
-                yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+            if waiting or plan.additions.has_further_events:
+                waiting = _under(plan.request_for(group, [question]), group, waiting)
+            rows = (row for row in group.rows(question) if row in waiting and row not in without_pods)
+            yield from (EventCell(workload=row, event=question.event, excuse=waiting[row]) for row in rows)
+
+
+def _under(request: Request, group: WorkloadGroup, waiting: dict[str, str]) -> dict[str, str]:
+    """The excuses that the faults and properties of one search bring into play. waiting: those from convergence."""
+    asked = {*map(dashed, request.properties)} if budgets_of_losses(request) else set()
+    waiting = waiting if CONVERGE in asked else {}
+    drains = upgrades_of(request) or any(each.action == DRAIN for each in request.actions)
+    if not drains or drain_is_not_blocked.name not in asked:
+        return waiting
+    # The drained worker may be the lost one, whose kubelet confirms no deletion.
+    evicted = (name for name in group.workloads if Ref.named(name).kind not in (*UNASKED_KINDS, "DaemonSet"))
+    return dict.fromkeys(evicted, Excuse.DRAIN.value) | waiting
 
 
 def _without_any_node(plan: EventPlan, question: Question, rows: Iterable[str]) -> Iterator[EventCell]:
@@ -83,7 +96,7 @@ def _without_any_node(plan: EventPlan, question: Question, rows: Iterable[str]) 
             yield EventCell(workload=row, event=question.event, excuse=NO_OTHER_NODE, limits=limits)
 
 
-def _budgets_of_losses(request: Request) -> list[int | str]:
+def budgets_of_losses(request: Request) -> list[int | str]:
     """How often each fault that loses a worker may happen, unless it never does."""
     return [each.budget for name, each in request.faults.items() if each.budget and EFFECTS[name].loses_a_worker]
 
@@ -112,7 +125,7 @@ def excused_lines(plan: EventPlan) -> Iterator[str]:
     if CONVERGE not in map(dashed, request.properties):
         return
     losing = [each.constants for each in plan.groups if each.scope.may_wait_for_a_worker()]
-    if _budgets_of_losses(request) and losing:
+    if budgets_of_losses(request) and losing:
         yield from _after_a_loss(plan, losing, request)
     if any(each.loses_a_zone for each in plan.groups):
         yield from waiting_lines(plan, _without_pods(plan))
@@ -148,11 +161,11 @@ def _after_a_loss(plan: EventPlan, scopes: Sequence[ClusterScope], request: Requ
     found = sorted(each for scope in scopes for each in _excuses_in(scope).items() if each[0] not in without_pods)
     for excuse, names in grouped((excuse, name) for name, excuse in found).items():
         yield DetailLine(f"{', '.join(names)} may wait until a lost node returns, because {excuse}.")
-    if _budgets_of_losses(request) != [1] or scopes[0].user.drains:
+    if budgets_of_losses(request) != [1] or scopes[0].user.drains:
         yield "While a second node is lost or being drained, no workload is required to recover."
     servers = shared_servers(scopes[0].nodes.values())
     if redundant := [f"Node/{each.name}" for each in servers if each.is_redundant]:
         yield f"The failover of the control plane is assumed to work at once ({some_of(redundant)})."
     spared = [f"Node/{each.name}" for each in servers if not each.is_redundant]
-    if spared and _budgets_of_losses(plan.request):  # an event has a limit for this, but a named fault has none
+    if spared and budgets_of_losses(plan.request):  # an event has a limit for this, but a named fault has none
         yield f"No named fault strikes a worker node that the control plane needs ({some_of(spared)})."

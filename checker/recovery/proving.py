@@ -38,6 +38,7 @@ from clusterproof.checker.recovery.scenarios.written import WrittenCluster
 from clusterproof.checker.recovery.unsearched import simulated_result
 from clusterproof.checker.recovery.untraced_shortages import with_untraced_shortages
 from clusterproof.checker.reports.progress import ProgressLine
+from clusterproof.checker.results.cell import EventCell
 from clusterproof.checker.results.reductions import Reduction
 from clusterproof.checker.results.result import CheckResult, Exploration, PropertyResult
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StoppedBy, StopReason, share_of
@@ -299,13 +300,14 @@ def _searches_of(
         simulation = simulation_of(plan, group, attrs.evolve(one_placement(limit.left()), interrupted=interrupted))
     found: list[tuple[Question | None, PropertyResult]] = []
     played: set[Question] = set()
+    waiting: list[EventCell] = []
 
     def may_play(question: Question) -> bool:
         played.add(question)  # if it may not, the time is over, and the caller drops the whole group
         return may_go_on()
 
     with suppress(KeyboardInterrupt, Overdue), dropped_when(lambda: limit.left() == 0):
-        for by, one in played_alone(plan, group, simulation, may_play):
+        for by, one in played_alone(plan, group, simulation, may_play, waiting):
             if one.object_name not in group.judged_elsewhere:
                 found.append((by, one))
                 on_refuted(one)
@@ -320,6 +322,7 @@ def _searches_of(
             plan=plan,
             group=group,
             question=question,
+            waiting=tuple(e for e in waiting if e.event == question.event and e.workload in group.rows(question)),
             unanswered=tuple(playback.unanswered(question)),
             assumed=tuple(playback.assumed()),
             is_simulated=question in played and not simulation.failure,

@@ -47,6 +47,7 @@ from clusterproof.models.kubernetes.setup.initial.groups import (
 )
 from clusterproof.properties.catalogue import CATALOGUE, CLUSTER_WIDE, OPT_IN
 from clusterproof.properties.control_plane_loss import SURVIVE, excused_workloads
+from clusterproof.properties.needed_excuses import WITHOUT_EXCUSES
 from clusterproof.properties.own import lacks_about, workload_of
 from clusterproof.properties.shares import is_about_services, keeps_to_its_share, never_waits_for_resources
 from clusterproof.system import Bounds, System
@@ -161,7 +162,7 @@ def _refuse_unknown_workloads(properties: Sequence[Property[Any]], known: Collec
 
 def _sees_one_group(prop: Property[Any]) -> bool:
     """Whether a property holds for a cluster if it holds for each group."""
-    if prop in CATALOGUE.get(prop.name, ()):
+    if prop in (*CATALOGUE.get(prop.name, ()), *WITHOUT_EXCUSES):
         return bool(prop.parameters) and prop.name not in CLUSTER_WIDE
     return bool(workload_of(prop))
 

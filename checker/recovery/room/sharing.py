@@ -125,10 +125,11 @@ def _limited_by(searches: Sequence[EventSearch], kind: LimitKind) -> list[EventS
 def _answered(search: EventSearch, whole: WholeSearch, cells: Sequence[EventCell]) -> EventSearch:
     """A search of the whole cluster in all placements also has all first deployments.
 
-    cells: those of the whole cluster that are not reported. Their limits still hold.
+    cells: those of the whole cluster that are not reported. Their limits and excuses still hold.
     """
     left = [each for each in search.unanswered if each.cover is not Cover.SHARED_SEARCH]
     left += (Simplification(cover=Cover.NOTHING, limit=one, rows=(e.workload,)) for e in cells for one in e.limits)
     if whole.is_from_dump:
         left.append(one_placement_only(search.group, search.question))
-    return attrs.evolve(search, unanswered=tuple(left))
+    waiting = (EventCell(workload=each.workload, event=each.event, excuse=each.excuse) for each in cells if each.excuse)
+    return attrs.evolve(search, unanswered=tuple(left), waiting=(*search.waiting, *waiting))
