@@ -156,6 +156,8 @@ class EventSearch:
 
         def unreported(request: Request) -> CheckResult:
             whole = attrs.evolve(check, checkpoints=None, stop_at_first=False, expects_findings=True)
+            if subject.groups:  # its properties cannot be pickled for a spawned process
+                whole = attrs.evolve(whole, workers=1)
             return self._checked(request, whole, attrs.evolve(bounds, seconds=limit.left()), progress, delays)[1]
 
         waiting = searched_excuses(self.plan, self.group, self.question, found.cells, unreported)
