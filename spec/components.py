@@ -7,7 +7,7 @@ import inspect
 import typing
 from collections.abc import Callable, Iterable
 from functools import lru_cache
-from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
 from attrs import Factory, field
 
@@ -138,6 +138,13 @@ class Action(_Named, Generic[P]):
         given state does not change, and budgets do not apply.
         """
         return outcomes_of(self, state, args, kwargs)
+
+    if not TYPE_CHECKING:  # type checkers go on reporting the call
+
+        def __call__(self, *_args: object, **_kwargs: object) -> None:
+            """Raise TypeError. Inside another action, the report adds its own advice."""
+            advice = "" if current_recorder() else f"; {self.name}.outcomes(state, ...) returns the next states"
+            raise TypeError(f"'Action' object is not callable{advice}")
 
     def __str__(self) -> str:
         return f"{self.component.name}.{self.name}"

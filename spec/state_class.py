@@ -72,6 +72,11 @@ def _assign(self: object, name: str, value: object) -> None:
     interpreter.assign(self, name, value)
 
 
+def is_frozen(value: object) -> bool:
+    """Whether a value is an object of a state class outside of any action, so that nothing can be assigned to it."""
+    return type(value).__setattr__ is _assign and INTERPRETER.get() is None
+
+
 def _refuse_member(where: str, name: str, member: object, *, own: bool) -> None:
     """Raise SpecError for members that a state class cannot have."""
     if isinstance(member, functools.cached_property):

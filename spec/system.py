@@ -121,6 +121,8 @@ class Narration:
     """Returns a state as {object: {path: value}}, if traces should show that instead of its fields."""
     machinery: Sequence[Action[...]] = ()
     """Actions that many scenarios do not need. They cause no warning if they never happen."""
+    changes: str = ""
+    """A sentence that names the built-in actions which a test has changed. Traces then offer no fixes."""
 
     @property
     def summarizes(self) -> bool:

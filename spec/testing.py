@@ -18,6 +18,7 @@ __all__ = [
     "PropertyFailed",
     "PropertyResult",
     "ReplayError",
+    "ReplicaSetId",
     "SpecWarning",
     "Trace",
     "UsageError",
@@ -26,13 +27,17 @@ __all__ = [
     "WorkloadState",
     "about",
     "assert_fixed",
+    "built_in",
     "check",
     "check_system",
+    "create_pod",
     "delete_pod",
     "drill",
+    "edited",
     "explore",
     "explore_overlaps",
     "explore_system",
+    "plant",
     "pods_of",
     "replay",
     "stop_node",
@@ -63,10 +68,11 @@ if TYPE_CHECKING:
         replay,
         system_from,
     )
+    from clusterproof.checker.testing.components import built_in, edited, plant
     from clusterproof.checker.testing.drills import Finding, drill
-    from clusterproof.models.kubernetes.components.own import delete_pod, pods_of, stop_node, zones_of
+    from clusterproof.models.kubernetes.components.own import create_pod, delete_pod, pods_of, stop_node, zones_of
     from clusterproof.models.kubernetes.state import Cluster
-    from clusterproof.models.kubernetes.state.names import NodeId, PodId
+    from clusterproof.models.kubernetes.state.names import NodeId, PodId, ReplicaSetId
     from clusterproof.properties.own import Container, Job, Pod, WorkloadState, about
     from clusterproof.stepping import Machine
 else:
@@ -82,10 +88,11 @@ else:
         "checker.search.replay.replay": "ReplayError",
         "checker.state_machine": "to_state_machine",
         "checker.testing": "PropertyFailed SpecWarning assert_fixed check explore explore_overlaps replay system_from",
+        "checker.testing.components": "built_in edited plant",
         "checker.testing.drills": "Finding drill",
-        "models.kubernetes.components.own": "delete_pod pods_of stop_node zones_of",
+        "models.kubernetes.components.own": "create_pod delete_pod pods_of stop_node zones_of",
         "models.kubernetes.state": "Cluster",
-        "models.kubernetes.state.names": "NodeId PodId",
+        "models.kubernetes.state.names": "NodeId PodId ReplicaSetId",
         "properties.own": "Container Job Pod WorkloadState about",
         "stepping": "Machine",
     }

@@ -212,15 +212,15 @@ def build_system(
     if not is_cluster(request):
         return source.whole()
     try:
-        return _system_of(source.with_inputs())
+        return system_of(source.with_inputs())
     except UsageError:
         if (request.group or request.actions) and not request.events:  # they may name a hook or an assumed node
             with suppress(UsageError):
-                return _system_of(source.stored_by(Release.V0_4).with_inputs())
+                return system_of(source.stored_by(Release.V0_4).with_inputs())
         if request.group and not request.events and unread is None and _has_own_published_chart(request):
             with suppress(UsageError), InOneLine():  # an earlier `pin` has named the objects of the chart's defaults
                 request = rendered_for_test(attrs.evolve(asked, stored_by=Release.V0_5))
-                return _system_of(attrs.evolve(source, request=request).with_inputs())
+                return system_of(attrs.evolve(source, request=request).with_inputs())
         raise
 
 
@@ -228,7 +228,8 @@ def _has_own_published_chart(request: Request) -> bool:
     return any(unit.namesakes for each in request.rendered.values() for unit in each.units)
 
 
-def _system_of(source: Source) -> System[Any]:
+def system_of(source: Source) -> System[Any]:
+    """The system that is built from a source when it is first used."""
     system = object.__new__(_ClusterSystem)
     system.source = source
     return system
@@ -241,9 +242,9 @@ def as_built_by(system: System[Any], release: Release) -> System[Any] | None:
         return None
     earlier = source.stored_by(release)
     if source.inputs.file_of_nodes or any(each.uninstalled for each in source.inputs.applied):
-        return _system_of(earlier)
+        return system_of(earlier)
     # The files would be read in the same way, and the test may have changed them since.
-    return None if release is Release.V0_4 else _system_of(attrs.evolve(earlier, inputs=source.inputs))
+    return None if release is Release.V0_4 else system_of(attrs.evolve(earlier, inputs=source.inputs))
 
 
 def as_pinned(system: System[Any], steps: Sequence[str] = (), *, simulated: bool = False) -> System[Any]:
@@ -271,6 +272,20 @@ def as_searched(system: System[Any], group: Sequence[str], *, sampled: bool, sim
         return system
     source = attrs.evolve(source, request=attrs.evolve(source.request, group=tuple(group)))
     return (source.with_settings(start="sampled") if sampled else source).whole(simulated=simulated)
+
+
+def as_asked(system: System[Any], asked: Request, *, is_drawn: bool) -> System[Any]:
+    """The system for the request that a trace keeps, which has the faults and commands of its events.
+
+    is_drawn: the trace begins in a random initial state, so there is no need to search for the others.
+    """
+    if (source := source_of(system)) is None:
+        return system
+    kept = {name: getattr(asked, name) for name in ("faults", "actions", "settings", "group", "reductions")}
+    request = attrs.evolve(source.request, events=(), properties=asked.properties, **kept)
+    source = attrs.evolve(source, request=request)
+    preparation = attrs.evolve(source.preparation(), separate_groups=False)
+    return source.subject(attrs.evolve(preparation, bounds=Bounds(states=0)) if is_drawn else preparation).system
 
 
 class InOneLine(AbstractContextManager[None, None]):

@@ -22,7 +22,7 @@ from planted import (
     volumes,
     workloads,
 )
-from planted.planting import Defect
+from planted.defect import Defect
 
 DEFECTS: tuple[Defect, ...] = (
     *addresses.DEFECTS,

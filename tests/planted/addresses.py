@@ -11,7 +11,7 @@ from clusterproof import System, require
 from clusterproof.models.kubernetes.components import load_balancers
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import TargetGroupId
-from planted.planting import Defect
+from planted.defect import Defect
 
 PAUSE = "lifecycle: {preStop: {sleep: {seconds: 5}}}"
 HEADLESS = "{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {clusterIP: None, selector: {app: web}}}"

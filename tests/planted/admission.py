@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.state import Cluster, Pod
 from clusterproof.models.kubernetes.state.names import ReplicaSetId
 from planted import systems
 from planted.control_plane import always
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def create_pod_unasked(c: Cluster, r: ReplicaSetId) -> None:

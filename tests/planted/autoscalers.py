@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import AutoscalerId
 from planted import systems
 from planted.control_plane import always
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def scale_without_limits(c: Cluster, a: AutoscalerId) -> None:

@@ -7,7 +7,7 @@ from clusterproof.models.kubernetes.components import container_runtime, kubelet
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def become_ready_unasked(c: Cluster, n: NodeId, p: PodId) -> None:

@@ -19,7 +19,7 @@ from clusterproof.models.kubernetes.components.kubectl_apply import send
 from clusterproof.models.kubernetes.state import Cluster, ContainerState
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, ServiceId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def kill_without_apiserver(c: Cluster, n: NodeId, p: PodId) -> None:

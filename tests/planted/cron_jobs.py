@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.job_state import Job
 from clusterproof.models.kubernetes.state.names import CronJobId
 from planted.control_plane import always
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 @cache

@@ -7,7 +7,7 @@ from clusterproof.models.kubernetes.components import apiserver, garbage_collect
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import ForegroundReplicaSetId, OrphanedReplicaSetId, ReplicaSetId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def collect_orphan(c: Cluster, r: OrphanedReplicaSetId) -> None:

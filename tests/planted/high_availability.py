@@ -7,7 +7,7 @@ from clusterproof.models.kubernetes.components import apiserver, control_plane
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import LeaseId, StaticPodId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def take_over_with_old_heartbeats(c: Cluster, s: StaticPodId) -> None:

@@ -14,7 +14,7 @@ from clusterproof.models.kubernetes.state.job_state import JobEnd, JobPod, PodCo
 from clusterproof.models.kubernetes.state.names import JobId, PodId
 from clusterproof.models.kubernetes.state.pods import is_active
 from planted.control_plane import always
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 @cache

@@ -8,7 +8,7 @@ from clusterproof.models.kubernetes.state import Cluster, Disk
 from clusterproof.models.kubernetes.state.names import MemberId
 from clusterproof.models.kubernetes.state.static_pods import ETCD, static_pod
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def count_a_member_without_data(c: Cluster, n: MemberId) -> None:

@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import Ordinal, PodId, RemovableNodeId, StatefulSetId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def delete_pod_of_any_node(c: Cluster, p: PodId, n: RemovableNodeId) -> None:

@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod
 from clusterproof.models.kubernetes.state.names import NodeId, PodId, PreemptingPodId, StaticPodId
 from clusterproof.models.kubernetes.state.static_pods import APISERVER, CONTROLLER_MANAGER, ETCD
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def _bind(c: Cluster, pod: Pod, nodes: list[NodeId]) -> None:

@@ -7,7 +7,7 @@ from clusterproof.models.kubernetes.components import deployment_status_controll
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import DeploymentId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def hurry(c: Cluster, d: DeploymentId) -> None:

@@ -7,7 +7,7 @@ from clusterproof.models.kubernetes.components import apiserver, application, en
 from clusterproof.models.kubernetes.state import Cluster, Endpoint, EndpointCondition
 from clusterproof.models.kubernetes.state.names import ServiceId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def add_endpoints_only(c: Cluster, s: ServiceId) -> None:

@@ -16,7 +16,7 @@ from clusterproof.models.kubernetes.state import Cluster, DrainState
 from clusterproof.models.kubernetes.state.names import DaemonSetId, NodeId, Ordinal, PodId, StatefulSetId
 from planted import systems
 from planted.control_plane import always
-from planted.planting import Defect
+from planted.defect import Defect
 
 # ---------------------------------------------------------------- StatefulSet
 

@@ -17,7 +17,7 @@ from clusterproof.models.kubernetes.decisions.replicaset import manage_replicas
 from clusterproof.models.kubernetes.state import Cluster, DrainState, Pod, PodPhase
 from clusterproof.models.kubernetes.state.names import DeploymentId, NodeId, PodId, ReplicaSetId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def report_status_without_revision(c: Cluster, n: NodeId, p: PodId) -> None:

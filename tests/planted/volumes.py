@@ -9,7 +9,7 @@ from support.kubernetes.clusters import CLAIMED, EARLY, USED, WORKER, claim, dep
 
 from clusterproof import System
 from clusterproof.models.kubernetes.components import volume_controllers
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 @cache

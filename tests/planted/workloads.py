@@ -13,7 +13,7 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.state import Cluster, ReplicaSet
 from clusterproof.models.kubernetes.state.names import DeploymentId, ReplicaSetId
 from planted import systems
-from planted.planting import Defect
+from planted.defect import Defect
 
 
 def create_one_too_many(c: Cluster, r: ReplicaSetId) -> None:

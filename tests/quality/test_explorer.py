@@ -9,7 +9,7 @@ from typing import Any
 import attrs
 import pytest
 from planted import DEFECTS
-from planted.planting import Defect
+from planted.defect import Defect
 from support.harness.effort import scaled
 from support.systems.deep_bugs import charges_are_never_taken_back, journal, lock, nobody_pays_twice, noisy_lock
 from support.systems.deep_moments import feud, overflow, relay_race

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from planted.planting import Defect, refuted, verdicts
+from planted.defect import Defect, refuted, verdicts
 from support.kubernetes.custom_controllers import controller, looks, otofu_system
 
 from clusterproof import System

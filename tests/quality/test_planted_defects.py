@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from planted import DEFECTS
-from planted.planting import Defect, healthy_verdicts, refuted, verdicts
+from planted.defect import Defect, healthy_verdicts, refuted, verdicts
 
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.properties.catalogue import CATALOGUE
@@ -31,7 +31,9 @@ def test_every_property_can_fail() -> None:
     assert {part.function.__name__ for parts in CATALOGUE.values() for part in parts} == able
 
 
-@pytest.mark.parametrize("defect", DEFECTS, ids=lambda defect: defect.name)
-def test_a_defect_is_really_planted(defect: Defect) -> None:
-    """Everything that a defect replaces exists in the system in which it is planted."""
-    assert defect.unused() == set()
+@pytest.mark.parametrize("defect", DEFECTS[1::8], ids=lambda defect: defect.name)
+def test_reductions_hide_no_defect(defect: Defect) -> None:
+    """The reference engine without reductions gives the same verdicts, for a sample of all areas."""
+    system = defect.planted()
+
+    assert verdicts(system) == verdicts(system, engine="reference", reductions=False)

@@ -54,6 +54,7 @@ ABOUT_CLUSTERS = (
     "checker/reports/starter_workflow.py",
     "checker/recovery/",
     "checker/running/simulation.py",
+    "checker/testing/components.py",
     "checker/search/cluster_simulator/",
     "checker/search/outages/",
     "checker/mistakes/",
@@ -70,7 +71,7 @@ LAYERS = {
         setup
         couplings one_way_needs
         check_scope kubectl late_termination recovery
-        moments explain model
+        moments explain model planting
         cluster
         custom
         builtin examples topology

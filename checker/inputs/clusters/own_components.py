@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.api.topology import Topology
 from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, STOPPED_BY_OWN, Scope
 from clusterproof.models.kubernetes.cluster import COMPONENTS
 from clusterproof.models.kubernetes.components.own import guard
+from clusterproof.models.kubernetes.planting import PlantedAction, planted_among
 from clusterproof.models.kubernetes.state.names import NodeId
 from clusterproof.networks import Network
 from clusterproof.processes.process import Process
@@ -57,8 +58,15 @@ def admit_added_components(system: System[Any]) -> None:
     """Prepare a copy of a cluster for the components that `attrs.evolve` has added. Raises UsageError."""
     own = [each for each in system.components if not all(is_built_in(one.function) for one in each.actions)]
     for each in own:
-        _checked(each)
-    if not own or all(c.scope.user.has_own_components for c in system.initial_states):
+        if not planted_among(each.actions):
+            _checked(each)
+    if own:
+        admit_own_actions(system)
+
+
+def admit_own_actions(system: System[Any]) -> None:
+    """Let a cluster that was built without a test's own actions have them."""
+    if all(c.scope.user.has_own_components for c in system.initial_states):
         return
     system.alike = {}  # as in `cluster_system`; the placements that `exchanged` omits are restored by the check
     returns = [HEALS[name] for name in STOPPED_BY_OWN if not system.budgets.get(FAULTS[name])]
@@ -67,7 +75,8 @@ def admit_added_components(system: System[Any]) -> None:
 
 def own_components_of(scope: Scope, topology: Topology) -> list[Component]:
     """The components of a scope. Raises UsageError for a process of a node that this cluster lacks."""
-    components, nodes = [*dict.fromkeys(action.component for action in scope.own)], [n.name for n in topology.nodes]
+    added = (action.component for action in scope.own if not isinstance(action, PlantedAction))
+    components, nodes = [*dict.fromkeys(added)], [n.name for n in topology.nodes]
     for each in (each for each in components if each.each is NodeId):
         if missing := [n for n in each.ids or () if n not in nodes]:
             raise UsageError(f"components: {each.name} has the id {missing[0]}, but the nodes are {', '.join(nodes)}")

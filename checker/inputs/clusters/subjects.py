@@ -36,6 +36,7 @@ from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.moments import groups_may_lack_moments
+from clusterproof.models.kubernetes.planting import planted_among, with_planted
 from clusterproof.models.kubernetes.setup.initial.deployed import Searches, StableStates
 from clusterproof.models.kubernetes.setup.initial.groups import Group as ObjectGroup
 from clusterproof.models.kubernetes.setup.initial.groups import (
@@ -284,6 +285,7 @@ class CheckedCluster:
             preparation.note_size(len(compiled.instances))
             remember(compiled)
 
+        planted = planted_among(self.scope.own)
         system, found = cluster_system(
             self.inputs.applied,
             self.inputs.topology,
@@ -297,14 +299,14 @@ class CheckedCluster:
             max_states=preparation.bounds.states,
             name=self.title,
             components=own_components_of(self.scope, self.inputs.topology),
-            budgets=self.scope.own,
+            budgets={action: budget for action, budget in self.scope.own.items() if action not in planted},
             targets=self.whole.targets,
             limits=partial(self.whole.facts.limits, self.scope, names_in(self.inputs.applied)),
         )
         assumptions = (*system.assumptions, *self.inputs.assumed)
         if self.scope.asks_for_recovery:  # the first screen has only the first ones
             assumptions = (*self.inputs.assumed, *system.assumptions)
-        system = attrs.evolve(system, assumptions=(*assumptions, *self._excused(system)))
+        system = with_planted(attrs.evolve(system, assumptions=(*assumptions, *self._excused(system))), planted)
         if found is None:
             return self._subject_of(system, start_text(self.scope.start, len(system.initial_states)))
         start = start_text(self.scope.start, len(found.states), complete=found.complete)

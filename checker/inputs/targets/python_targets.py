@@ -183,7 +183,7 @@ def _built(title: str, request: Request, make: Any) -> System[Any]:
     if isinstance(make, System):
         if settings:
             raise unknown("setting", next(iter(settings)), ["timing"], request.place("scope", next(iter(settings))))
-    elif callable(make):
+    elif callable(make) and not isinstance(make, Action):
         arguments = _arguments(title, request, settings, make)
         try:
             system = make(**arguments)

@@ -17,6 +17,7 @@ from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.results.outage import Outage
 from clusterproof.checker.results.shortage import Shortage
 from clusterproof.checker.results.trace import Change, FieldHistory, Starved, Trace, TraceStep, Why, Witness, place_of
+from clusterproof.checker.search.replay.changed_model import with_changes_named
 from clusterproof.checker.search.replay.deadlocks import spent_budgets, waiting_processes
 from clusterproof.checker.search.replay.differences import Differences, objects_present, values_of_states
 from clusterproof.checker.search.replay.false_claims import false_states
@@ -47,7 +48,7 @@ def build_trace(compiled: Compiled, found: Counterexample, states_seen: int = 0)
     """Replay a counterexample and make a trace of it. Raises ReplayError if this is not possible."""
     path = found.path
     replay_steps(compiled, path.rows[0], path.steps, path.rows)
-    return _TraceBuilder(compiled, found).trace(states_seen)
+    return with_changes_named(_TraceBuilder(compiled, found).trace(states_seen), compiled.system.narration.changes)
 
 
 def _says_nothing(_state: object) -> Claims:

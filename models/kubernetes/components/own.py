@@ -16,11 +16,12 @@ from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.components import apiserver, container_runtime, faults
 from clusterproof.models.kubernetes.state import Cluster, Machine
-from clusterproof.models.kubernetes.state.names import CronJobId, JobId, NodeId, PodId, WorkloadId
+from clusterproof.models.kubernetes.state.names import CronJobId, JobId, NodeId, PodId, ReplicaSetId, WorkloadId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.processes.process import Process
 from clusterproof.runtime.external_inputs import calls_user_code
 from clusterproof.runtime.records import everything_in, types_in
+from clusterproof.state_class import is_frozen
 
 KINDS = ("Deployment", "Rollout", "StatefulSet", "DaemonSet", "ReplicaSet", "Pod", "Job", "CronJob")
 
@@ -36,6 +37,7 @@ def stop_node(c: Cluster, node: str, *, returns: bool = False) -> None:
         node: the name of the node.
         returns: whether it starts again, at any later time. By default it is lost.
     """
+    _refuse_frozen(c, "stop_node")
     n = NodeId(node)
     if n not in c.machines:
         raise SpecError(f"stop_node: there is no node {node!r}.\n  write one of {', '.join(c.machines)}")
@@ -55,6 +57,7 @@ def delete_pod(c: Cluster, pod: PodId, *, force: bool = False) -> None:
         pod: a key of `c.pods`.
         force: whether to remove the object at once, although its containers may still run.
     """
+    _refuse_frozen(c, "delete_pod")
     if pod not in c.scope.all_pods:
         raise SpecError(f"delete_pod: there is never a pod {pod!r}.\n  take one from pods_of(c, 'KIND/NAME')")
     require(apiserver.is_serving(c))
@@ -64,6 +67,20 @@ def delete_pod(c: Cluster, pod: PodId, *, force: bool = False) -> None:
         apiserver.remove_pod(c, pod)
     elif not c.pods[pod].deleting:
         apiserver.delete_pod(c, pod)
+
+
+def create_pod(c: Cluster, replica_set: ReplicaSetId) -> None:
+    """In an action: create a pod of a ReplicaSet, however many it has. The action waits while that is refused."""
+    _refuse_frozen(c, "create_pod")
+    if replica_set not in c.scope.replica_sets:
+        raise SpecError(f"create_pod: there is never a ReplicaSet {replica_set!r}.\n  take one from c.replica_sets")
+    require(apiserver.is_serving(c) and replica_set in c.replica_sets)
+    apiserver.create_pod(c, replica_set, c.scope.replica_sets[replica_set].pods)
+
+
+def _refuse_frozen(c: Cluster, helper: str) -> None:
+    if is_frozen(c):
+        raise SpecError(f"{helper}: a state changes only in an action.\n  write after = edited(c, {helper}, ...)")
 
 
 def zones_of(c: Cluster) -> dict[str, tuple[NodeId, ...]]:
@@ -107,7 +124,12 @@ def guard(component: Component) -> None:
     """
     for action in component.actions:
         if not hasattr(action.function, _IS_GUARDED):
-            action.function = _guarded(action)
+            guard_action(action)
+
+
+def guard_action(action: Action[Any]) -> None:
+    """The same for one action. Its function counts as the user's own from now on."""
+    action.function = _guarded(action)
 
 
 def _guarded(action: Action[Any]) -> Callable[..., object]:

@@ -52,6 +52,7 @@ from clusterproof.models.kubernetes.state.nodes import (
     RemovableNode,
 )
 from clusterproof.models.kubernetes.state.pods import Container, FailingPods, Pod, StaticPod
+from clusterproof.models.kubernetes.state.printing import nodes_text, pods_text
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.models.kubernetes.state.services import ConfigMap, Proxy, Service
 from clusterproof.models.kubernetes.state.storage_state import Claim
@@ -125,3 +126,8 @@ class Cluster:
     registries: Map[RegistryId, Registry] = field(default=Map({}), display="image")
     memory: Map[NodeId, NodeMemory] = field(default=Map({}), display="Node")
     failing: Map[WorkloadId, FailingPods] = field(default=Map({}), display=".")
+
+    def __str__(self) -> str:
+        return f"{nodes_text(self.nodes, self.machines)}\n\n{pods_text(self.pods, self.containers)}"
+
+    __repr__ = __str__  # pytest prints the states of a failed assertion

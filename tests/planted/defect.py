@@ -1,4 +1,4 @@
-"""Planting defects: a copy of a system in which some components behave differently."""
+"""The record of a planted defect, and the verdicts that show it."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ from collections.abc import Callable, Collection, Mapping
 from functools import cache
 from typing import Any
 
-import attrs
 from attrs import Factory, frozen
 
 from clusterproof import Action, Bounds, Component, System
 from clusterproof.checker.check import check_system
 from clusterproof.checker.results.verdict import Verdict
+from clusterproof.testing import plant
 
 Function = Callable[..., Any]
 
@@ -37,35 +37,13 @@ class Defect:
 
     def planted(self) -> System[Any]:
         """Return the system with the defect in it."""
-        system = self.system()
-        copies: dict[Action[Any], Action[Any]] = {}
-        components = [self._copy(component, copies) for component in system.components]
-        budgets = {copies[action]: budget for action, budget in system.budgets.items()}
-        return attrs.evolve(system, components=components, budgets=budgets)
-
-    def _copy(self, component: Component, copies: dict[Action[Any], Action[Any]]) -> Component:
-        copy = Component(
-            component.name,
-            each=component.each,
-            runs_when=self.runs_when.get(component, component.runs_when),
-            fair=component.fair,
-            urgent=component.urgent,
-            within_seconds=component.within_seconds,
+        return plant(
+            self.system(),
+            replace={str(action): function for action, function in self.instead.items()},
+            remove=map(str, self.never),
+            add={component.name: function for component, function in self.also.items()},
+            runs_when={component.name: function for component, function in self.runs_when.items()},
         )
-        for action in component.actions:
-            if action not in self.never:
-                function = self.instead.get(action, action.function)
-                copies[action] = attrs.evolve(action, component=copy, function=function)
-                copy.actions.append(copies[action])
-        if component in self.also:
-            copy.action(self.also[component])
-        return copy
-
-    def unused(self) -> set[object]:
-        """Return the actions and components that the defect names and the system does not have."""
-        components = self.system().components
-        known = {*components, *(action for component in components for action in component.actions)}
-        return {*self.instead, *self.also, *self.never, *self.runs_when} - known
 
 
 @cache
@@ -74,11 +52,16 @@ def healthy_verdicts(system: Callable[[], System[Any]]) -> dict[str, Verdict]:
     return verdicts(system())
 
 
-def verdicts(system: System[Any]) -> dict[str, Verdict]:
-    """Return the worst verdict for each function of a property, without those that have none."""
+def verdicts(system: System[Any], **options: Any) -> dict[str, Verdict]:
+    """Return the worst verdict for each function of a property, without those that have none.
+
+    options: those of `check_system`.
+    """
     functions = {(part.name, part.doc): part.function.__name__ for part in system.properties}
     found: dict[str, Verdict] = {}
-    for result in check_system(system, sliced=False, audit=False, bounds=MOST, more_seconds=600.0).properties:
+    for result in check_system(
+        system, sliced=False, audit=False, bounds=MOST, more_seconds=600.0, **options
+    ).properties:
         name = functions[result.name, result.doc]
         if result.verdict is not None and found.get(name, Verdict.PROVED) is Verdict.PROVED:
             found[name] = result.verdict

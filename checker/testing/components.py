@@ -1,0 +1,96 @@
+"""Tests that call a built-in component of Kubernetes, or change it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, Concatenate, ParamSpec
+
+import attrs
+
+from clusterproof.checker.inputs.clusters.own_components import admit_own_actions
+from clusterproof.checker.inputs.clusters.planted_actions import action_named, planted_actions
+from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.testing.building import source_of, system_of
+from clusterproof.components import Action, Component, unbounded
+from clusterproof.models.kubernetes.cluster import COMPONENTS
+from clusterproof.models.kubernetes.components.own import guard
+from clusterproof.models.kubernetes.planting import EVENT_ACTIONS, planted_among, with_planted
+from clusterproof.models.kubernetes.state import Cluster
+from clusterproof.system import System
+
+P = ParamSpec("P")
+
+
+def built_in(name: str) -> Action[...]:
+    """Return an action of Kubernetes by its name in traces. Raises UsageError, which lists the right names.
+
+        (after,) = built_in("kubelet.start_container").outcomes(c, node, pod).values()
+
+    Inside another action, `built_in(name).function(c, ...)` does what this one does.
+    """
+    __tracebackhide__ = True
+    return action_named(name)
+
+
+def edited(
+    c: Cluster, edit: Callable[Concatenate[Cluster, P], object], /, *args: P.args, **kwargs: P.kwargs
+) -> Cluster:
+    """Return the state after a helper, or after a function that assigns as an action does. No component reacts.
+
+        terminating = edited(c, delete_pod, pod)
+
+    Raises UsageError unless the function has exactly one outcome.
+    """
+    __tracebackhide__ = True
+
+    def step(draft: Cluster) -> None:
+        edit(draft, *args, **kwargs)
+
+    name = step.__name__ = getattr(edit, "__name__", "edit")
+    action = Component("test").action(step)
+    guard(action.component)
+    states: list[Cluster] = [*action.outcomes(c).values()]
+    if not states:
+        raise UsageError(f"{name} is not possible in this state: one of its conditions is false")
+    if len(states) > 1:
+        raise UsageError(f"{name} has {len(states)} outcomes; make it an action, and call its outcomes(c)")
+    return states[0]
+
+
+def plant(
+    system: System[Any],
+    *,
+    replace: Mapping[str, Callable[..., object]] | None = None,
+    remove: str | Iterable[str] = (),
+    add: Mapping[str, Callable[..., object]] | None = None,
+    runs_when: Mapping[str, Callable[..., bool]] | None = None,
+) -> System[Any]:
+    """Return a copy of a cluster whose built-in components behave differently, from its initial states on.
+
+        check(plant(system, replace={"scheduler.bind": bind_anywhere}))
+
+    Args:
+        system: a cluster, with or without events.
+        replace: a function for each action, by its name in traces. It takes the same parameters.
+        remove: the actions that never happen.
+        add: a further action for each component, such as "kubelet".
+        runs_when: another condition for each component, under which it acts.
+
+    Raises:
+        UsageError: for a wrong name or function, and for a system that is no cluster or is changed already.
+    """
+    __tracebackhide__ = True
+    source = source_of(system)
+    if planted_among(source.own) if source else not {*COMPONENTS} <= {*getattr(system, "components", ())}:
+        raise UsageError("plant needs a cluster with all built-in components; make all changes in one call")
+    removed = [remove] if isinstance(remove, str) else [*remove]
+    planted = planted_actions(replace or {}, removed, add or {}, runs_when or {})
+    if source is None:
+        changed = with_planted(system, planted)
+        if planted:
+            admit_own_actions(changed)
+        return changed
+    for each in planted if source.request.events else ():
+        if each.original in EVENT_ACTIONS:  # the simulator and the cells know an event by its built-in action
+            raise UsageError(f"{each} begins or ends events; to change it, name faults and actions instead of events")
+    return system_of(attrs.evolve(source, own={**source.own, **dict.fromkeys(planted, unbounded)}))

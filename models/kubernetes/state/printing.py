@@ -1,0 +1,39 @@
+"""The short table of nodes and pods as which a state prints."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from clusterproof import Table
+from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.models.kubernetes.state.nodes import ConditionStatus, Machine, Node
+from clusterproof.models.kubernetes.state.pods import Container, Pod
+
+
+def nodes_text(nodes: Mapping[NodeId, Node], machines: Mapping[NodeId, Machine]) -> str:
+    """What the API server says about each node, and what its machine really does."""
+    rows = [("NODE", "STATUS", "MACHINE")]
+    for n, node in nodes.items():
+        status = "Ready" if node.ready is ConditionStatus.TRUE else "NotReady"
+        status += ",SchedulingDisabled" if node.unschedulable else ""
+        status += ",NoExecute" if node.unreachable_no_execute else ""
+        rows.append((n, status, "down" if not machines[n].up else "up" if machines[n].link else "cut off"))
+    return _aligned(rows)
+
+
+def pods_text(pods: Table[PodId, Pod], containers: Table[PodId, Container]) -> str:
+    """The same for each pod. A container may outlive its pod."""
+    rows = [("POD", "STATUS", "READY", "NODE", "CONTAINER")]
+    for p in dict.fromkeys((*pods, *containers)):
+        container = containers[p].state.value if p in containers else "-"
+        if (pod := pods.get(p)) is None:
+            rows.append((p, "Deleted", "no", containers[p].node or "-", container))
+        else:
+            status = "Terminating" if pod.deleting else pod.phase.value
+            rows.append((p, status, "yes" if pod.ready else "no", pod.node or "-", container))
+    return _aligned(rows)
+
+
+def _aligned(rows: Sequence[Sequence[str]]) -> str:
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
