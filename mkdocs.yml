@@ -26,10 +26,11 @@ nav:
       - examples/overlap/README.md
       - examples/full-pool/README.md
       - examples/drain/README.md
+      - examples/hello-server/README.md
       - examples/maintenance/README.md
       - examples/protocol/README.md
       - examples/operator/README.md
-  - Check and explore: [events.md, running-clusters.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, check-files.md, changes.md, ci.md, large-checks.md]
+  - Check and explore: [events.md, running-clusters.md, exploring.md, overlaps.md, verdicts.md, python-tests.md, components.md, check-files.md, changes.md, ci.md, large-checks.md]
   - Drill: [drill.md, diagnostics.md, drill-assumptions.md, drill-rules.md, live.md, drill-json.md]
   - Inputs: [repositories.md, inputs.md, operator-kinds.md, request-path.md, dependencies.md]
   - Specifications: [language.md, api.md, operators.md, custom-controllers.md, testing-code.md, validating-logs.md]
