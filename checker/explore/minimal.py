@@ -15,7 +15,6 @@ from clusterproof.checker.explore.configs import outside_given
 from clusterproof.checker.explore.database import DatabaseSection
 
 Example = TypeVar("Example")
-Failure = TypeVar("Failure")
 
 
 class _Failed(Exception):
@@ -26,23 +25,21 @@ class _Stopped(BaseException):
     """Ends the search. Hypothesis would shrink an Exception."""
 
 
-def minimal_failure(
+def find_and_shrink(
     strategy: SearchStrategy[Example],
-    failure_of: Callable[[Example], Failure],
+    fails: Callable[[Example], bool],
     *,
     examples: int,
     seed: int,
     database: ExampleDatabase | None,
     name: str,
     may_go_on: Callable[[], bool],
-) -> Failure | None:
-    """The failure of the simplest failing example; None if none fails.
+) -> None:
+    """Call `fails` with examples until one fails, and then with simpler ones.
 
-    failure_of: returns a false value for an example that passes.
     name: tells this search from the others in the database.
-    may_go_on: is asked before each example. If it ends the shrinking, the last failure is returned.
+    may_go_on: is asked before each example.
     """
-    last: list[Failure] = []
 
     @settings(  # after `seed`, which turns the database off
         max_examples=examples,
@@ -59,10 +56,8 @@ def minimal_failure(
     def passes(example: Example) -> None:
         if not may_go_on():
             raise _Stopped
-        if failure := failure_of(example):
-            last[:] = [failure]
+        if fails(example):
             raise _Failed
 
     with suppress(_Failed, _Stopped):
         outside_given(passes)
-    return last[0] if last else None

@@ -78,7 +78,13 @@ def _declares_sources(file: Path) -> bool:
 def pytest_runtest_protocol(item: pytest.Item) -> Iterator[None]:
     """Tell the functions of `clusterproof.testing` which test calls them."""
     seed = item.config.getoption("--hypothesis-seed", None)
-    with running(CurrentTest(item.nodeid, lambda: out_folder(item.config), seed)):
+
+    def note_statistics(text: str) -> None:
+        """The plugin of Hypothesis prints this attribute, also from the workers of pytest-xdist."""
+        before = getattr(item, "hypothesis_statistics", f"{item.nodeid}:")
+        item.hypothesis_statistics = f"{before}\n\n{text}"  # type: ignore[attr-defined]
+
+    with running(CurrentTest(item.nodeid, lambda: out_folder(item.config), seed, note_statistics)):
         yield
 
 

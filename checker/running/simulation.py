@@ -49,13 +49,13 @@ class Simulation:
     """Why the last of the other scenarios has no answer."""
     needed_excuses: dict[str, Excuse] = field(init=False, factory=dict)
     """The workloads that still wait for a lost worker at the end of the last scenario. No repair brings one back."""
-    _players: dict[int, ScenarioPlayer] = field(init=False, factory=dict)
+    _player: ScenarioPlayer | None = field(init=False, default=None)
     _compiled: Compiled | None = field(init=False, default=None)
 
     @property
     def steps(self) -> int:
         """The number of steps so far."""
-        return sum(each.steps_played for each in self._players.values())
+        return self._player.steps_played if self._player else 0
 
     @property
     def compiled(self) -> Compiled:
@@ -68,14 +68,13 @@ class Simulation:
         """The properties in scope, for each of their objects."""
         return Obligations.of(self.compiled, None).open
 
-    def player(self, placement: int = 0) -> ScenarioPlayer:
-        """The simulator that begins in an initial state."""
-        if placement not in self._players:
-            self._players[placement] = ScenarioPlayer(self.subject.system, placement)
-        return self._players[placement]
+    def player(self) -> ScenarioPlayer:
+        """The simulator that begins in the first initial state."""
+        self._player = self._player or ScenarioPlayer(self.subject.system)
+        return self._player
 
     def broken_by(
-        self, scenario: Scenario, known: Collection[PropertyKey] = (), placement: int = 0, *, judges_steps: bool = False
+        self, scenario: Scenario, known: Collection[PropertyKey] = (), *, judges_steps: bool = False
     ) -> list[Counterexample]:
         """Play a scenario, and return its counterexamples.
 
@@ -85,7 +84,7 @@ class Simulation:
         started, found = work_clock.now(), []
         self.needed_excuses = {}
         try:
-            player = self.player(placement)
+            player = self.player()
             if player.play(scenario) or judges_steps:
                 instances = [each for each in self.open_instances if each.key not in known]
                 found = player.counterexamples(self.compiled, instances) if instances else []

@@ -1,4 +1,4 @@
-"""Takes the seed and the database of a random search from Hypothesis, as a test with `@given` would."""
+"""Shares the seed, the database and the statistics of a random search with Hypothesis, as a `@given` would."""
 
 from __future__ import annotations
 
@@ -10,7 +10,11 @@ from hypothesis import currently_in_test_context, settings
 from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.explore.profiles import profile_named
+from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.scenario_lines import scenario_lines
+from clusterproof.checker.results.result import CheckResult
 from clusterproof.checker.testing.current_test import current_test
+from clusterproof.wording import counted
 
 _SEED_OF_EXAMPLES = secrets.randbelow(2**32)
 """Hypothesis runs a failing example again, and calls the test flaky if it then passes."""
@@ -37,3 +41,16 @@ def default_seed(profile: str) -> int:
 def default_database() -> ExampleDatabase | None:
     """The database of Hypothesis' settings; None below `@given`, where no example may depend on an earlier one."""
     return None if currently_in_test_context() else settings().database
+
+
+def note_statistics(result: CheckResult) -> None:
+    """Report the counts of a search. Below `@given`, Hypothesis reports its own examples instead."""
+    if (coverage := result.coverage) is None or currently_in_test_context():
+        return
+    runs = f"{counted(coverage.examples, 'example')} with {counted(coverage.walks, 'random run')}"
+    if result.cells:
+        runs = counted(coverage.walks, "scenario")
+    found = counted(sum(len(one.traces) for one in result.properties if one.kind != "reachable"), "counterexample")
+    lines = [f"{runs}, {counted(coverage.steps, 'step')} and {found}", *scenario_lines(result)]
+    heading = f"  - during explore with the seed {coverage.seed} ({result.seconds:.2f} seconds):"
+    current_test().note_statistics("\n".join([heading, *(f"    - {printable(each)}" for each in lines)]))

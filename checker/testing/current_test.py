@@ -17,6 +17,8 @@ class CurrentTest(NamedTuple):
     """Gives the folder for the traces of all tests, if there is one."""
     seed: str | None = None
     """The value of --hypothesis-seed."""
+    note_statistics: Callable[[str], None] = lambda _: None
+    """Adds a text to what --hypothesis-show-statistics prints for it."""
 
 
 _RUNNING = [CurrentTest()]  # no ContextVar, because a test may start threads

@@ -78,6 +78,7 @@ def explore(
     *,
     properties: Iterable[str] | None = None,
     bounds: Bounds | None = None,
+    examples: int | None = None,
     profile: str = "",
     seed: int | None = None,
     database: ExampleDatabase | EllipsisType | None = ...,
@@ -89,6 +90,7 @@ def explore(
         system: the system to search.
         properties: the names of the properties to check; default: all.
         bounds: seconds, states and depth; default: those of the profile.
+        examples: the most that Hypothesis draws; with events, the mixes for each group. The time limit still applies.
         profile: "dev", "ci" or "nightly"; default: "ci" if Hypothesis' settings derandomize, as in CI, else "dev".
         seed: the seed of all random choices; default: that of --hypothesis-seed, else 0 for "ci", else a new one.
         database: keeps counterexamples, to try them first next time; default: that of Hypothesis' settings.
@@ -105,6 +107,8 @@ def explore(
 
     _require_system(system)
     properties = _names(properties)
+    if examples is not None and (type(examples) is not int or examples < 1):
+        raise UsageError(f"examples: {examples!r} is not a positive whole number; write one, such as 100")
     profile = profile or conventions.default_profile()
     seed = conventions.default_seed(profile) if seed is None else seed
     notes = [row("seed", f"{seed}; explore(..., seed={seed}) repeats this search")]
@@ -118,13 +122,19 @@ def explore(
         from clusterproof.checker.running import one_search
         from clusterproof.checker.testing import in_tests
 
-        search = one_search.OneSearch(profile=profile, bounds=bounds or Bounds(), seed=seed, database=database)
+        search = one_search.OneSearch(
+            profile=profile, bounds=bounds or Bounds(), examples=examples, seed=seed, database=database
+        )
         result, subject = in_tests.explore_source(source, properties, search)
+        conventions.note_statistics(result)
         is_complete = bool(result.traces) or not exploring.has_gaps(result)
         if is_complete and not result.traces and (untested := in_tests.named_but_untested(result, subject)):
             raise PropertyFailed("\n".join([*map(str, untested), *notes]))
         return passed(result, subject, out, allow_undetermined=is_complete, notes=notes)
-    result = explore_system(system, properties=properties, bounds=bounds, profile=profile, seed=seed, database=database)
+    result = explore_system(
+        system, properties=properties, bounds=bounds, examples=examples, profile=profile, seed=seed, database=database
+    )
+    conventions.note_statistics(result)
     return passed(result, None, out, allow_undetermined=True, notes=notes)
 
 

@@ -8,29 +8,28 @@ permissions:
   contents: read
 jobs:
   explore:
-    if: github.event_name == 'pull_request'
     runs-on: ubuntu-latest
-    timeout-minutes: 10
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
       - uses: actions/cache/restore@v5
         with:
           path: .hypothesis
-          key: clusterproof-examples-${{ github.run_id }}
+          key: clusterproof-examples-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: clusterproof-examples-
       - uses: OWNER/clusterproof@main
         with:
-          args: explore -f k8s/ --event all --out traces
+          args: explore -f k8s/ --event all --out traces --profile ${{ github.event_name == 'pull_request' && 'ci' || 'nightly' }}
       # Not actions/cache: that one saves nothing when a counterexample was found.
       - uses: actions/cache/save@v5
         if: ${{ !cancelled() }}
         with:
           path: .hypothesis
-          key: clusterproof-examples-${{ github.run_id }}
+          key: clusterproof-examples-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: traces
+          name: traces-and-pictures
           path: traces/
           if-no-files-found: ignore
   check:

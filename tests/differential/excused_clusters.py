@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from support.kubernetes.builder import READY, budget, init, service, with_metadata
+from support.kubernetes.builder import service, with_metadata
 from support.kubernetes.tight_clusters import Asked, in_pool, running, sized, worker, workers
 
 _POOLS = [worker("n1", 4000, pool="a"), worker("n2", 4000, pool="b")]
 _GROWING = {"karpenter.sh/nodepool": "main"}
-_WAITS = init("until nc -z db 80; do sleep 1; done")
 
 EXCUSED = {
     "lonely-daemon": Asked(
@@ -25,15 +24,6 @@ EXCUSED = {
         [
             *(with_metadata(each, labels=each["metadata"]["labels"] | _GROWING) for each in workers(4000, 4000)),
             *(*running("web", 3000, "n1", "n2"), service("web")),
-        ],
-    ),
-    "drain-waits-for-its-server": Asked(
-        "upgrade",
-        [
-            *_POOLS,
-            *running("db", 100, "n2", container=READY, pod=in_pool("b")),
-            *running("web", 100, "n2", "n2", container=READY, pod=_WAITS),
-            *(service("db"), service("web"), budget("web")),
         ],
     ),
 }

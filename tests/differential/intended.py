@@ -124,18 +124,6 @@ def _waits_for_a_new_node(failure: Failure) -> bool:
     return is_short and "new-node" in failure.limits
 
 
-def _waits_for_a_held_server(failure: Failure) -> bool:
-    """Whether a budget that allows evictions now holds a drain, because new pods need a server that cannot move."""
-    found = failure.results
-    if not failure.is_of("upgrade", "eviction-refused") or "budget-blocks-now" in found.drill_notes("warning"):
-        return False
-    needs = (each for each in found.drill["dependencies"] if each["workload"] in failure.row["workloads"])
-    services = {each["service"] for each in needs if each["certain"]}
-    servers = {name for row in found.drill["services"] if row["name"] in services for name in row["workloads"]}
-    limits = (limit for cell in found.check["cells"] for limit in cell["limits"])
-    return any(each["code"] == "held-drain" and each["about"] in servers for each in limits)
-
-
 @frozen
 class Difference:
     """A kind of difference, and one example that has it."""
@@ -147,8 +135,6 @@ class Difference:
     """Whether the commands may disagree like this on an example of docs/diagnostics.md."""
     excuses: Callable[[Failure], bool] = lambda _: False
     """Whether `check` may exit with 0 in spite of this failure."""
-    until: str = ""
-    """The work that will close it; empty if it is meant to stay."""
 
 
 INTENDED = (
@@ -202,11 +188,5 @@ INTENDED = (
         "check relies on the node that an autoscaler adds, and says so, while a rollout or upgrade of the drill waits",
         "pool-can-grow",
         excuses=_waits_for_a_new_node,
-    ),
-    Difference(
-        "check runs no waiting client together with its server, and only says that their drain may be held",
-        "drain-waits-for-its-server",
-        excuses=_waits_for_a_held_server,
-        until="each proof meets the explorer's runs of the written cluster",
     ),
 )

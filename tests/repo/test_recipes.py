@@ -36,7 +36,8 @@ def github_job(name: str) -> Recipe:
 
     def script(text: str) -> str:
         (step,) = (each for each in yaml.safe_load(text)["jobs"][name]["steps"] if "OWNER" in each.get("uses", ""))
-        return f"clusterproof {step['with']['args']}"
+        at_night = re.sub(r"\$\{\{.*'(nightly)' }}", r"\1 --examples 5", step["with"]["args"])
+        return f"clusterproof {at_night}"
 
     return script
 

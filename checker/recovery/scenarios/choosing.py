@@ -12,13 +12,11 @@ from typing import Any, Protocol, TypeVar
 import attrs
 
 from clusterproof.checker.recovery.alone import action_of
-from clusterproof.checker.recovery.plan import WorkloadGroup
 from clusterproof.checker.recovery.questions import Question
 from clusterproof.checker.recovery.scenarios.starts import Start
 from clusterproof.checker.search.cluster_simulator.scenarios import Move, Scenario
 from clusterproof.checker.search.simulator.tasks import draw
 from clusterproof.components import Action
-from clusterproof.groups import reachable
 
 T = TypeVar("T")
 
@@ -49,39 +47,48 @@ def fixed_pick(number: int, *key: str) -> Pick:
     return pick
 
 
-def chosen_scenario(pick: Pick, group: WorkloadGroup, start: Start, only: Question | None = None) -> Scenario:
-    """A mix of the group's events and of the user's own faults and actions, or only one event."""
+def chosen_scenario(pick: Pick, start: Start, questions: Sequence[Question], *, is_mix: bool) -> Scenario:
+    """One of some events, or a mix of them and of the faults and actions that the user names."""
     order, creates_last = pick(range(ORDERS)), pick(MOSTLY)
     starts_late = pick(start.simulation.player().late_starts)
-    aims, moves = _aims(pick, group, start), list[Move]()
-    if only:
-        moves.append(_paused(pick, _move(pick, only, aims)))
+    aims, moves = _aims(pick, start), list[Move]()
+    if not is_mix:
+        moves.append(_paused(pick, _move(pick, pick(questions), aims)))
     else:
         for _ in range(pick((1, 2, 2, 2, 3, 3, MAX_MOVES, MAX_MOVES))):
-            *together, last = _next_moves(pick, group, start, aims)
+            *together, last = _next_moves(pick, start, _still_useful(questions, moves), aims)
             moves += (attrs.evolve(each, instants=0, is_repaired=False) for each in together)
             moves.append(_paused(pick, last))
     return Scenario(tuple(moves), order, starts_late, creates_last=creates_last)
 
 
-def _aims(pick: Pick, group: WorkloadGroup, start: Start) -> Sequence[str]:
+def _aims(pick: Pick, start: Start) -> Sequence[str]:
     """The workloads that the moves strike: mostly a server and one of its clients."""
-    pairs = [(server, name) for name, own in group.needed.items() for server in sorted(reachable(group.needed, *own))]
-    if pairs and pick(MOSTLY):
-        return pick(sorted(pairs, key=lambda each: each[0] != start.server))
-    return group.workloads
+    if start.needs and pick(MOSTLY):
+        return pick(sorted(start.needs, key=lambda each: each[0] != start.server))
+    return [*start.nodes] or [""]
 
 
-def _next_moves(pick: Pick, group: WorkloadGroup, start: Start, aims: Sequence[str]) -> list[Move]:
+def _still_useful(questions: Sequence[Question], moves: Sequence[Move]) -> Sequence[Question]:
+    """A workload has only one rollout, and nothing has to recover from the loss of a second worker."""
+
+    def is_used_up(question: Question) -> bool:
+        own = (each for each in moves if each.action is action_of(question))
+        return any(question.effects.loses_a_worker or each.workload == question.workload != "" for each in own)
+
+    return [each for each in questions if not is_used_up(each)] or questions
+
+
+def _next_moves(pick: Pick, start: Start, questions: Sequence[Question], aims: Sequence[str]) -> list[Move]:
     """One move, or rollouts that begin together, as in `helm upgrade`."""
-    kinds = [*{each.start: each for each in group.questions}.values()]
+    kinds = [*{each.start: each for each in questions}.values()]
     planned = [each for each in kinds if each.effects.rolls_out or each.effects.drains]
     options: list[Question | Action[Any]] = [*planned * PLANNED_WEIGHT, *kinds, *start.named_actions]
     if isinstance(kind := pick(options), Action):
         return [Move(kind, pick(range(TARGETS)))]
     if not kind.effects.rolls_out:
         return [_move(pick, kind, aims)]
-    rollouts = [each for each in group.questions if each.effects.rolls_out]
+    rollouts = [each for each in questions if each.effects.rolls_out]
     rollouts = [each for each in rollouts if each.workload in aims] or rollouts
     return [_move(pick, each, aims) for each in pick(([pick(rollouts)], rollouts))]
 

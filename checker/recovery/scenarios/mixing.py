@@ -2,23 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import takewhile
-from typing import Any
+from typing import Any, TypeVar
 
 import attrs
 from hypothesis import strategies as st
 from hypothesis.database import ExampleDatabase
 
 from clusterproof.checker.explore.configs import drawn_option
-from clusterproof.checker.explore.minimal import minimal_failure
+from clusterproof.checker.explore.minimal import find_and_shrink
 from clusterproof.checker.recovery.scenarios.choosing import chosen_scenario
 from clusterproof.checker.recovery.scenarios.stage import FailedRun, Stage
 from clusterproof.checker.recovery.scenarios.starts import Start
 from clusterproof.checker.search.cluster_simulator.scenarios import Scenario
-from clusterproof.data_classes import frozen
+from clusterproof.data_classes import define, frozen
 
+T = TypeVar("T")
+
+DRAWS_PER_RUN = 10
+"""Hypothesis may draw this many examples for each that is played."""
 SHRINKING_RUNS = 30
 """The runs that Hypothesis gets after its first failure. A failing run takes many times as long as another."""
 
@@ -38,30 +42,55 @@ def failing_mix(
     stage: Stage, *, examples: int, seed: int, database: ExampleDatabase | None, may_go_on: Callable[[], bool]
 ) -> FailedRun | None:
     """The simplest of the drawn scenarios that fail; None if none does."""
-    # The runs since the first failure are kept, because many attempts to shrink give the same scenario.
-    outcomes: dict[_Example, FailedRun | None] = {}
+    runs, group = _Runs(stage, examples), stage.group
 
     @st.composite
     def scenarios(draw: st.DrawFn) -> _Example:
-        start = drawn_option(draw, stage.starts.healthy)
-        return _Example(start, chosen_scenario(lambda options: drawn_option(draw, options), stage.group, start))
+        def pick(options: Sequence[T]) -> T:
+            return drawn_option(draw, options)
 
-    def failure_of(drawn: _Example) -> FailedRun | None:
-        failed = outcomes[drawn] if drawn in outcomes else stage.play(drawn.start, drawn.scenario)
-        if failed or outcomes:
-            outcomes[drawn] = failed
-        return failed
+        start = pick(stage.starts.healthy)
+        return _Example(start, chosen_scenario(pick, start, group.questions, is_mix=True))
 
-    minimal_failure(
+    find_and_shrink(
         scenarios(),
-        failure_of,
-        examples=examples,
+        runs.fails,
+        examples=examples * DRAWS_PER_RUN,
         seed=seed,
         database=database,
-        name=" ".join([stage.plan.title, *sorted({e.event for e in stage.group.questions}), *stage.group.workloads]),
-        may_go_on=lambda: len(outcomes) < SHRINKING_RUNS and may_go_on(),
+        name=" ".join([stage.plan.title, *sorted({each.event for each in group.questions}), *group.workloads]),
+        may_go_on=lambda: runs.left > 0 and may_go_on(),
     )
-    return min(filter(None, reversed(outcomes.values())), key=lambda each: len(each.made), default=None)
+    return min(reversed(runs.failed), key=lambda each: len(each.made), default=None)
+
+
+@define(eq=False)
+class _Runs:
+    """Plays those examples of Hypothesis that are worth their time."""
+
+    stage: Stage
+    left: int
+    failed: list[FailedRun] = attrs.field(init=False, factory=list)
+    _outcomes: dict[_Example, bool] = attrs.field(init=False, factory=dict)
+    """Many attempts to shrink give the same scenario."""
+    _last_order: int | None = attrs.field(init=False, default=None)
+
+    def fails(self, example: _Example) -> bool:
+        """Hypothesis follows each new example with about five that differ in one Boolean, and seldom add a flaw."""
+        before, self._last_order = self._last_order, example.scenario.order
+        if example not in self._outcomes:
+            is_variant = before is not None and (before ^ example.scenario.order).bit_count() <= 1
+            self._outcomes[example] = (bool(self.failed) or not is_variant) and self._play(example)
+        return self._outcomes[example]
+
+    def _play(self, example: _Example) -> bool:
+        self.left -= 1
+        if (failed := self.stage.play(example.start, example.scenario)) is None:
+            return False
+        if not self.failed:
+            self.left = SHRINKING_RUNS
+        self.failed.append(failed)
+        return True
 
 
 def with_fewest_events(stage: Stage, failed: FailedRun, may_go_on: Callable[[], bool]) -> FailedRun:

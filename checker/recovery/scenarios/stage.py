@@ -107,7 +107,7 @@ class Stage:
                     self._skip(Skipped.TOO_LARGE)
                 break
             pick = fixed_pick(number, question.start, start.server, start.drained)
-            if failed := self.play(start, chosen_scenario(pick, self.group, start, question)):
+            if failed := self.play(start, chosen_scenario(pick, start, [question], is_mix=False)):
                 return self.without_earlier_drain(failed)
         return None
 

@@ -30,6 +30,7 @@ from clusterproof.groups import reachable
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import DrainState
 from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.properties.excuses import needed_workloads
 
 MAX_CROWDED, MAX_DRAINED = 2, 2
 """The numbers of workers that are crowded, and drained beforehand, each in a placement of its own."""
@@ -57,6 +58,12 @@ class Start:
         player.rewind()
         c = player.state
         return {e.name: sorted(n for p in e.pods if p in c.pods and (n := c.pods[p].node)) for e in pod_pools(c.scope)}
+
+    @cached_property
+    def needs(self) -> list[tuple[str, str]]:
+        """Each server with each workload that needs it, itself or through others."""
+        needed = needed_workloads(self.simulation.player().state.scope)
+        return [(server, name) for name, own in needed.items() for server in sorted(reachable(needed, *own))]
 
     @property
     def workers(self) -> list[str]:
@@ -102,10 +109,9 @@ class Starts:
 
     def _add_crowded(self, first: Start) -> Iterator[Start]:
         """A worker gets all pods that the scheduler allows there. A server that cannot join them gets its own turn."""
-        needed = self.written.group.needed
-        clients = Counter(server for name in needed for server in reachable(needed, *needed[name]))
+        clients = Counter(server for server, _ in first.needs)
         placed = {name: nodes for name, nodes in first.nodes.items() if nodes}
-        tied = {name: nodes for name, nodes in placed.items() if clients[name] or needed.get(name)} or placed
+        tied = {name: nodes for name, nodes in placed.items() if any(name in each for each in first.needs)} or placed
         left = sorted(tied, key=lambda name: (-clients[name], len(tied[name])))
         for _ in range(MAX_CROWDED):
             if not left or len({n for nodes in tied.values() for n in nodes}) == 1:
@@ -130,7 +136,7 @@ class Starts:
             others = [each for each in workers if each != worker]
             wanted = {name: [n for n in others for _ in nodes] for name, nodes in before.nodes.items()}
             # A drain that fails is no placement. It is a finding only if the user asks about upgrades.
-            if _has_drained(start, wanted) and self._is_new(start) and not self._broken_in(start):
+            if has_drained(start, wanted) and self._is_new(start) and not self._broken_in(start):
                 self.healthy.append(start)
 
     def _add(self, settings: Mapping[str, str], server: str = "") -> Start | None:
@@ -164,7 +170,7 @@ class Starts:
         return start.simulation.broken_by(Scenario(), self.known, judges_steps=self.written.plan.additions.properties)
 
 
-def _has_drained(start: Start, wanted: NodesOfPods) -> bool:
+def has_drained(start: Start, wanted: NodesOfPods) -> bool:
     """Drain and uncordon the worker of a start. Return whether both have happened."""
     player, action, target = start.simulation.player(), action_of(_UPGRADE), (start.drained,)
     if action not in player.disturbances:

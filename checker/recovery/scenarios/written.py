@@ -72,11 +72,9 @@ class WrittenCluster:
 
     def followed_waits(self, workloads: Collection[str]) -> set[str]:
         """What a search assumes about some workloads, and their scenarios do not."""
-        without, followed = (
-            {str(each.limit) for each in plan.whole.facts.limits(plan.whole.facts.scope, workloads)}
-            for plan in (EventPlan.of(self.subject), self._plan)
-        )
-        return without - followed
+        if not self._plan.request.is_on(SETTING):
+            return set()
+        return {*map(str, EventPlan.of(self.subject).whole.facts.ignored_waits(workloads))}
 
     def tied_cells(self) -> set[CellKey]:
         """The cells of the workloads that need or influence each other in more ways than by taking room."""

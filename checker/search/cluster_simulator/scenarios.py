@@ -93,11 +93,11 @@ class Scenario:
 
 
 class ScenarioPlayer(Simulator[Cluster]):
-    """Plays scenarios from one initial state of a timed system."""
+    """Plays scenarios from the first initial state of a timed system."""
 
-    def __init__(self, system: System[Cluster], placement: int = 0) -> None:
+    def __init__(self, system: System[Cluster]) -> None:
         assert system.is_timed
-        first = system.initial_states[placement]
+        first = system.initial_states[0]
         actions = [each for component in system.components for each in component.actions]
         self._scenario, self._wanted = Scenario(), WantedNodes(first.scope, {})
         self._priorities: dict[Hashable, int] = {}
