@@ -58,6 +58,7 @@ OPTIONAL = (
     "process",
     "line",
     "is_own",
+    "is_deadlock",
     "trial",
     "false_in",
     "codes",

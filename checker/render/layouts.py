@@ -16,7 +16,7 @@ def trace_layout(trace: Trace) -> Layout:
     A picture must show each step of the user's own components. The nodes show none, and the lanes only faults.
     """
     own = [each for each in trace.steps if each.is_own]
-    if trace.shortage and not own:
+    if trace.shortage and not own and not (trace.dead_end and trace.dead_end.is_deadlock):
         return shortage_layout(trace.shortage)
     if (pods := trace.dead_end or trace.outage) and all(each.fault for each in own):
         return layout_of(pods)

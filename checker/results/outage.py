@@ -76,3 +76,5 @@ class Outage:
     """The first one is the state before all events."""
     notes: tuple[str, ...] = ()
     """Sentences for the picture, such as the window."""
+    is_deadlock: bool = False
+    """Whether a pod without a node and its clients hold each other up, which a picture of nodes would not show."""

@@ -84,6 +84,8 @@ def _availability_cell(outage: Outage, moment: Moment) -> _Cell:
 
 
 def _pod_cell(pod: PodCell) -> _Cell:
+    if pod.status is PodStatus.ABSENT and pod.cause:
+        return _Cell("does not exist", *BROKEN)
     fill, ink = POD_COLOURS.get(pod.status, BROKEN)
     more = ""
     if pod.status in (PodStatus.READY, PodStatus.STARTING):

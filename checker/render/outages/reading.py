@@ -5,7 +5,7 @@ from __future__ import annotations
 from clusterproof.checker.render.itf_reading import Reader, TraceFileError
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 
-OPTIONAL = ("claim", "cause", "is_in_loop", "is_for_ever")
+OPTIONAL = ("claim", "cause", "is_in_loop", "is_for_ever", "is_deadlock")
 """The fields that earlier releases did not write."""
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 import attrs
@@ -11,27 +11,20 @@ import attrs
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 from clusterproof.checker.search.outages import captions
 from clusterproof.checker.search.outages.captions import Caption
-from clusterproof.checker.search.outages.snapshots import Recording, Snapshot
+from clusterproof.checker.search.outages.events import Events
+from clusterproof.checker.search.outages.snapshots import Recording
 from clusterproof.checker.search.outages.waiting import for_ever
 from clusterproof.checker.search.walks.schedule import is_disturbance
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.check_scope import HEALS
 from clusterproof.models.kubernetes.components import (
-    daemonset_controller,
-    garbage_collector,
     kubectl,
-    replicaset_controller,
-    statefulset_controller,
 )
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.runtime.instances import Instance
 
 MAX_BOXES = 8
 MAX_PODS = 8
-_WORKLOAD_CONTROLLERS = {
-    each.controller.name
-    for each in (replicaset_controller, statefulset_controller, daemonset_controller, garbage_collector)
-}
 
 
 @frozen
@@ -49,7 +42,7 @@ class _Kept:
 def outage_of(recording: Recording, during: int) -> Outage | None:
     """The outage around the snapshot at a position; None if no fault or command comes before it."""
     story = _Story(recording, during)
-    return story.outage() if story.events and story.begins else None
+    return story.outage() if story.events.starts and story.begins else None
 
 
 def longest_outage(recording: Recording) -> Outage | None:
@@ -64,24 +57,6 @@ def longest_outage(recording: Recording) -> Outage | None:
     return outage_of(recording, max(lengths, key=lengths.__getitem__)) if lengths else None
 
 
-def event_of_loss(snapshots: Sequence[Snapshot], events: Iterable[int], at: int, p: PodId) -> int | None:
-    """The last earlier event that fits the loss of a pod; if none fits, the last one. Numbers are positions."""
-    step = snapshots[at].step
-    c = snapshots[at - 1].state
-
-    def fits(event: Instance | None) -> bool:
-        assert step is not None
-        assert event is not None
-        if step.action in captions.EVICTIONS:
-            return event.action is kubectl.drain and c.pods[p].node in event.arguments
-        if step.component in _WORKLOAD_CONTROLLERS:
-            return not event.fault and not any(each in c.scope.nodes for each in event.arguments)
-        return event.fault and (p in event.arguments or c.pods[p].node in event.arguments)
-
-    earlier = [each for each in events if each <= at]
-    return max([each for each in earlier if fits(snapshots[each].step)] or earlier, default=None)
-
-
 class _Story:
     """One outage of a recording. All numbers are positions of snapshots."""
 
@@ -92,18 +67,15 @@ class _Story:
         answering = [at for at, each in enumerate(self.snapshots) if not each.is_down]
         self.begins = max((at + 1 for at in answering if at < during), default=0)
         self.ends = min((at for at in answering if at > during), default=None)
-        self.events = {
-            at: captions.of_event(each.step, self.snapshots[at - 1], self.snapshots[-1])
-            for at, each in enumerate(self.snapshots[: self.ends])
-            if each.step is not None and is_disturbance(each.step)
-        }
+        until_end = enumerate(self.snapshots[: self.ends])
+        self.events = Events(self.snapshots, (at for at, each in until_end if each.step and is_disturbance(each.step)))
         steps = enumerate(self.snapshots[self.begins : self.ends and self.ends + 1], self.begins)
         self.repaired = next((at for at, each in steps if each.step and each.step.action in HEALS.values()), None)
         """The first repair during the outage. The clock does not say how long that takes."""
 
     def outage(self) -> Outage:
         """The record for reports."""
-        boxes = [_Kept(at, caption, at, self._names_lost(at)) for at, (_, caption) in self.events.items()]
+        boxes = [_Kept(at, *box, self._names_lost(at)) for at, box in self.events.boxes().items()]
         losses = [*self._losses()]
         boxes += losses[max(0, len(boxes) + len(losses) - MAX_BOXES) :]
         kept = sorted([_Kept(0, Caption("")), *boxes], key=lambda each: each.at)
@@ -120,7 +92,7 @@ class _Story:
             needed=self.recording.watched.needed,
             seconds=seconds or None,
             stays_down=self.recording.is_final if self.ends is None else self.repaired is not None,
-            events=tuple(name for name, _ in self.events.values()),
+            events=self.events.names(),
             pods=pods,
             moments=tuple(moments),
         )
@@ -143,12 +115,12 @@ class _Story:
         steps = [at for at in range(1, self.begins + 1) if self._lost(at)]
         recent = [at for at in steps if at > whole] or steps[-1:]  # routes may still lead to a pod that was replaced
         for (event, _, _), group in groupby(recent, key=self._kind_of_loss):
-            alike = [at for at in group if at not in self.events]
+            alike = [at for at in group if at not in self.events.starts]
             if alike:
                 yield self._loss(alike, event)
 
     def _kind_of_loss(self, at: int) -> tuple[int | None, str, int]:
-        event = event_of_loss(self.snapshots, self.events, at, self._lost(at)[0])
+        event = self.events.of_loss(at, self._lost(at)[0])
         return event, self._step(at).name, self.snapshots[at].seconds
 
     def _loss(self, steps: Sequence[int], event: int | None) -> _Kept:
@@ -159,7 +131,7 @@ class _Story:
         if step.action is kubectl.delete_evicted:  # the budget was asked in an earlier step
             asked = (at for at in range(1, decided) if self._step(at).action is kubectl.evict)
             decided = max((at for at in asked if pods[0] in self._step(at).arguments), default=decided)
-        cause = "" if event is None else self.events[event][0]
+        cause = self.events.kind(event)
         caption = captions.of_loss(step, cause, pods[0], names, self.snapshots[decided - 1], self.snapshots[steps[0]])
         return _Kept(steps[-1], caption, event, names)
 
@@ -206,12 +178,12 @@ class _Story:
 
     def _moment(self, kept: _Kept, pods: Sequence[str]) -> Moment:
         now = self.snapshots[kept.at]
-        first = min(self.events)
+        first = self.events.starts[0]
         has_time = self.recording.is_timed and first <= kept.at < (self.repaired or math.inf)
         return Moment(
             text=kept.caption.text,
             why=kept.caption.why,
-            event=None if kept.event is None else [*self.events].index(kept.event),
+            event=self.events.lane(kept.event),
             seconds=now.seconds - self.snapshots[first].seconds if has_time else None,
             pods=tuple(attrs.evolve(now.pods.get(name, PodCell()), is_hit=name in kept.hit) for name in pods),
             ready=len(now.ready),

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 import attrs
 
 from clusterproof.checker.results.outage import Moment, PodStatus
+from clusterproof.checker.search.outages.involved import quota_holders
 from clusterproof.checker.search.outages.snapshots import Snapshot
 from clusterproof.models.kubernetes.components import (
     apiserver,
@@ -16,9 +17,11 @@ from clusterproof.models.kubernetes.components import (
     statefulset_controller,
 )
 from clusterproof.models.kubernetes.decisions.percent import max_unavailable
+from clusterproof.models.kubernetes.explain.diagnosis.admission import refusals
 from clusterproof.models.kubernetes.explain.diagnosis.diagnose import workloads_held_up
 from clusterproof.models.kubernetes.explain.diagnosis.drains import drains_blocked
 from clusterproof.models.kubernetes.explain.diagnosis.waits import pods_without_dependencies
+from clusterproof.models.kubernetes.explain.diagnosis.workloads import workload_of
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.models.kubernetes.state.names import PodId
 from clusterproof.wording import limited
@@ -28,12 +31,27 @@ _POD = re.compile(r"(?<![\w/.-])(?:Pod/)?([\w/#-]+)")
 _ON_DELETE = "OnDelete replaces it only when somebody deletes it"
 
 
-def for_ever(moment: Moment, lanes: Sequence[str], endless: Sequence[Snapshot]) -> Moment:
-    """The last moment, with each cause beside its pod. endless: the last snapshot, or those of the loop."""
+def refused_lanes(now: Snapshot, watched: Collection[PodId]) -> dict[str, str]:
+    """By each refusal of a watched pod, the name of a lane for that pod, which does not exist."""
+    lanes = {}
+    for line, p, owner in refusals(now.state):
+        if p in watched and (workload := workload_of(now.state.scope, p, owner)):
+            lanes[_with_lane_names(line, now)] = f"new pod of {workload.name.rpartition('/')[2]}"
+    return lanes
+
+
+def for_ever(
+    moment: Moment, lanes: Sequence[str], endless: Sequence[Snapshot], watched: Collection[PodId] = ()
+) -> Moment:
+    """The last moment, with each cause beside its pod.
+
+    endless: the last snapshot, or those of the loop. watched: the pods whose refusals are explained in the lanes.
+    """
     causes: dict[str | None, list[str]] = {}
     for now in endless:
-        for name, text in _causes(now):
-            known = causes.setdefault(name, [])
+        refused = {text: lane for text, lane in refused_lanes(now, watched).items() if lane in lanes}
+        for name, text in (*_causes(now), *_holders(now, watched)):
+            known = causes.setdefault(name or refused.get(text), [])
             if text not in known:
                 known.append(text)
     texts = {name: "; ".join(limited(each, MAX_CAUSES)) for name, each in causes.items()}
@@ -47,6 +65,14 @@ def for_ever(moment: Moment, lanes: Sequence[str], endless: Sequence[Snapshot]) 
     return attrs.evolve(moment, pods=tuple(pods), cause=texts.get(None, ""), is_for_ever=True)
 
 
+def _with_lane_names(sentence: str, now: Snapshot) -> str:
+    return _POD.sub(lambda word: now.names.get(PodId(word[1]), word[0]), sentence).rstrip(".")
+
+
+def _holders(now: Snapshot, watched: Collection[PodId]) -> Iterator[tuple[str, str]]:
+    return ((now.names[p], f"it holds a part of ResourceQuota/{q}") for p, q in quota_holders(now.state, watched))
+
+
 def _causes(now: Snapshot) -> Iterator[tuple[str | None, str]]:
     """Each cause with the lane of its pod; None if it is about no single pod."""
     c = now.state
@@ -54,7 +80,7 @@ def _causes(now: Snapshot) -> Iterator[tuple[str | None, str]]:
     for diagnosis in (*workloads_held_up(c), *drains_blocked(c), *needs):
         pods = {p: name for p, name in now.names.items() if p in diagnosis.about}
         for sentence in diagnosis.happened:
-            text = _POD.sub(lambda word: now.names.get(PodId(word[1]), word[0]), sentence).rstrip(".")
+            text = _with_lane_names(sentence, now)
             yield from ((name, text) for name in (pods.values() if diagnosis.about else [None]))
     for p, name in now.names.items():
         if apiserver.is_serving(c) and now.pods[name].status is PodStatus.READY and (rule := _why_it_stays(c, p)):

@@ -35,10 +35,10 @@ from clusterproof.wording import with_full_stop
 
 def refused_pods(c: Cluster) -> list[str]:
     """A line for every owner whose new pod is refused, in the words of the API server."""
-    return list(dict.fromkeys(line for line, _, _ in _refusals(c)))
+    return list(dict.fromkeys(line for line, _, _ in refusals(c)))
 
 
-def _refusals(c: Cluster) -> Iterator[tuple[str, PodId, OwnerId]]:
+def refusals(c: Cluster) -> Iterator[tuple[str, PodId, OwnerId]]:
     """Each refusal as a line, with one of the refused pods and its owner."""
     for name, owner, pool, _ in owners_lacking_pods(c) if admission.may_refuse(c) else ():
         for reason in admission.refusals_of_pod(c, pool[0], owner):
@@ -64,7 +64,7 @@ def owners_lacking_pods(c: Cluster) -> Iterator[tuple[str, OwnerId, tuple[PodId,
 
 def pods_refused(c: Cluster, targets: Targets = no_targets) -> Iterator[Diagnosis]:
     """A diagnosis for every workload whose new pods are refused."""
-    for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in _refusals(c)).items():
+    for (p, owner), happened in grouped(((p, owner), line) for line, p, owner in refusals(c)).items():
         changes = tuple(dict.fromkeys(_changes(c, targets, p, owner)))
         yield Diagnosis(happened=tuple(map(with_full_stop, happened)), change=changes, codes=(codes.POD_REFUSED,))
 

@@ -64,7 +64,7 @@ def pods_without_dependencies(
     """A diagnosis for every workload that an unavailable dependency affects. pods: None for all pods."""
     reported: set[tuple[str | None, Need]] = set()
     for p in c.pods if pods is None else pods:
-        for need in _unmet_needs(c, p):
+        for need in unmet_needs(c, p):
             if (c.pods[p].owner, need) not in reported:
                 reported.add((c.pods[p].owner, need))
                 cycle, fixes = _cycle(c, p, need, targets)
@@ -84,7 +84,8 @@ def _code(c: Cluster, p: PodId, need: Need, *, is_cycle: bool) -> str | None:
     return codes.ORDERED_START if waits_for_peers else codes.DEPENDENCY_CYCLE
 
 
-def _unmet_needs(c: Cluster, p: PodId) -> list[Need]:
+def unmet_needs(c: Cluster, p: PodId) -> list[Need]:
+    """The needs that hold up the containers of a pod now."""
     pod, container = c.pods.get(p), c.containers.get(p)
     if pod is None or container is None or pod.deleting:
         return []
@@ -117,7 +118,7 @@ def _cycle(c: Cluster, p: PodId, need: Need, targets: Targets) -> tuple[str, lis
 
 
 def _awaited_pods(c: Cluster, p: PodId) -> list[PodId]:
-    needed = (c.scope.needed.get(NeededId(need.target)) for need in _unmet_needs(c, p))
+    needed = (c.scope.needed.get(NeededId(need.target)) for need in unmet_needs(c, p))
     return [other for each in needed if each for other in each.pods]
 
 
