@@ -83,6 +83,8 @@ class BrokenClaim:
     """The object that the property is about, such as Deployment/web; empty for the whole system."""
     follows_event: bool = True
     """Whether a fault or an action from outside has come before."""
+    is_own: bool = False
+    """Whether the code that the user has put into a built-in model is to blame."""
 
 
 @frozen(kw_only=True)

@@ -58,6 +58,7 @@ OPTIONAL = (
     "process",
     "line",
     "is_own",
+    "blame",
     "is_deadlock",
     "trial",
     "false_in",
@@ -272,7 +273,9 @@ def _why_from_json(why: Reader) -> Why:
     """An explanation. Those of earlier releases lack `happened`, `change` and `codes`."""
     witnesses = tuple(item.record(Witness) for item in why.inners("witnesses"))
     trial = _trial_from_json(why.inner("trial")) if "trial" in why else None
-    return why.record(Why, ("happened", "change", "codes", "failure"), witnesses=witnesses, trial=trial)
+    return why.record(
+        Why, ("happened", "change", "codes", "failure", "blame", "is_own"), witnesses=witnesses, trial=trial
+    )
 
 
 def _trial_from_json(trial: Reader) -> Trial | None:

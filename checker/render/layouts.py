@@ -15,6 +15,8 @@ def trace_layout(trace: Trace) -> Layout:
 
     A picture must show each step of the user's own components. The nodes show none, and the lanes only faults.
     """
+    if trace.why and trace.why.is_own:
+        return steps_layout(*focused(trace))
     own = [each for each in trace.steps if each.is_own]
     if trace.shortage and not own and not (trace.dead_end and trace.dead_end.is_deadlock):
         return shortage_layout(trace.shortage)

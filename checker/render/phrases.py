@@ -153,7 +153,7 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     if trace.kind in WITNESS_KINDS:
         parts = [("shows", [*says, *details])]
     else:
-        happened = [*map(printable, what_happened(why))] or (_false_since(trace) if says else [])
+        happened = [*map(printable, (*why.blame, *what_happened(why)))] or (_false_since(trace) if says else [])
         parts = [("expected", says), ("happened", [*happened, *details])]
         parts += [("room", [*map(printable, shortage_lines(trace.shortage))])] if trace.shortage else []
         parts += ((heading, [*map(printable, lines)]) for heading, lines in fix_rows([trace] if with_fixes else []))

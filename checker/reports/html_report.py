@@ -52,6 +52,7 @@ STORIES_AFTER_CTRL_C = 2
 REBUILD_BOUNDS = Bounds(states=3_000, seconds=20.0)
 """Limits the search for the initial states of another scope, or of a group."""
 
+_POD = "Pod/"
 _GRADES: Mapping[Verdict, Grade] = {
     Verdict.ERROR: "bad",
     Verdict.REFUTED: "bad",
@@ -69,6 +70,9 @@ _CELL_GRADES: Mapping[str, Grade] = {
 def html_text(report: Report) -> str:
     """The page of a drill, a check or an exploration."""
     document = report.document() if report.document else check_document(report.result)
+    if not report.document:  # as in the table, no pod that may never exist stands for the checks without an answer
+        answers = [attrs.evolve(each, about="") if each.about.startswith(_POD) else each for each in report.answers]
+        report = attrs.evolve(report, answers=answers)
     if report.missing:
         document = attrs.evolve(
             document,
@@ -210,6 +214,10 @@ def _headline(outcome: ReportData) -> str:
 def _table(result: CheckResult, stories: Mapping[int, Story]) -> Table:
     """A row for each property and verdict, the worst first. Properties that were not checked have no row."""
     groups = grouped(((one.verdict, one.name), one) for one in result.properties if one.verdict is not None)
+    for name in [name for verdict, name in groups if verdict is Verdict.REFUTED]:
+        # One pod refutes the property. Most other names are only kept for pods that might be created.
+        if all(map(_is_of_pod, groups.get((Verdict.UNDETERMINED, name), ()))):
+            groups.pop((Verdict.UNDETERMINED, name), None)
     ordered = sorted(groups.items(), key=lambda group: list(_GRADES).index(group[0][0]))
     return Table(
         headings=("Answer", "Property", "Objects", "Meaning"),
@@ -217,12 +225,22 @@ def _table(result: CheckResult, stories: Mapping[int, Story]) -> Table:
             (
                 Cell(text=verdict.value, grade=_GRADES[verdict], story=_first_story(found, stories)),
                 Cell(text=name),
-                Cell(text=listed([one.object_name for one in found], MAX_OBJECTS)),
+                Cell(text=_objects(found)),
                 Cell(text=with_caveats(_meaning(found[0]), {each: None for one in found for each in one.caveats})),
             )
             for (verdict, name), found in ordered
         ),
     )
+
+
+def _is_of_pod(one: PropertyResult) -> bool:
+    return one.object_name.startswith(_POD)
+
+
+def _objects(found: Sequence[PropertyResult]) -> str:
+    """The objects of a row. A search that has not ended does not know which of the possible pods ever exist."""
+    names = ("pods" if one.verdict is Verdict.UNDETERMINED and _is_of_pod(one) else one.object_name for one in found)
+    return listed(dict.fromkeys(names), MAX_OBJECTS)
 
 
 def _first_story(found: Sequence[PropertyResult], stories: Mapping[int, Story]) -> Story | None:

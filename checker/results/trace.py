@@ -71,7 +71,7 @@ class TraceStep:
     line: str = ""
     """The text of `narrate`, which is shown instead of the call."""
     is_own: bool = False
-    """Whether it is a step of a component that the user has added to a built-in model, such as a cluster."""
+    """Whether it is a step that the user has added or replaced in a built-in model, such as a cluster."""
 
     def __str__(self) -> str:
         text = f"{self.lane}.{self.action}({', '.join(self.arguments)})"
@@ -127,6 +127,10 @@ class Why:
     """For a cluster, the codes of all causes, such as multi-attach."""
     failure: str = ""
     """As in `Diagnosis`. Of a cluster's properties, only the built-in ones have it."""
+    blame: tuple[str, ...] = ()
+    """In a cluster, sentences that name the guilty steps, each with its component and its objects."""
+    is_own: bool = False
+    """Whether they name a step of the user, or one that is missing because the user has changed its action."""
     trial: Trial | None = None
     """What became of the changes that are patches; None if nobody has tried them."""
 

@@ -14,6 +14,7 @@ from clusterproof.errors import SpecError
 from clusterproof.fairness import Fairness, FairnessGroup, Promise
 from clusterproof.runtime.action_parts import ActionPart
 from clusterproof.runtime.branches import Chosen, Undecided, undecided_among
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.records import identity_of
 
 
@@ -65,6 +66,11 @@ class Instance:
     def _text(self) -> str:
         shown = self.arguments[1:] if self.lane != self.component else self.arguments
         return f"{self.lane}.{self.name}({', '.join(map(text_of, shown))})"
+
+    @property
+    def is_own(self) -> bool:
+        """Whether the user has written its function, even under the name of a built-in action."""
+        return self.action is not None and not is_built_in(self.action.function)
 
     @cached_property
     def call(self) -> Hashable:

@@ -8,7 +8,7 @@ from xml.etree import ElementTree as ET
 
 import attrs
 import pytest
-from support.kubernetes.builder import apart, app, as_text, budget, probe
+from support.kubernetes.builder import apart, app, as_text, budget, probe, quota
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.render.drawing.dot import layout_dot
@@ -21,6 +21,13 @@ from clusterproof.checker.render.outages.layout import layout_of
 from clusterproof.checker.render.outages.text import outage_lines, outage_title
 from clusterproof.checker.results.outage import Moment, Outage, PodCell, PodStatus
 from clusterproof.checker.results.trace import Trace
+from clusterproof.checker.search.outages.dead_ends import dead_end_in
+from clusterproof.checker.search.replay.building import RUN
+from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.checker.search.shared.breadth_first import Path as Run
+from clusterproof.runtime.compiled import Compiled
+from clusterproof.runtime.instances import PropertyInstance
+from clusterproof.testing import system_from
 
 
 def largest_outage(name: str) -> Outage:
@@ -88,7 +95,7 @@ def test_the_run_goes_on_until_the_service_answers(tmp_path: Path) -> None:
 def test_an_event_that_takes_no_pod_has_a_box(tmp_path: Path) -> None:
     """A stopped control plane leaves stale routes, for as long as its repair takes."""
     outage = counterexample(tmp_path, app(replicas=1), "stop-control-plane", {"rollout": "deployment/web"}).outage
-    assert outage_title(outage) == "Service/web is down until it is repaired: rollout, then control plane outage"
+    assert outage_title(outage) == "Service/web is down until it is repaired: rollout of web, then control plane outage"
     assert any("routes are not updated" in each.why for each in outage.moments)
 
 
@@ -97,8 +104,8 @@ def test_a_deleted_pod_is_in_the_lane_of_its_cause(tmp_path: Path) -> None:
     """The pod that a scale-down removes is not blamed on the crash."""
     scale = {"scale": "deployment/web", "replicas": 1}
     outage = counterexample(tmp_path, app(replicas=2), "crash-container", scale).outage
-    assert sorted(outage.events) == ["crash", "scaling"]
-    assert [outage.events[each.event] for each in outage.moments if "deletes" in each.text] == ["scaling"]
+    assert sorted(outage.events) == ["crash", "scaling of web"]
+    assert [outage.events[each.event] for each in outage.moments if "deletes" in each.text] == ["scaling of web"]
 
 
 @pytest.mark.slow
@@ -168,3 +175,45 @@ def test_the_state_graph_has_the_counterexample_of_an_event(tmp_path: Path) -> N
     (tmp_path / "check.yaml").write_text("manifests: app.yaml\nevents: upgrade\n", encoding="utf-8")
     assert main(["graph", str(tmp_path / "check.yaml"), f"--out={tmp_path}"]) == 0
     assert "the claim is false, for ever" in next(tmp_path.glob("*.dot")).read_text(encoding="utf-8")
+
+
+@pytest.mark.slow
+def test_a_deadlock_of_two_rollouts_shows_who_holds_the_quota(tmp_path: Path) -> None:
+    """Each rollout has its own deletions, and the refused pod stands beside those that wait for it."""
+    web = app("web", probe("readiness", "curl", "http://db"), replicas=1)
+    manifests = as_text(web, app("db", replicas=1, strategy={"type": "Recreate"}), quota({"pods": "2"}))
+    steps = ["user.rollout(db)", "user.rollout(web)"]
+    outage = dead_end_after(tmp_path, manifests, steps, {"rollout": "deployment/db"}, {"rollout": "deployment/web"})
+    assert outage.events == ("rollout of db", "rollout of web")
+    assert [each.event for each in outage.moments if each.pods[0].is_hit] == [0]
+    assert outage.pods == ("db-a", "web-a", "web-b", "new pod of db")
+    assert all("team" in each.cause for each in outage.moments[-1].pods[1:])
+
+
+@pytest.mark.slow
+def test_a_finished_drain_has_one_lane(tmp_path: Path) -> None:
+    """The uncordon stands beside its drain, and is no further event."""
+    steps = ["user.drain(kind-worker)", "user.uncordon(kind-worker)", "user.rollout(db)"]
+    actions = {"drain": "kind-worker"}, {"uncordon": "kind-worker"}, {"rollout": "deployment/db"}
+    outage = dead_end_after(tmp_path, as_text(app("db", replicas=1), quota({"pods": "1"})), steps, *actions)
+    assert outage.events == ("drain", "rollout of db")
+    assert [each.event for each in outage.moments if "uncordoned" in each.text] == [0]
+
+
+def dead_end_after(folder: Path, manifests: str, commands: list[str], *actions: object) -> Outage:
+    """Return the lanes of db in the run that gives each command as soon as it can, and otherwise prefers web."""
+    (folder / "app.yaml").write_text(manifests, encoding="utf-8")
+    compiled = Compiled(system_from(manifests=folder / "app.yaml", actions=actions, settings={"dependencies": "on"}))
+    rows, taken = compiled.initial_rows()[:1], []
+    while True:
+        steps = [each for each in compiled.steps(rows[-1]).steps if each.row not in rows]
+        given = [each for each in steps if str(each.instance) in commands[:1]]
+        if not (possible := given or [each for each in steps if each.instance.urgent]):
+            break
+        step = max(possible, key=lambda each: "web" in str(each.instance))
+        commands = commands[len(given) :]
+        rows.append(step.row)
+        taken.append((step.instance, step.label))
+    about = PropertyInstance(prop=RUN, object_name="Deployment/db")
+    found = Counterexample(instance=about, says="", path=Run(steps=tuple(taken), rows=tuple(rows)))
+    return dead_end_in(compiled, found, "db is ready", ())

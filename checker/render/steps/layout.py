@@ -29,6 +29,7 @@ from clusterproof.checker.render.drawing.shapes import (
     Point,
     Shape,
 )
+from clusterproof.checker.render.escape import printable
 from clusterproof.checker.render.steps.columns import MAX_CELL, MAX_LISTED, SIZE, Column, columns_of
 from clusterproof.checker.render.steps.rows import arrow_text, caption, lane_of, lanes_of, rows_of
 from clusterproof.checker.results.trace import Message, Trace
@@ -52,6 +53,10 @@ def steps_layout(trace: Trace, drawn: Collection[int]) -> Layout:
     return _Canvas(trace, frozenset(drawn)).layout()
 
 
+def _blame(trace: Trace) -> list[str]:
+    return [*map(printable, trace.why.blame)] if trace.why else []
+
+
 def _notes(trace: Trace) -> Iterator[tuple[str, str]]:
     """The lines below the picture, each with its heading."""
     if phrases.ending(trace):
@@ -61,7 +66,7 @@ def _notes(trace: Trace) -> Iterator[tuple[str, str]]:
     yield from (("for ever", phrases.starved_text(each)) for each in trace.starved)
     for heading, lines in phrases.reasons(trace, brief=True):
         if heading != "expected":
-            yield from ((heading, line.strip()) for line in lines)
+            yield from ((heading, line.strip()) for line in lines if line not in _blame(trace))
     flying = (each for each in trace.messages if each.ended is None)
     if texts := [f"{each.text} from {each.sender} to {each.to} (step {each.sent})" for each in flying]:
         yield "in flight", listed(texts, MAX_LISTED)
@@ -168,6 +173,8 @@ class _Canvas:
         self._paragraph(phrases.title(trace), MARGIN, 20, INK, is_bold=True)
         for text in dict(phrases.reasons(trace, with_fixes=False)).get("expected", ()):
             self._paragraph(f"expected: {text}", MARGIN, 15, INK)
+        for text in _blame(trace):
+            self._paragraph(text, MARGIN, 15, RED)
         headings = self.y - 6, self.y + 48
         self.tops = [*accumulate((self.row_height + each for each in self.further), initial=headings[1])]
         for row, top in enumerate(self.tops[:-1]):

@@ -175,7 +175,7 @@ class _TraceBuilder:
         return dead_end_in(self.compiled, self.found, says, false)
 
     def _shortage(self, why: Why) -> Shortage | None:
-        if not why.codes:  # only a cluster has codes
+        if why.is_own or not why.codes:  # only a cluster has codes
             return None
         from clusterproof.checker.search.outages.shortages import shortage_in  # noqa: PLC0415  (loads the model)
 
@@ -228,12 +228,8 @@ class _TraceBuilder:
                 serials = self.serials[number - 1], self.serials[number]
                 changes = self.differences.between(path.rows[number - 1], path.rows[number], serials)
                 step = trace_step(step_name, changes, seconds)
-                steps.append(attrs.evolve(step, is_own=self._is_own(step_name[0])))
+                steps.append(attrs.evolve(step, is_own=step_name[0].is_own and not self.compiled.schema.is_own))
         return steps
-
-    def _is_own(self, instance: Instance) -> bool:
-        action = instance.action
-        return not self.compiled.schema.is_own and action is not None and not is_built_in(action.function)
 
     # ------------------------------------------------------------ why
     def _why(self) -> Why:
@@ -326,12 +322,14 @@ class _TraceBuilder:
             if one is not self.compiled.clock
         )
         notes += narration.explain(state, why.says)
+        blame, is_own = self._blame()
         broken = BrokenClaim(
             property_name=instance.prop.name,
             says=why.says,
             about=(*instance.arguments, *blamed),
             object_name=instance.object_name,
             follows_event=self._follows_event,
+            is_own=is_own,
         )
         diagnosis = narration.diagnose(state, broken)
         return attrs.evolve(
@@ -341,7 +339,19 @@ class _TraceBuilder:
             change=diagnosis.change,
             codes=diagnosis.codes,
             failure=diagnosis.failure,
+            blame=blame,
+            is_own=is_own,
         )
+
+    def _blame(self) -> tuple[tuple[str, ...], bool]:
+        """Only a cluster needs this, because other traces show every step with all its changes."""
+        prop, narration = self.found.instance.prop, self.compiled.system.narration
+        is_cluster = narration.summarizes and not narration.show and not self.compiled.schema.is_own
+        if not is_cluster or prop in (RUN, NO_DEADLOCK) or prop.kind == "reachable":
+            return (), False
+        from clusterproof.checker.search.outages.blame import Blame  # noqa: PLC0415  (loads the model)
+
+        return Blame(self.differences, self.found, self.shown, self._focus()).sentences()
 
     def _never_chosen(self) -> Iterator[tuple[Instance, str]]:
         """For each fair action of the user in the loop, the first choice that would leave the loop."""

@@ -39,7 +39,7 @@ from clusterproof.suggested_changes import SuggestedChange
 from clusterproof.system import Diagnosis
 from clusterproof.wording import listed, with_full_stop
 
-ADD_WORKER = "Add a worker node, or bring back the nodes that are down or cordoned."
+ADD_WORKER = "Add a worker node."
 ADD_NODES = SuggestedChange("Alternatively, add nodes.", adds_nodes=True)
 _BY_REASON = {
     LABEL_MISSING: "Label the nodes with the topologyKey of {field}.",
@@ -108,9 +108,14 @@ def _for_room(workload: PodOwner | None, lack: LackOfRoom, others: tuple[str, ..
     sharing = (each for each in map(SuggestedChange.of, others) if each.adds_nodes and ".resources." not in each.field)
     return (
         add_nodes(lack.more),
-        *([f"Alternatively, uncordon {listed(lack.cordoned)}."] if lack.cordoned else []),
+        *_uncordon(lack.cordoned),
         *(change(each.place, each.object_name, alternative(each)) for each in sharing),
     )
+
+
+def _uncordon(nodes: Sequence[str]) -> list[str]:
+    """Only for nodes that were cordoned from the beginning, because no fix may undo the event of a check."""
+    return [f"Alternatively, uncordon {listed(nodes)}."] if nodes else []
 
 
 def _for_a_surge(workload: PodOwner, stop_first: Fix, others: tuple[str, ...], *, needs_nodes: bool) -> tuple[str, ...]:
@@ -150,6 +155,7 @@ def _changes(
     fields = list(dict.fromkeys(field for reason in reasons for field in reason.fields))
     if fields == ["tolerations"] and any(_is_away(node, pod) for node in nodes):
         yield ADD_WORKER
+        yield from _uncordon([node.spec.name for node in nodes if node.spec.unschedulable and node.unschedulable])
         return
     if workload is None:
         return
