@@ -14,6 +14,7 @@ from typing import Any, Literal, NamedTuple, Self
 import attrs
 
 from clusterproof import Property, SpecError
+from clusterproof.equal_names import helper_ignoring
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.components.container_runtime import runs
 from clusterproof.models.kubernetes.components.endpoints import serves
@@ -168,6 +169,7 @@ def _refuse_mistakes(prop: object) -> None:
         raise SpecError(f"{prop.name}: @about passes only the workload.\n  write {wanted}")
 
 
+@helper_ignoring(PodId)
 def _workload_in(c: Cluster, name: WorkloadId) -> WorkloadState:
     """The pods are sorted, because their names may depend on other workloads."""
     pool = possible_pods(c.scope, name)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from functools import partial, wraps
+from typing import Any, TypeVar, cast
 
 from clusterproof.claims import Property
 from clusterproof.components import Action
@@ -30,6 +31,35 @@ def ignores_names(function: F) -> F:
     """
     setattr(function, _MARK, True)
     return function
+
+
+class MaskedState:
+    """A state that hides the names of some ids from a function, to test whether it needs them."""
+
+    def call_helper(self, helper: partial[Any], hint: Any, *, lists_ids: bool) -> Any:
+        """Call a helper with the real state before its arguments; see `helper_ignoring`."""
+        raise NotImplementedError
+
+
+def helper_ignoring(hint: Any, *, lists_ids: bool = False) -> Callable[[F], F]:
+    """Declare that a helper for users' functions treats the ids of a pool alike, so that only its caller is tested.
+
+    It takes the state first, and returns neither a view nor an id of this type.
+    tests/quality/test_equal_ids.py must run it under renamings.
+
+    lists_ids: it does return a tuple of these ids, in the order of their pools.
+    """
+
+    def decorate(helper: F) -> F:
+        @wraps(helper)
+        def call(c: Any, *arguments: Any, **keywords: Any) -> Any:
+            if isinstance(c, MaskedState):
+                return c.call_helper(partial(helper, *arguments, **keywords), hint, lists_ids=lists_ids)
+            return helper(c, *arguments, **keywords)
+
+        return cast("F", call)
+
+    return decorate
 
 
 def is_declared_to_ignore_names(takes: Action[Any] | Property[Any]) -> bool:

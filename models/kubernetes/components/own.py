@@ -12,6 +12,7 @@ from functools import wraps
 from typing import Any
 
 from clusterproof import Action, Component, SpecError, require
+from clusterproof.equal_names import helper_ignoring
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.topology import ZONE
 from clusterproof.models.kubernetes.components import apiserver, container_runtime, faults
@@ -29,6 +30,7 @@ _MACHINE_FIELDS = tuple(Machine.__annotations__)
 _IS_GUARDED = "is_guarded"
 
 
+@helper_ignoring(PodId)
 def stop_node(c: Cluster, node: str, *, returns: bool = False) -> None:
     """In an action: a machine loses its power, and everything on it stops. One that is down already stays so.
 
@@ -47,6 +49,7 @@ def stop_node(c: Cluster, node: str, *, returns: bool = False) -> None:
         faults.lose_forever(c, n)
 
 
+@helper_ignoring(PodId)
 def delete_pod(c: Cluster, pod: PodId, *, force: bool = False) -> None:
     """In an action: `kubectl delete pod`, which ignores budgets. The action waits while the API server is down.
 
@@ -91,6 +94,7 @@ def zones_of(c: Cluster) -> dict[str, tuple[NodeId, ...]]:
     return {zone: tuple(nodes) for zone, nodes in zones.items()}
 
 
+@helper_ignoring(PodId, lists_ids=True)
 def pods_of(c: Cluster, workload: str) -> tuple[PodId, ...]:
     """The keys in `c.pods` of a workload such as "Deployment/web", also the terminating ones. Raises SpecError."""
     return tuple(p for p in possible_pods(c.scope, workload) if p in c.pods)
@@ -178,6 +182,7 @@ def _fields(machine: Machine) -> dict[str, bool]:
     return {name: getattr(machine, name) for name in _MACHINE_FIELDS}
 
 
+@helper_ignoring(PodId)
 def _has_stopped(c: Cluster, n: NodeId) -> bool:
     """Whether a machine is as `stop_node` leaves it."""
     machine = c.machines[n]

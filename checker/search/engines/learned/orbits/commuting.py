@@ -99,6 +99,13 @@ def compare_property(
     return compare_reads(renamer, known, renamed)
 
 
+def comparable(known: Evaluation | Judgement) -> object:
+    """A key that is equal for equal results, whatever the order of the outcomes or claims."""
+    if isinstance(known, Evaluation):
+        return known.exhausted, Counter(map(_effect, known.outcomes))
+    return known.response, known.image, _claims(known, {})
+
+
 def _claims(judgement: Judgement, renaming: Renaming) -> Counter[object]:
     """The multiset of claims, with their witnesses renamed. The type of an id may be ambiguous."""
     to = {(one.__class__, one): other for ids in renaming.values() for one, other in ids.items()}

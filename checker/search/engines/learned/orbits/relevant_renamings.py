@@ -93,7 +93,7 @@ class RelevantRenamings:
         Raises TooManyRenamingsError.
         """
         written = {named for slot, code in writes for named in self.ids_at(slot, code)}
-        if self._count(row, reads, given) <= self.limit:
+        if self.are_few(row, reads, given):
             with suppress(TooManyRenamingsError):
                 return self._failing(row, reads, probe, given, written, None)[0]
         fields = self._with_equals(reads)
@@ -195,11 +195,11 @@ class RelevantRenamings:
             self._in_values[slot, character] = known
         return known
 
-    def _count(self, row: str, reads: Collection[int], given: Collection[ClassId]) -> int:
-        """The number of renamings of the ids that are inspected without renaming."""
+    def are_few(self, row: str, reads: Collection[int], given: Collection[ClassId]) -> bool:
+        """Whether the ids that are inspected without renaming have no more renamings than the limit."""
         inspected = {named for named, _, _ in self._inspected(row, self._renamer({}), reads, given)}
         counts = Counter(number for number, _ in inspected)
-        return prod(perm(len(self.classes[number].ids), count) for number, count in counts.items())
+        return prod(perm(len(self.classes[number].ids), count) for number, count in counts.items()) <= self.limit
 
     def _orders(self, kinds: _Kinds) -> int:
         """The number of arrangements of the ids, if those of one kind are equal."""
@@ -246,12 +246,12 @@ class RelevantRenamings:
             firsts: list[ClassId] = []
             for one in ((number, identity) for identity in each.ids):
                 free = () if one in given else (first for first in firsts if first not in given)
-                first = next((first for first in free if self._are_equal(row, slots, first, one)), one)
+                first = next((first for first in free if self.are_equal(row, slots, first, one)), one)
                 firsts += [one] if first == one else []
                 kinds[one] = first
         return kinds
 
-    def _are_equal(self, row: str, slots: Collection[int], one: ClassId, other: ClassId) -> bool:
+    def are_equal(self, row: str, slots: Collection[int], one: ClassId, other: ClassId) -> bool:
         """Whether exchanging two ids changes nothing in some slots."""
         exchange, length = self.exchange(one, other), len(self.compiled.schema.slots)
         for position in slots:

@@ -25,7 +25,8 @@ from clusterproof.checker.search.engines.learned.orbits.classes import (
 )
 from clusterproof.checker.search.engines.learned.orbits.commuting import compare_action, compare_property
 from clusterproof.checker.search.engines.learned.orbits.constants import texts_in
-from clusterproof.checker.search.engines.learned.orbits.folded import Comparison
+from clusterproof.checker.search.engines.learned.orbits.folded import Comparison, exact_and_folds
+from clusterproof.checker.search.engines.learned.orbits.hidden_names import Call, HiddenNames
 from clusterproof.checker.search.engines.learned.orbits.merging import ClassId, ids_in_arguments
 from clusterproof.checker.search.engines.learned.orbits.plain_folds import is_plain
 from clusterproof.checker.search.engines.learned.orbits.pool_use import PoolUse
@@ -78,6 +79,7 @@ class SymmetryCheck:
     _representatives: RepresentativeCache | None = field(init=False, default=None)
     _samples: SampleRenamings = field(init=False)
     _relevant: RelevantRenamings = field(init=False)
+    _hidden: HiddenNames = field(init=False)
     _evaluations: Counter[object] = field(init=False, factory=Counter)
     _pools: PoolUse = field(init=False)
     _cache: SharedCache = field(init=False, factory=SharedCache)
@@ -88,6 +90,7 @@ class SymmetryCheck:
         self._are_equal_in_model = all(is_equal_in_model(self.compiled, each) for each in self.classes.of)
         self._samples = SampleRenamings(self.compiled, self.classes, self.max_renamings)
         self._relevant = RelevantRenamings(self.compiled, self.classes.of)
+        self._hidden = HiddenNames(self.compiled, self._relevant)
         self._pools = PoolUse(self.compiled, self.classes)
         if len(self.classes.of) == 1:  # the joint rotations of several classes form no group
             self._representatives = RepresentativeCache(self.compiled, self.classes.of[0])
@@ -139,26 +142,25 @@ class SymmetryCheck:
         self, row: str, instance: Instance, known: Evaluation, renamers: Sequence[Renamer]
     ) -> tuple[int, ...]:
         """Compare an evaluation under some renamings, and return the extra reads."""
-        action: Any = instance.action
 
         def compare(renamer: Renamer, known: Evaluation) -> Comparison | None:
             return compare_action(renamer, row, instance, known)
 
         given = ids_in_arguments(instance, self.classes.of)
-        failing, extra_reads = self._compare(action, given, row, known, compare, renamers)
+        failing, extra_reads = self._compare(Call(instance, row), given, known, compare, renamers)
         self._raise_if_failing(f"{instance}", failing)
         return extra_reads
 
     def _compare(
         self,
-        function: Function,
+        call: Call,
         given: Sequence[ClassId],
-        row: str,
         known: Known,
         compare: Callable[[Renamer, Known], Comparison | None],
         renamers: Sequence[Renamer],
     ) -> tuple[list[tuple[IdClass, Renamer]], tuple[int, ...]]:
         """The renamings with which a function does not commute, and its extra reads."""
+        function, row = call.function, call.rows
         extra_reads: dict[int, None] = {}
         folds = () if known.folds is None or self._is_trusted(function) else known.folds.each
         if folds and (function in self.unfolded or not all(is_plain(fold, row, self._relevant) for fold in folds)):
@@ -170,9 +172,10 @@ class SymmetryCheck:
             return self._record(function, compare(renamer, known), extra_reads)
 
         failing = self._failing(function, passes, extra_reads, renamers)
-        failing = failing or self._failing_relevant(function, given, row, known, passes, extra_reads)
+        if not failing and not self._needs_no_names(call, given, known, passes, extra_reads):
+            failing = self._failing_relevant(function, given, row, known, passes, extra_reads)
         if folds and not failing and function in self.unfolded:  # its folds are not plain under other names
-            return self._compare(function, given, row, known, compare, renamers)
+            return self._compare(call, given, known, compare, renamers)
         return failing, tuple(extra_reads)
 
     def _is_tested(self, function: Function) -> bool:
@@ -255,6 +258,25 @@ class SymmetryCheck:
         extra_reads.update(always)
         return alone
 
+    def _needs_no_names(
+        self,
+        call: Call,
+        given: Sequence[ClassId],
+        known: Evaluation | Judgement,
+        passes: Callable[[Renamer], Comparison | None],
+        extra_reads: dict[int, None],
+    ) -> bool:
+        """Whether a user's function reads too many ids of a cluster to try all renamings, but commutes with them."""
+        function, exact = call.function, exact_and_folds(known)[0]
+        if self.compiled.schema.is_own or is_all_built_in(function) or is_declared_to_ignore_names(function):
+            return False
+        if self._relevant.are_few(call.rows, exact, given):
+            return False
+        commutes = self._hidden.commutes(call, known, passes, extra_reads)
+        for slot in exact:
+            extra_reads.pop(slot, None)
+        return commutes
+
     def _failing_relevant(
         self,
         function: Function,
@@ -314,14 +336,14 @@ class SymmetryCheck:
             if not self._is_due(instance.prop):
                 return frozenset(), ()
             known = self.compiled.judge(instance, row, after, step.info if step else None)
-            both = row + (after or "")
+            call = Call(instance, row, after, step if instance.prop.wants_step else None)
 
             def compare(renamer: Renamer, known: Judgement) -> Comparison | None:
                 return compare_property(renamer, instance, known, row, after, step)
 
             given = ids_in_arguments(instance, self.classes.of)
             given += ids_in_arguments(step, self.classes.of) if step and instance.prop.wants_step else ()
-            failing, extra_reads = self._compare(instance.prop, given, both, known, compare, self._samples.always)
+            failing, extra_reads = self._compare(call, given, known, compare, self._samples.always)
         return frozenset(each.hint for each, _ in failing), extra_reads
 
     @contextmanager
