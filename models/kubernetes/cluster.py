@@ -157,7 +157,7 @@ def cluster_system(
         budgets=budgets,
         domains=model.domains,
         timing=scope.timing,
-        alike={} if components else alike_ids(constants, kills_processes=kills_processes),
+        alike={} if components and not scope.own else alike_ids(constants, kills_processes=kills_processes),
         exchanged=_exchanged(constants, initial, **small) if placed else {},
         assumptions=(*assumed, *(restarted_kubelets(constants) if kills_processes else ())),
         limits=ClusterLimits(constants, applied, scope, limits),

@@ -68,7 +68,7 @@ def admit_own_actions(system: System[Any]) -> None:
     """Let a cluster that was built without a test's own actions have them."""
     if all(c.scope.user.has_own_components for c in system.initial_states):
         return
-    system.alike = {}  # as in `cluster_system`; the placements that `exchanged` omits are restored by the check
+    system.alike = {}  # it may vouch for ids; the placements that `exchanged` omits are restored by the check
     returns = [HEALS[name] for name in STOPPED_BY_OWN if not system.budgets.get(FAULTS[name])]
     system.budgets = {action: budget for action, budget in system.budgets.items() if action not in returns}
 

@@ -214,7 +214,7 @@ class SymmetryCheck:
         """Record the result of a comparison. A coincidence under one renaming says nothing about the others."""
         if found is not None:
             if found.coincidental and not self._is_tested(function):
-                undeclared = frozenset(each.hint for each in self.classes.of if not each.declared)
+                undeclared = frozenset(each.hint for each in self._suspects(function) if not each.declared)
                 if undeclared:
                     raise SymmetryLost(undeclared, f"{function} may treat ids differently")
             extra_reads.update(() if is_declared_to_ignore_names(function) else dict.fromkeys(found.extra_reads))
@@ -249,7 +249,7 @@ class SymmetryCheck:
         always = dict(extra_reads)
         if failing:
             alone = [(each, one) for each, one in self._samples.of_class if not passes(one)]
-            return alone or [(each, failing[0]) for each in self.classes.of]
+            return alone or [(each, failing[0]) for each in self._suspects(function)]
         alone = []
         if self._thorough_counts[function] < self.thorough:
             self._thorough_counts[function] += 1
@@ -311,9 +311,19 @@ class SymmetryCheck:
             if is_tested or all(each.declared for each in self.classes.of):
                 return []  # the model's tests or the declaration vouch for the symmetry
             if isinstance(function, Action):
-                raise SymmetryLost(self.classes.hints, f"{function} may treat ids differently") from None
+                hints = frozenset(each.hint for each in self._suspects(function))
+                raise SymmetryLost(hints, f"{function} may treat ids differently") from None
             failing = self._samples.always[0]
-        return [] if failing is None else [(each, failing) for each in self.classes.of]
+        return [] if failing is None else [(each, failing) for each in self._suspects(function)]
+
+    def _suspects(self, function: Function) -> Sequence[IdClass]:
+        """The classes to give up if it is unknown which a function tells apart. The next search tests the others.
+
+        On a cluster, the pools stay at first: merging pods saves more than merging workers.
+        """
+        if self.compiled.schema.is_own or is_all_built_in(function):
+            return self.classes.of
+        return [each for each in self.classes.of if not (each.pooled or each.declared)] or self.classes.of
 
     # ---------------------------------------------------------------- properties
     def check_property(
