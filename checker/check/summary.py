@@ -5,7 +5,6 @@ from __future__ import annotations
 import attrs
 
 from clusterproof.checker.results.result import Exploration, SearchCounts
-from clusterproof.checker.results.stop_reason import StoppedBy, stopped_by
 from clusterproof.checker.results.variety import most_varied
 from clusterproof.checker.search.shared.answers import EngineRun
 from clusterproof.checker.search.shared.options import Options
@@ -25,14 +24,10 @@ def explorations_of(compiled: Compiled, run: EngineRun) -> list[Exploration]:
             properties=tuple(dict.fromkeys(answer.instance.prop.name for answer in one.answers)),
             **{name: getattr(one, name) for name in attrs.fields_dict(SearchCounts)},
             merged=one.postponed,
-            varied=most_varied(compiled.schema) if _is_too_large(one) and not compiled.system.opaque else (),
+            varied=most_varied(compiled.schema) if one.is_too_large and not compiled.system.opaque else (),
         )
         for one in (*run.earlier, run)
     ]
-
-
-def _is_too_large(run: EngineRun) -> bool:
-    return not run.first_look and stopped_by(run.cut) in (StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.STATES)
 
 
 def without_actions(part: Compiled) -> list[str]:

@@ -12,6 +12,7 @@ from clusterproof.checker.inputs.targets.request import ALL_EVENTS, DEFAULT_SECO
 from clusterproof.checker.inputs.targets.resolving import is_python
 from clusterproof.checker.inputs.targets.subject import Subject
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.reports.dropped_symmetry import dropped_symmetry
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.words import MANAGED, command_of, file_command
 from clusterproof.checker.results.cell import ZONE_LOST
@@ -122,6 +123,10 @@ def _with_one_workload(outcome: ReportData) -> Iterator[tuple[str, str]]:
 
 def why_so_many(outcome: ReportData) -> list[str]:
     """What makes the states many, if a property is undecided because a search could not end."""
+    return [*dropped_symmetry(outcome.result), *_what_varies(outcome)]
+
+
+def _what_varies(outcome: ReportData) -> list[str]:
     result = outcome.result
     largest = max((one for one in result.explorations if one.varied), key=lambda one: one.states, default=None)
     if largest is None or all(one.verdict is not Verdict.UNDETERMINED for one in result.properties):

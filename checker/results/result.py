@@ -15,7 +15,7 @@ from clusterproof.checker.results.reasons import joined_reasons
 from clusterproof.checker.results.reductions import Reduction, in_order, is_reduced, reductions_json
 from clusterproof.checker.results.scenarios import PlayedScenarios
 from clusterproof.checker.results.statistics import FunctionStatistics
-from clusterproof.checker.results.stop_reason import StopReason
+from clusterproof.checker.results.stop_reason import StoppedBy, StopReason, stopped_by
 from clusterproof.checker.results.trace import ERROR_KIND, Trace
 from clusterproof.checker.results.variety import FieldVariety
 from clusterproof.checker.results.verdict import FailOn, Verdict, combined, exit_code
@@ -133,6 +133,8 @@ class SearchCounts:
 
     symmetry: str = "none"
     """The ids by which states were merged, or "none"."""
+    told_apart: tuple[tuple[str, str], ...] = ()
+    """The functions because of which symmetry reduction was dropped, each with the name of the id type."""
     full_states: int = 0
     """An upper bound on the states without merging; 0 if unknown. docs/adr/symmetry.md says when it is exact."""
     states: int
@@ -160,6 +162,11 @@ class SearchCounts:
     def exhaustive(self) -> bool:
         """Whether it saw every state of the scope."""
         return self.cut is None and not self.exhausted
+
+    @property
+    def is_too_large(self) -> bool:
+        """Whether a bound on time, memory or states has stopped it, and no other search took over."""
+        return not self.first_look and stopped_by(self.cut) in (StoppedBy.SECONDS, StoppedBy.MEMORY, StoppedBy.STATES)
 
 
 @frozen(kw_only=True)

@@ -157,7 +157,7 @@ def nobody_wins(s: Race) -> Claims:
 
 def _unwatched(patch: pytest.MonkeyPatch, **ids: Any) -> System[Any]:
     patch.setattr(classes, "_is_usable", lambda *_: True)
-    patch.setattr(classes, "_seems_symmetric", lambda *_: True)
+    patch.setattr(classes, "_telling_apart", lambda *_: "")
     patch.setattr(SymmetryCheck, "check", lambda *_: ())
     return System(Race(), components=[race], properties=[nobody_wins], **ids)
 

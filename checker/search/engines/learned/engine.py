@@ -27,6 +27,7 @@ from clusterproof.checker.search.engines.learned.orbits.classes import (
     Classes,
     SymmetryLost,
     find_classes,
+    name_of,
     used_new_pools,
 )
 from clusterproof.checker.search.engines.learned.orbits.merging import merging_saves_little
@@ -80,6 +81,8 @@ class _Rounds:
     """The id types that turned out not to be interchangeable."""
     distinguished: dict[Property[Any], frozenset[Any]] = field(init=False, factory=dict)
     """The id types that each property distinguishes."""
+    told_apart: set[tuple[str, Any]] = field(init=False, factory=set)
+    """The names of the functions because of which the next search merges less, each with the id type."""
     unmerged: set[PropertyInstance] = field(init=False, factory=set)
     """The properties that need a search without merging."""
     runs: list[EngineRun] = field(init=False, factory=list)
@@ -173,6 +176,7 @@ class _Rounds:
         """Search until no symmetry is lost, and return the classes. `choose` selects properties and classes."""
         while True:
             classes = self._classes()
+            self.told_apart.update(classes.told_apart)
             property_instances, chosen = choose(classes)
             try:
                 if chosen.of:
@@ -181,6 +185,7 @@ class _Rounds:
                     self._record(explore(self.compiled, pending, self._remaining()))
             except SymmetryLost as lost:
                 self.excluded |= lost.hints
+                self.told_apart.update((lost.function, hint) for hint in lost.hints if lost.function)
             else:
                 return classes
 
@@ -202,7 +207,9 @@ class _Rounds:
 
     # ---------------------------------------------------------------- results
     def _record(self, explored: Explored) -> None:
-        run = explored.run
+        told_apart = sorted((function, name_of(hint)) for function, hint in self.told_apart)
+        run = attrs.evolve(explored.run, told_apart=tuple(told_apart))
+        self.told_apart.update((prop.name, hint) for prop, hints in explored.distinguished.items() for hint in hints)
         self.unmerged |= explored.unmerged
         self.distinguished |= explored.distinguished
         self.runs.append(run)

@@ -14,7 +14,7 @@ from functools import partial
 from itertools import cycle, pairwise
 from typing import Any
 
-from attrs import evolve
+from attrs import evolve, field
 
 from clusterproof.checker import work_clock
 from clusterproof.checker.search.engines.learned.orbits.commuting import compare_action
@@ -42,12 +42,12 @@ class SymmetryLost(Exception):
     """Ids turned out not to be interchangeable, so a search that merged states by them is invalid.
 
     Search again with the classes that `find_classes` gives without the types in `hints`. These are empty if the ids may
-    still be interchangeable in other classes.
+    still be interchangeable in other classes. `function` is the name of the one that may tell them apart, if any.
     """
 
-    def __init__(self, hints: frozenset[Any], why: str) -> None:
+    def __init__(self, hints: frozenset[Any], why: str, function: str = "") -> None:
         super().__init__(why)
-        self.hints = hints
+        self.hints, self.function = hints, function
 
 
 @frozen(kw_only=True)
@@ -85,6 +85,8 @@ class Classes:
     of: tuple[IdClass, ...]
     pools: frozenset[Pool] = frozenset()
     """The pools that were known when the classes were found."""
+    told_apart: tuple[tuple[str, Any], ...] = field(default=(), eq=False, repr=False)
+    """The names of the actions that have ruled out further classes, each with the id type."""
 
     @property
     def hints(self) -> frozenset[Any]:
@@ -126,6 +128,7 @@ def find_classes(
     checked = rows[:: max(1, len(rows) // CHECKED_STATES)]
     pools = frozenset(compiled.evaluator.recorder.pools)
     kept: list[IdClass] = []
+    told_apart: list[tuple[str, Any]] = []
     for candidate in (
         *_drawn_or_declared(compiled, pools, without),
         *_never_drawn(memoized, pools, without, checked[::2]),
@@ -135,9 +138,13 @@ def find_classes(
             return Classes(of=(), pools=pools)
         if any(each.hint is candidate.hint and not set(each.ids).isdisjoint(candidate.ids) for each in kept):
             continue  # found in another way
-        if _is_usable(compiled, candidate) and (candidate.declared or _seems_symmetric(memoized, candidate, checked)):
+        if not _is_usable(compiled, candidate):
+            continue
+        if not candidate.declared and (action := _telling_apart(memoized, candidate, checked)):
+            told_apart.append((action, candidate.hint))
+        else:
             kept.append(candidate)
-    return Classes(of=tuple(kept), pools=pools)
+    return Classes(of=tuple(kept), pools=pools, told_apart=tuple(told_apart))
 
 
 def is_equal_in_model(compiled: Compiled, candidate: IdClass) -> bool:
@@ -197,7 +204,7 @@ def _never_drawn(
         runs = dict.fromkeys(rest, 0)
         for one, other in pairwise(rest):
             pair = IdClass(hint=hint, ids=(one, other), declared=False, pooled=False)
-            runs[other] = runs[one] + (not (_is_usable(memoized, pair) and _seems_symmetric(memoized, pair, rows)))
+            runs[other] = runs[one] + bool(not _is_usable(memoized, pair) or _telling_apart(memoized, pair, rows))
         whole = IdClass(hint=hint, ids=rest, declared=False, pooled=False)
         found += _parts(whole, runs.get)
     return found
@@ -272,18 +279,18 @@ def _is_usable(compiled: Compiled, candidate: IdClass) -> bool:
     return True
 
 
-def _seems_symmetric(memoized: Compiled, candidate: IdClass, rows: Sequence[str]) -> bool:
-    """Whether no action distinguishes the ids in a sample of states."""
+def _telling_apart(memoized: Compiled, candidate: IdClass, rows: Sequence[str]) -> str:
+    """The name of an action that distinguishes the ids in a sample of states; empty if there is none."""
     instances = list(memoized.instances)
     if is_equal_in_model(memoized, candidate):
         instances = [each for each in instances if each.action is not None and not is_all_built_in(each.action)]
     if not instances:
-        return True
+        return ""
     rng = random.Random(0)  # noqa: S311  (a sample, not a secret)
     shuffled = {tuple(rng.sample(candidate.ids, len(candidate.ids))) for _ in range(SHUFFLED)} - {candidate.ids}
     renamers = [Renamer(memoized, candidate.to(ids)) for ids in sorted(shuffled, key=str) or [candidate.ids[::-1]]]
     for row, renamer in zip(rows, cycle(renamers), strict=False):
         for instance in instances:
             if compare_action(renamer, row, instance, memoized.evaluate_with(row, instance)) is None:
-                return False
-    return True
+                return str(instance.action)
+    return ""

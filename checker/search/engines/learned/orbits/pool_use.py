@@ -56,7 +56,8 @@ class PoolUse:
                     continue
                 read = [(value_at(row, slot), holds) for slot, holds in signs.items() if slot in known.reads]
                 if not any(refers(value, argument, holds_id=holds) for value, holds in read):
-                    raise SymmetryLost(frozenset({of}), f"{instance} has a deadline, although {argument} may be free")
+                    why = f"{instance} has a deadline, although {argument} may be free"
+                    raise SymmetryLost(frozenset({of}), why, str(instance.action))
 
 
 def _signs_of_use(compiled: Compiled, classes: Classes) -> dict[tuple[Any, Any], dict[int, bool]]:

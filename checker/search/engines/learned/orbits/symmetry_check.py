@@ -148,7 +148,7 @@ class SymmetryCheck:
 
         given = ids_in_arguments(instance, self.classes.of)
         failing, extra_reads = self._compare(Call(instance, row), given, known, compare, renamers)
-        self._raise_if_failing(f"{instance}", failing)
+        self._raise_if_failing(instance, failing)
         return extra_reads
 
     def _compare(
@@ -195,7 +195,7 @@ class SymmetryCheck:
             try:
                 done = self.compiled.evaluate(there, other.first)
             except (SpecError, UserCodeError, ImpureError):  # it raised nothing for the other id
-                self._raise_if_failing(f"{other.first}", [(cache.id_class, other.renamer)])
+                self._raise_if_failing(other.first, [(cache.id_class, other.renamer)])
                 raise
             found = done.also_reading(self._check_action(there, other.first, done, cache.rotations()))
             cache.checked.add(other.first.number, found.reads, there, found, str(other.first))
@@ -216,20 +216,21 @@ class SymmetryCheck:
             if found.coincidental and not self._is_tested(function):
                 undeclared = frozenset(each.hint for each in self._suspects(function) if not each.declared)
                 if undeclared:
-                    raise SymmetryLost(undeclared, f"{function} may treat ids differently")
+                    raise SymmetryLost(undeclared, f"{function} may treat ids differently", str(function))
             extra_reads.update(() if is_declared_to_ignore_names(function) else dict.fromkeys(found.extra_reads))
             if not found.folds_alike:
                 self.unfolded.add(function)
         return found
 
-    def _raise_if_failing(self, name: str, failing: Sequence[tuple[IdClass, Renamer]]) -> None:
+    def _raise_if_failing(self, instance: Instance, failing: Sequence[tuple[IdClass, Renamer]]) -> None:
         pooled = {each.hint for each, _ in failing if not each.declared}
         if not failing:
             return
         if not pooled:
-            raise SpecError(asymmetry_message(name, failing[0][1]))
+            raise SpecError(asymmetry_message(str(instance), failing[0][1]))
         names = " and ".join(sorted(f"{name_of(hint)}s" for hint in pooled))
-        raise SymmetryLost(frozenset(pooled), f"{name} treats {names} of one pool differently")
+        why = f"{instance} treats {names} of one pool differently"
+        raise SymmetryLost(frozenset(pooled), why, str(instance.action))
 
     def _failing(
         self,
@@ -312,7 +313,7 @@ class SymmetryCheck:
                 return []  # the model's tests or the declaration vouch for the symmetry
             if isinstance(function, Action):
                 hints = frozenset(each.hint for each in self._suspects(function))
-                raise SymmetryLost(hints, f"{function} may treat ids differently") from None
+                raise SymmetryLost(hints, f"{function} may treat ids differently", str(function)) from None
             failing = self._samples.always[0]
         return [] if failing is None else [(each, failing) for each in self._suspects(function)]
 

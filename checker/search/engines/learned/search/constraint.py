@@ -35,6 +35,6 @@ def within(constraints: Sequence[Finding], monitor: TreeMonitor, states: int) ->
             raise finding.error
         distinguished = monitor.learner.distinguished.get(finding.instance.prop)
         if distinguished:
-            raise SymmetryLost(distinguished, "the constraint tells them apart")
+            raise SymmetryLost(distinguished, "the constraint tells them apart", "the constraint")
         inside = inside & ((monitor.values_of(finding)[-1] & GOOD) > 0)
     return inside
