@@ -45,7 +45,7 @@ def helper_ignoring(hint: Any, *, lists_ids: bool = False) -> Callable[[F], F]:
     """Declare that a helper for users' functions treats the ids of a pool alike, so that only its caller is tested.
 
     It takes the state first, and returns neither a view nor an id of this type.
-    tests/quality/test_equal_ids.py must run it under renamings.
+    Like the built-in actions beside it, it is then tested only under a sample of renamings.
 
     lists_ids: it does return a tuple of these ids, in the order of their pools.
     """
