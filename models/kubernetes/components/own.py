@@ -72,6 +72,7 @@ def delete_pod(c: Cluster, pod: PodId, *, force: bool = False) -> None:
         apiserver.delete_pod(c, pod)
 
 
+@helper_ignoring(PodId)
 def create_pod(c: Cluster, replica_set: ReplicaSetId) -> None:
     """In an action: create a pod of a ReplicaSet, however many it has. The action waits while that is refused."""
     _refuse_frozen(c, "create_pod")
