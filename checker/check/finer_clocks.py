@@ -16,10 +16,10 @@ from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.shared.answers import EngineRun, has_clock
 from clusterproof.checker.search.shared.fixed_claims import fixed_claims_of
 from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.shared.slow_steps import own_slow_steps
 from clusterproof.limits import Limit, LimitKind
 from clusterproof.runtime.clock import LAST_SECONDS, TICKS, seconds_left
 from clusterproof.runtime.compiled import Compiled
-from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import PropertyInstance
 
 PROOF_STATES = 1_000_000
@@ -56,8 +56,7 @@ def _has_slow_steps(compiled: Compiled) -> bool:
 
 def has_own_slow_step(compiled: Compiled) -> bool:
     """Whether a step of the user, which is no fault, may wait."""
-    slow = {each.action for each in compiled.instances if each.action and not (each.urgent or each.fault)}
-    return any(compiled.schema.is_own or not is_built_in(each.function) for each in slow)
+    return bool(own_slow_steps(compiled))
 
 
 def skipped_seconds(compiled: Compiled) -> list[Limit]:

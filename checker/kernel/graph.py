@@ -19,6 +19,9 @@ from clusterproof.values import Timer
 
 WALK_LENGTH = 200
 
+MAX_URGENT_STATES = 2_000
+"""Urgent steps that lead through more states count as endless."""
+
 
 class Obligation(NamedTuple):
     """A property with its arguments."""
@@ -136,6 +139,23 @@ class Graph:
         for node in nodes:
             self._visit(node, leaps=True)
         return None
+
+    def follow_awaited(self, state: State) -> list[Node] | None:
+        """Visit the states to which the steps that hold up the clock lead. None if some of them stay unknown.
+
+        It drops all other edges, so it needs a graph of its own.
+        """
+        nodes, system = [self._node(state)], self.semantics.system
+        seen = set(nodes)
+        for node in nodes:  # it grows during the iteration
+            self._visit(node)
+            if node.is_open or len(nodes) > MAX_URGENT_STATES:
+                return None
+            node.edges = [e for e in node.edges if not e.step.is_idle and is_awaited(system, node.state, e.step.call)]
+            new = dict.fromkeys(edge.target for edge in node.edges if edge.target not in seen)
+            seen.update(new)
+            nodes.extend(new)
+        return nodes
 
     def _after(self, node: Node, move: Move) -> list[Node]:
         """The states to which a move leads. The clock reaches its state in several steps."""

@@ -280,6 +280,12 @@ def is_waiting(state: State) -> bool:
     return bool(_running(state.fields))
 
 
+def untouched_timers(state: State, after: State) -> set[str]:
+    """The paths of the running timers that a step neither changes nor starts again. Copies share their timers."""
+    later = {each.path: each.value for each in after.fields}
+    return {each.path for each in _running(state.fields) if later.get(each.path) is each.value}
+
+
 def order_of_timers(state: State) -> Hashable:
     """The order in which the running timers and deadlines will be due, and whether the first is due in a second."""
     left: dict[Hashable, int] = {each.path: each.value.seconds for each in _running(state.fields)}

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from typing import Any, NamedTuple
 
 from clusterproof.checker.kernel.graph import Edge, Graph, Node, Obligation, path_to, paths_from
-from clusterproof.checker.kernel.steps import Call, Semantics, Step, is_waiting
+from clusterproof.checker.kernel.steps import Call, Semantics, Step, is_awaited, is_waiting, untouched_timers
 from clusterproof.claims import RESPONSES
 from clusterproof.fairness import Fairness
 
@@ -40,6 +40,7 @@ class Verdicts:
     def __init__(self, graph: Graph, *, early: bool) -> None:
         self.graph, self.early = graph, early
         self.paths = paths_from(graph.starts, self._allows)
+        self._awaited = Graph(graph.semantics, ())
 
     def _allows(self, edge: Edge) -> bool:
         return self.early or not edge.is_early
@@ -132,12 +133,48 @@ class Verdicts:
 
         promises = _promises(self.graph.semantics, {edge.step.call for node in stays for edge in node.edges})
         wanted = set(visits)
-        for cycle in _fair_cycles(stays, allows, promises):
+        for cycle, takes in self._cycles_in_time(stays, allows, promises):
             for node in filter(wanted.__contains__, cycle):
                 first, more = path_to(node, since)
                 found = self._at(first, "it does not hold in the end", *more)
-                return found._replace(end=node, loop=_calls_within(cycle, allows), tour=_tour(node, cycle, allows))
+                return found._replace(end=node, loop=_calls_within(cycle, takes), tour=_tour(node, cycle, takes))
         return None
+
+    def _cycles_in_time(
+        self, nodes: Iterable[Node], allows: Callable[[Edge], bool], promises: list[Promise]
+    ) -> Iterator[tuple[list[Node], Callable[[Edge], bool]]]:
+        """The fair cycles, each with the edges that a run may repeat there.
+
+        While a timer runs that no step of a cycle touches, no time passes. A step that could wait cannot repeat then.
+        """
+        semantics = self.graph.semantics
+        for cycle in _fair_cycles(nodes, allows, promises):
+            inside = set(cycle)
+            edges = [(node, edge) for node in cycle for edge in node.edges if edge.target in inside and allows(edge)]
+            untouched = (untouched_timers(node.state, edge.step.after) for node, edge in edges)
+            if not (semantics.timed and not semantics.system.delayed and edges and set.intersection(*untouched)):
+                yield cycle, allows
+                continue
+            takes = _among(edge for node, edge in edges if not self._could_wait(node, edge.target))
+            yield from ((part, takes) for part in _fair_cycles(cycle, takes, promises))
+
+    def _could_wait(self, node: Node, target: Node) -> bool:
+        """Whether only slow steps lead to a target, and every fair run of the awaited steps frees the clock."""
+        semantics = self.graph.semantics
+        for call in (edge.step.call for edge in node.edges if edge.target is target):
+            if call.action is None or call.action.fault or is_awaited(semantics.system, node.state, call):
+                return False
+        reached = self._awaited.follow_awaited(node.state)
+        if reached is None:
+            return False
+        busy = [each for each in reached if each.edges]
+        promises = _promises(semantics, {edge.step.call for each in busy for edge in each.edges})
+        return not any(_fair_cycles(busy, lambda _: True, promises))
+
+
+def _among(edges: Iterable[Edge]) -> Callable[[Edge], bool]:
+    identities = set(map(id, edges))
+    return lambda edge: id(edge) in identities
 
 
 def _makes_progress(edge: Edge) -> bool:
@@ -189,7 +226,7 @@ def _calls_within(nodes: Collection[Node], allows: Callable[[Edge], bool]) -> li
 
 
 def _tour(start: Node, nodes: Collection[Node], allows: Callable[[Edge], bool]) -> tuple[Step, ...]:
-    """A loop through all nodes of a strongly connected component, which takes each of its calls."""
+    """A loop through all nodes of a strongly connected component, which takes each call and touches each timer."""
     inside = set(nodes)
 
     def stays(edge: Edge) -> bool:
@@ -197,10 +234,12 @@ def _tour(start: Node, nodes: Collection[Node], allows: Callable[[Edge], bool]) 
 
     steps: list[Step] = []
     taken: set[Call] = set()
-    here = start
+    here, untouched = start, untouched_timers(start.state, start.state)
     for node in paths_from([start], stays):
         for number, edge in enumerate(filter(stays, node.edges)):
-            if number == 0 or edge.step.call not in taken:
+            touched = untouched - untouched_timers(node.state, edge.step.after)
+            if number == 0 or edge.step.call not in taken or touched:
+                untouched -= touched
                 steps += [*path_to(node, paths_from([here], stays))[1], edge.step]
                 taken.add(edge.step.call)
                 here = edge.target

@@ -34,6 +34,8 @@ class ActionOutcome:
     """The return value of the action."""
     choices: tuple[Chosen, ...] = field(default=(), eq=False)
     """The choices that lead to it, by which `ByIndices` runs it again."""
+    started: tuple[int, ...] = field(default=(), eq=False)
+    """The slots that get a running timer other than their own, even if it has as much time left."""
 
     def within(self, slots: frozenset[int] | None) -> ActionOutcome:
         """A copy that writes only these slots; None stands for all slots.
@@ -52,17 +54,24 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> ActionOutcome
     """The outcome of the run that has just ended. Raises SpecError for a value that its slot cannot hold."""
     writes: list[tuple[int, str]] = []
     fresh_slots: list[int] = []
+    started: list[int] = []
     for number in sorted(recorder.writes):
         try:
             value = stored_value(schema, recorder, number)
             if is_fresh(value):
                 fresh_slots.append(number)
             else:
-                writes.append((number, schema.encode(number, value)))
+                code = schema.encode(number, value)
+                writes.append((number, code))
+                is_running = type(value) is Timer and value.seconds
+                if is_running and recorder.writes[number] is not schema.visible[number][ord(code)]:
+                    started.append(number)
         except SpecError as error:
             raise SpecError(f"{error}{at(recorder.lines.get(number, '') if recorder.tracks_lines else '')}") from None
     label, marks = ", ".join(recorder.labels), tuple(recorder.marks)
-    return ActionOutcome(label, tuple(writes), tuple(fresh_slots), marks, result, tuple(recorder.chosen))
+    return ActionOutcome(
+        label, tuple(writes), tuple(fresh_slots), marks, result, tuple(recorder.chosen), tuple(started)
+    )
 
 
 def stored_value(schema: Schema, recorder: Recorder, number: int) -> Any:

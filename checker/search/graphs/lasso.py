@@ -55,13 +55,15 @@ def short_fair_loop(graph: LabelledEdges, constraints: FairnessConstraints, comp
     return fair_loop(graph, constraints, partial(nearest_within, graph, component), start)
 
 
-def fair_loop(graph: LabelledEdges, constraints: FairnessConstraints, nearest: Nearest, start: int) -> Steps:
+def fair_loop(
+    graph: LabelledEdges, constraints: FairnessConstraints, nearest: Nearest, start: int, walk: Steps = ()
+) -> Steps:
     """A short fair loop through the start, built with a search that stays inside the component.
 
     The walk is extended to the nearest step or state that satisfies a violated fairness constraint, until the shortest
     way back to the start closes a fair loop. Each extension satisfies one more constraint, so this ends.
+    walk: the steps with which the loop has to begin.
     """
-    walk: Steps = ()
     while True:
         here = walk[-1][1] if walk else start
         loop = walk if walk and here == start else walk + nearest(here, Goal(state=start))

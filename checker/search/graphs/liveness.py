@@ -23,6 +23,7 @@ from attrs import evolve
 from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.checker.search.graphs.graph import Graph, StateSet
 from clusterproof.checker.search.graphs.lasso import LabelledEdges, Steps, rotated, short_fair_loop
+from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.checker.search.graphs.strongly_connected import fair_components
 from clusterproof.data_classes import frozen
 from clusterproof.fairness import Fairness
@@ -76,7 +77,12 @@ class FairLoop(FairRun[int]):
 
 
 def find_violation(
-    kind: str, graph: Graph, fairness: Mapping[int, Fairness], good: StateSet, given: StateSet = ()
+    kind: str,
+    graph: Graph,
+    fairness: Mapping[int, Fairness],
+    good: StateSet,
+    given: StateSet = (),
+    stalling: Stalling | None = None,
 ) -> FairLoop | None:
     """Find a fair run that violates a property. For a response, `good` is `then`. Such a run visits:
 
@@ -84,6 +90,8 @@ def find_violation(
     - always_eventually: no good state from some point on.
     - again_and_again: the same, and `given` states infinitely often.
     - leads_to: a `given` state, and from then on (including this state) no good state.
+
+    stalling: rules out the loops that stall a timer.
     """
     allowed = wanted = _states_where(graph, good, False)
     costs, parents = graph.depths(), dict[int, int]()
@@ -96,7 +104,7 @@ def find_violation(
         allowed = wanted = bytearray(cost >= 0 for cost in costs)
     else:
         assert kind == "always_eventually"
-    found = _shortest_lasso(graph, fairness, allowed, wanted, costs)
+    found = _shortest_lasso(graph, fairness, allowed, wanted, costs, stalling)
     if found is None:
         return None
     states = [found.entry]
@@ -143,7 +151,12 @@ def _waiting_states(
 
 
 def _shortest_lasso(
-    graph: Graph, fairness: Mapping[int, Fairness], allowed: StateSet, wanted: StateSet, costs: Sequence[int]
+    graph: Graph,
+    fairness: Mapping[int, Fairness],
+    allowed: StateSet,
+    wanted: StateSet,
+    costs: Sequence[int],
+    stalling: Stalling | None,
 ) -> FairLoop | None:
     """A fair run that stays in allowed states and visits wanted states infinitely often.
 
@@ -152,7 +165,7 @@ def _shortest_lasso(
     """
     constraints = FairnessConstraints.of(fairness)
     stutters = (state for state in graph.states_without(constraints.fair) if allowed[state] and wanted[state])
-    entry = min(stutters, key=costs.__getitem__, default=-1)
+    entry = end = min(stutters, key=costs.__getitem__, default=-1)
     loop: Steps = ()
     fewest = costs[entry] if entry >= 0 else None
     components = fair_components(graph, constraints, allowed, wanted)
@@ -163,7 +176,11 @@ def _shortest_lasso(
         nearest = min((state for _, state in steps), key=lambda state: (costs[state], state))
         if fewest is None or costs[nearest] + len(steps) < fewest:
             entry, loop, fewest = nearest, rotated(steps, nearest), costs[nearest] + len(steps)
-    if fewest is None:
+    if loop and stalling and stalling.stalled_by(loop):
+        components.sort(key=lambda states: min(costs[state] for state in states))
+        loop = () if end >= 0 else stalling.other_loop(graph, constraints, components, wanted, costs)
+        entry = loop[-1][1] if loop else end
+    if entry < 0:
         return None
     return FairLoop(
         stem_state=entry, path=(), entry=entry, loop=loop, starved=starved_labels(graph, fairness, entry, loop)

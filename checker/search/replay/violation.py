@@ -7,6 +7,7 @@ from clusterproof.checker.search.shared.answers import Counterexample, fairness_
 from clusterproof.checker.search.shared.breadth_first import Path
 from clusterproof.checker.search.shared.endless_runs import breaks_property, undecided_deadlock, undecided_in, unfair_to
 from clusterproof.checker.search.shared.monitor import LIVENESS, NO_DEADLOCK, JudgeFunction
+from clusterproof.checker.search.shared.slow_steps import SlowSteps
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.evaluation import Judgement
 from clusterproof.runtime.instances import PropertyInstance
@@ -55,5 +56,7 @@ def _require_fairness(compiled: Compiled, found: Counterexample) -> None:
     if labels := unfair_to(compiled, found, fairness_of(compiled)):
         name = next(str(each) for each in compiled.promised if each.number == labels.bit_length() - 1)
         raise ReplayError(f"the loop is not fair: {name} never happens")
+    if SlowSteps(compiled).stalls(found):
+        raise ReplayError("the loop is not fair: its slow steps never take time, although a timer runs")
     if (undecided := undecided_in(compiled, found)) is not None:
         raise undecided.error("whether the loop is fair")

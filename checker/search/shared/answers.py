@@ -17,6 +17,7 @@ from clusterproof.checker.results.statistics import FunctionStatistics
 from clusterproof.checker.results.stop_reason import FIRST_REFUTATION, INTERRUPTED, StopReason
 from clusterproof.checker.results.verdict import Verdict
 from clusterproof.checker.search.graphs import liveness
+from clusterproof.checker.search.graphs.stalling import NoTimeLeftError
 from clusterproof.checker.search.shared.breadth_first import LevelCounts, Path, SearchState, StepName
 from clusterproof.checker.search.shared.fixed_claims import MAY_CLAIM_MORE
 from clusterproof.checker.search.shared.growth import growing_field
@@ -29,6 +30,8 @@ from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import Instance, PropertyInstance, Step
 from clusterproof.wording import dashed
+
+_NO_TIME_FOR_LOOPS = "the bound on seconds left no time to look for endless runs"
 
 
 @frozen(kw_only=True)
@@ -156,7 +159,7 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
             skipped = skipped or FIRST_REFUTATION
         if finding.kind in LIVENESS and finding.error is None and not skipped:
             if search.options.is_late:
-                skipped = "the bound on seconds left no time to look for endless runs"
+                skipped = _NO_TIME_FOR_LOOPS
             else:
                 try:
                     with immediate_interrupts():
@@ -165,6 +168,8 @@ def answers(search: SearchState, findings: Sequence[Finding], find_loop: FindLoo
                             loops = [lasso_of(search.compiled, finding.instance, stem, found, partial(_row_of, search))]
                 except KeyboardInterrupt:
                     skipped = INTERRUPTED
+                except NoTimeLeftError:
+                    skipped = _NO_TIME_FOR_LOOPS
         answer = _answer(search, finding, loops, growing)
         if answer.verdict is not Verdict.REFUTED and skipped and finding.kind in LIVENESS:
             answer = EngineAnswer(instance=finding.instance, verdict=Verdict.UNDETERMINED, reason=skipped)

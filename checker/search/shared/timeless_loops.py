@@ -1,5 +1,6 @@
-"""Lets time pass in a *timeless* loop: one that is unfair only because the clock could advance in it, and never does.
+"""Lets time pass in a *timeless* loop: one that is unfair only because time could pass, and never does.
 
+The clock can advance in one of its states, or the loop stalls a timer (see `graphs/stalling.py`).
 Such a loop refutes nothing. But it may lie beside a real counterexample, in which the same steps take some time. Random
 walks meet timeless loops because they serve the clock last, and the traces of earlier releases contain them.
 """
@@ -7,6 +8,7 @@ walks meet timeless loops because they serve the clock last, and the traces of e
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import islice
 
 import attrs
 
@@ -14,6 +16,7 @@ from clusterproof.checker.search.shared.answers import Counterexample, fairness_
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.endless_runs import breaks_property, starved_by, undecided_in, unfair_to
 from clusterproof.checker.search.shared.monitor import LIVENESS
+from clusterproof.checker.search.shared.slow_steps import SlowSteps
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.clock import JUMPS, LAST_SECONDS, step_length
 from clusterproof.runtime.compiled import Compiled
@@ -29,10 +32,14 @@ def is_timeless(compiled: Compiled, found: Counterexample) -> bool:
     """Whether a run would be a counterexample if its loop did not have to let time pass."""
     return (
         found.instance.prop.kind in LIVENESS
-        and bool(unfair_to(compiled, found, fairness_of(compiled)))
+        and not _is_fair(compiled, found)
         and not unfair_to(compiled, found, fairness_with_weak_clock(compiled))
         and breaks_property(compiled, found)
     )
+
+
+def _is_fair(compiled: Compiled, found: Counterexample) -> bool:
+    return not unfair_to(compiled, found, fairness_of(compiled)) and not SlowSteps(compiled).stalls(found)
 
 
 def with_time_passing(
@@ -46,13 +53,14 @@ def with_time_passing(
     """
     # A timer that each round starts again would run out in a jump. Only a user's specification has shorter waits.
     strides = [JUMPS, LAST_SECONDS] if compiled.schema.is_own and not compiled.ticks else [JUMPS]
+    rounds = [*_from_each_pause(compiled, timeless)] or [*_from_a_detour(compiled, timeless, max_steps)]
     for stride in strides:
-        for stem, loop in _from_each_pause(compiled, timeless):
+        for stem, loop in rounds:
             if (repeated := _repeated(compiled, stem, loop, stride, max_steps)) is None:
                 continue
             path, loop_from = repeated
             found = attrs.evolve(timeless, path=path, loop_from=loop_from)
-            is_fair = not unfair_to(compiled, found, fairness_of(compiled)) and undecided_in(compiled, found) is None
+            is_fair = _is_fair(compiled, found) and undecided_in(compiled, found) is None
             if is_fair and breaks_property(compiled, found, pending=pending):
                 return attrs.evolve(found, starved=starved_by(compiled, found))
     return None
@@ -65,6 +73,33 @@ def _from_each_pause(compiled: Compiled, timeless: Counterexample) -> Iterator[t
     for pause in range(first, len(steps)):
         if _can_wait(compiled, rows[pause]):
             yield Path(steps=steps[:pause], rows=rows[: pause + 1]), (*steps[pause:], *steps[first:pause])
+
+
+def _from_a_detour(
+    compiled: Compiled, timeless: Counterexample, max_states: int
+) -> Iterator[tuple[Path, Sequence[StepName]]]:
+    """The same for a loop without such a state, if another order of its steps leads to one and back."""
+    steps, rows, first = timeless.path.steps, timeless.path.rows, timeless.loop_from
+    assert first is not None
+    stem, loop = Path(steps=steps[:first], rows=rows[: first + 1]), steps[first:]
+    for there in islice(_paths_by(compiled, loop, rows[first]), max_states):
+        if _can_wait(compiled, there.rows[-1]):
+            for back in islice(_paths_by(compiled, loop, there.rows[-1]), max_states):
+                if back.rows[-1] == rows[first]:
+                    yield stem.joined(there), (*back.steps, *loop, *there.steps)
+                    return
+
+
+def _paths_by(compiled: Compiled, names: Sequence[StepName], start: str) -> Iterator[Path]:
+    """A shortest path to each row that these steps reach in any order, the nearest first."""
+    paths, seen = [Path(steps=(), rows=(start,))], {start}
+    for path in paths:  # it grows during the iteration
+        yield path
+        for name in dict.fromkeys(names):
+            for step in steps_labelled(compiled, path.rows[-1], *name):
+                if step.row not in seen:
+                    seen.add(step.row)
+                    paths.append(path.then(name, step.row))
 
 
 def _repeated(

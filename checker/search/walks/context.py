@@ -13,6 +13,7 @@ from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.endless_runs import undecided_deadlock
 from clusterproof.checker.search.shared.memo import Memo, Projection, remember
 from clusterproof.checker.search.shared.monitor import NO_DEADLOCK, NO_DEADLOCK_CLAIM
+from clusterproof.checker.search.shared.slow_steps import SlowSteps
 from clusterproof.checker.search.walks.cells import Cells
 from clusterproof.checker.search.walks.enabled import Disabled, Enabled, Possible
 from clusterproof.checker.search.walks.monitor import PropertyStatus, Violation, WalkMonitor
@@ -69,6 +70,7 @@ class WalkContext:
     """Whether a walk has met a wide range. States then seldom repeat, so each step runs just one drawn branch."""
     ended_by_time: set[Hashable] = field(init=False, factory=set)
     """The timeless loops in which waits have shown no counterexample. Many walks end in the same ones."""
+    slow_steps: SlowSteps = field(init=False)
     timed: bool = field(init=False)
     promises: dict[int, Fairness] = field(init=False)
     urgent: frozenset[int] = field(init=False)
@@ -91,6 +93,7 @@ class WalkContext:
         self.starts = compiled.initial_rows()
         self.instances = (*compiled.instances, compiled.clock)
         self.timed, self.promises = has_clock(compiled), fairness_of(compiled)
+        self.slow_steps = SlowSteps(compiled)
         self.urgent = frozenset(i.number for i in compiled.instances if i.urgent or i.deadline_slot >= 0)
         self.promised = frozenset(i.number for i in compiled.instances if compiled.is_fair(i) and not i.fault)
         self.budgets = frozenset(i.budget_slot for i in compiled.instances if i.budget_slot >= 0)

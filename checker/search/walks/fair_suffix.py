@@ -15,6 +15,7 @@ from attrs import evolve, field
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
 from clusterproof.checker.search.graphs.lasso import Goal, nearest_within
+from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.checker.search.shared.answers import Counterexample, lasso_of
 from clusterproof.checker.search.shared.breadth_first import Path, StepName
 from clusterproof.checker.search.shared.monitor import LIVENESS, is_pending
@@ -142,7 +143,7 @@ class SuffixGraph:
         good, given = [each.good for each in judgements], [each.given for each in judgements]
         given[0] = given[0] or pending
         context = self.context
-        found = self._lasso(instance, context.promises, good, given)
+        found = self._lasso(instance, context.promises, good, given, context.slow_steps.on(self.rows.__getitem__))
         if found is not None or not context.timed:
             return found
         timeless = self._lasso(instance, fairness_with_weak_clock(context.compiled), good, given)
@@ -157,9 +158,14 @@ class SuffixGraph:
         return found
 
     def _lasso(
-        self, instance: PropertyInstance, fairness: Mapping[int, Fairness], good: list[bool], given: list[bool]
+        self,
+        instance: PropertyInstance,
+        fairness: Mapping[int, Fairness],
+        good: list[bool],
+        given: list[bool],
+        stalling: Stalling | None = None,
     ) -> Counterexample | None:
-        found = liveness.find_violation(instance.prop.kind, self.graph, fairness, good, given)
+        found = liveness.find_violation(instance.prop.kind, self.graph, fairness, good, given, stalling)
         if found is None:
             return None
         if found.stem_state:

@@ -23,9 +23,11 @@ from clusterproof.checker.search.engines.learned.search.overflow import using_fi
 from clusterproof.checker.search.engines.learned.trees.judgements import GIVEN, GOOD
 from clusterproof.checker.search.engines.reference.diagnostics import livelock_lines, recurrence_line
 from clusterproof.checker.search.graphs.liveness import FairRun
+from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.checker.search.shared.answers import fairness_of, has_clock
 from clusterproof.checker.search.shared.monitor import Finding
 from clusterproof.checker.search.shared.rows import Rows
+from clusterproof.checker.search.shared.slow_steps import SlowSteps
 from clusterproof.checker.search.shared.stopping import Cut
 from clusterproof.claims import RESPONSES, Property, Through
 from clusterproof.data_classes import define, frozen
@@ -55,12 +57,19 @@ class ExploredGraph:
         good, given = self._good(finding), self._given(finding) if finding.kind in RESPONSES else None
         if self.search.orbits is not None and self.search.classes is not None:
             full = FullRows(self.search, self.search.classes, self.search.orbits, finding)
-            return quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given)
+            return quotient_liveness.find_violation(finding.kind, graph, full, fairness, good, given, self._stalling)
         if (kept_by := finding.instance.prop.kept_by) is not None:
             assert kept_by.through is not None  # `implements` has made it
             promised, strong = self._edges_where(kept_by.through), finding.instance.prop.strong
-            return compiled_liveness.find_broken_promise(graph, fairness, good, promised, strong=strong)
-        return compiled_liveness.find_violation(finding.kind, graph, fairness, good, given)
+            return compiled_liveness.find_broken_promise(
+                graph, fairness, good, promised, strong=strong, stalling=self._stalling
+            )
+        return compiled_liveness.find_violation(finding.kind, graph, fairness, good, given, self._stalling)
+
+    @cached_property
+    def _stalling(self) -> Stalling | None:
+        search = self.search
+        return SlowSteps(search.compiled, lambda: search.options.is_late).on(partial(search.trail.row, known={}))
 
     def _edges_where(self, through: Through) -> NDArray[np.bool_]:
         """The mask of the edges on which a step property of a refinement holds."""

@@ -14,6 +14,7 @@ import attrs
 
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.checker.search.shared.breadth_first import Search
 from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction
 from clusterproof.fairness import Fairness
@@ -21,13 +22,18 @@ from clusterproof.runtime.instances import PropertyInstance
 
 
 def broken_promise(
-    search: Search, graph: Graph, fairness: Mapping[int, Fairness], finding: Finding, judge: JudgeFunction
+    search: Search,
+    graph: Graph,
+    fairness: Mapping[int, Fairness],
+    finding: Finding,
+    judge: JudgeFunction,
+    stalling: Stalling | None,
 ) -> liveness.FairLoop | None:
     """A fair run that breaks a promise, if there is one."""
     without = _redirected(search, graph, finding, judge)
     idle = [*map(bool, finding.good), *[True] * (without.states - len(finding.good))]
     kind = "eventually_always" if finding.instance.prop.strong else "always_eventually"
-    return liveness.find_violation(kind, without, fairness, idle)
+    return liveness.find_violation(kind, without, fairness, idle, stalling=stalling)
 
 
 def _redirected(search: Search, graph: Graph, finding: Finding, judge: JudgeFunction) -> Graph:

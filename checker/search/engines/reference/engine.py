@@ -17,6 +17,7 @@ from clusterproof.checker.search.engines.reference.diagnostics import livelock_l
 from clusterproof.checker.search.engines.reference.purity import functions_of
 from clusterproof.checker.search.graphs import liveness
 from clusterproof.checker.search.graphs.graph import Graph
+from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.checker.search.graphs.strongly_connected import nontrivial_components
 from clusterproof.checker.search.shared.answers import EngineRun, answers, fairness_of, has_clock, run_of
 from clusterproof.checker.search.shared.breadth_first import Search
@@ -24,6 +25,7 @@ from clusterproof.checker.search.shared.memo import Memo
 from clusterproof.checker.search.shared.monitor import Finding, JudgeFunction, Monitor
 from clusterproof.checker.search.shared.options import Options
 from clusterproof.checker.search.shared.rows import ListedRows
+from clusterproof.checker.search.shared.slow_steps import SlowSteps
 from clusterproof.fairness import Fairness
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
@@ -45,7 +47,8 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
         search.run()
         if memo is not None:
             memo.max_calls = None  # it bounds only the search
-        found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled), judge))
+        stalling = SlowSteps(compiled, lambda: options.is_late).on(search.rows.__getitem__)
+        found = answers(search, findings, partial(_find_loop, search, fairness_of(compiled), judge, stalling))
     finally:
         compiled.evaluate_with, compiled.enabled_with, compiled.judge_with = before
     rows = ListedRows([row for row in search.rows if row])
@@ -54,15 +57,15 @@ def run(compiled: Compiled, properties: Sequence[PropertyInstance], options: Opt
 
 
 def _find_loop(
-    search: Search, fairness: dict[int, Fairness], judge: JudgeFunction, finding: Finding
+    search: Search, fairness: dict[int, Fairness], judge: JudgeFunction, stalling: Stalling | None, finding: Finding
 ) -> liveness.FairLoop | None:
     """A fair run that breaks a liveness property, if the graph has one."""
     graph = search.graph
     if graph is None:
         raise AssertionError("a liveness property needs the graph")
     if finding.kind == "promise":
-        return broken_promise(search, graph, fairness, finding, judge)
-    return liveness.find_violation(finding.kind, graph, fairness, finding.good, finding.given)
+        return broken_promise(search, graph, fairness, finding, judge, stalling)
+    return liveness.find_violation(finding.kind, graph, fairness, finding.good, finding.given, stalling)
 
 
 def _diagnostics(compiled: Compiled, graph: Graph | None) -> list[str]:

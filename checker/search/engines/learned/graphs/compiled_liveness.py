@@ -29,6 +29,7 @@ from clusterproof.checker.search.engines.learned.graphs.fair_components import (
 from clusterproof.checker.search.graphs.fairness import FairnessConstraints
 from clusterproof.checker.search.graphs.lasso import Steps, fair_loop, rotated
 from clusterproof.checker.search.graphs.liveness import FairLoop, starved_labels, steps_along
+from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.data_classes import frozen
 from clusterproof.fairness import Fairness
 
@@ -52,6 +53,8 @@ class LoopQuery:
     """The length of the stem to each state."""
     pending: Pending | None = None
     """For leads_to, the paths from `given` states to the wanted ones."""
+    stalling: Stalling | None = None
+    """Rules out the loops that stall a timer."""
     codes: NDArray[np.uint8] = field(init=False)
     """`fairness` as an array: see `fairness_codes`."""
 
@@ -89,9 +92,10 @@ def find_violation(
     fairness: Mapping[int, Fairness],
     good: NDArray[np.uint8],
     given: NDArray[np.uint8] | None = None,
+    stalling: Stalling | None = None,
 ) -> FairLoop | None:
     """Find a fair run that violates a property; see `query_for`."""
-    query = query_for(kind, unreduced(graph), fairness, good, given)
+    query = evolve(query_for(kind, unreduced(graph), fairness, good, given), stalling=stalling)
     if (found := find_fair_run(query)) is None:
         return None
     stem = query.stem_to(found.entry)
@@ -105,6 +109,7 @@ def find_broken_promise(
     promised: NDArray[np.bool_],
     *,
     strong: bool,
+    stalling: Stalling | None = None,
 ) -> FairLoop | None:
     """Find a fair run that avoids the `promised` edges although one is possible; see `reference/abstract_promises`."""
     redirected = evolve(
@@ -116,7 +121,9 @@ def find_broken_promise(
     possible = np.append(states_where(graph, idle, False), np.uint8(0))
     cycles = nontrivial_components(redirected) if strong else cycles_among(redirected, possible)
     costs = np.append(depths(graph), np.int32(-1))
-    return find_fair_run(LoopQuery(graph=redirected, fairness=fairness, cycles=cycles, wanted=possible, costs=costs))
+    return find_fair_run(
+        LoopQuery(graph=redirected, fairness=fairness, cycles=cycles, wanted=possible, costs=costs, stalling=stalling)
+    )
 
 
 def unreduced(graph: CompressedGraph) -> CompressedGraph:
@@ -137,7 +144,7 @@ def states_where(graph: CompressedGraph, holds: NDArray[np.uint8], wanted: bool)
 def find_fair_run(query: LoopQuery) -> FairLoop | None:
     """The shortest fair run among some candidates: first runs that end in a state, then lassos."""
     graph, costs = query.graph, query.costs
-    entry = nearest_terminal(graph, query.codes, query.wanted, costs)
+    entry = end = nearest_terminal(graph, query.codes, query.wanted, costs)
     loop: Steps = ()
     fewest = int(costs[entry]) if entry >= 0 else None
     components = fair_components(graph, query.codes, query.cycles, query.wanted)
@@ -151,11 +158,20 @@ def find_fair_run(query: LoopQuery) -> FairLoop | None:
         nearest = min((state for _, state in steps), key=lambda state: (int(costs[state]), state))
         if fewest is None or int(costs[nearest]) + len(steps) < fewest:
             entry, loop, fewest = nearest, rotated(steps, nearest), int(costs[nearest]) + len(steps)
-    if fewest is None:
+    if loop and query.stalling and query.stalling.stalled_by(loop):
+        in_order = (set(components[index].tolist()) for index in by_distance(components, costs).tolist())
+        loop = () if end >= 0 else query.stalling.other_loop(graph, constraints, in_order, query.wanted, costs)
+        entry = loop[-1][1] if loop else end
+    if entry < 0:
         return None
     return FairLoop(
         stem_state=entry, path=(), entry=entry, loop=loop, starved=starved_labels(graph, query.fairness, entry, loop)
     )
+
+
+def by_distance(components: Components, costs: NDArray[np.int32]) -> NDArray[np.intp]:
+    """The numbers of one or more components, the nearest to the initial states first."""
+    return np.argsort(np.minimum.reduceat(costs[components.members], components.offsets[:-1]), kind="stable")
 
 
 def _candidates(query: LoopQuery, components: Components) -> Iterator[tuple[NDArray[np.uint32], int]]:
@@ -163,9 +179,8 @@ def _candidates(query: LoopQuery, components: Components) -> Iterator[tuple[NDAr
     if not len(components):
         return
     costs = query.costs
-    nearest = np.minimum.reduceat(costs[components.members], components.offsets[:-1])
     visited = tried = 0
-    for index in np.argsort(nearest, kind="stable")[:LOOPS_TRIED].tolist():
+    for index in by_distance(components, costs)[:LOOPS_TRIED].tolist():
         component = components[index]
         wanted = component[query.wanted[component] > 0].astype(np.int64)
         order = np.sort((costs[wanted].astype(np.int64) << 32) | wanted)

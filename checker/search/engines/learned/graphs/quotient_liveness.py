@@ -28,13 +28,19 @@ from clusterproof.checker.search.engines.learned.graphs.compiled_components impo
     Components,
     nontrivial_components,
 )
-from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import LoopQuery, find_fair_run, query_for
+from clusterproof.checker.search.engines.learned.graphs.compiled_liveness import (
+    LoopQuery,
+    by_distance,
+    find_fair_run,
+    query_for,
+)
 from clusterproof.checker.search.engines.learned.graphs.compressed_graph import CompressedGraph
 from clusterproof.checker.search.engines.learned.graphs.distances import Pending
 from clusterproof.checker.search.engines.learned.graphs.fair_components import nearest_terminal
 from clusterproof.checker.search.engines.learned.graphs.unfolding import FullStates, Key, Unfolded, check_symmetric
 from clusterproof.checker.search.graphs.lasso import Steps
 from clusterproof.checker.search.graphs.liveness import FairRun, steps_along
+from clusterproof.checker.search.graphs.stalling import Stalling
 from clusterproof.data_classes import frozen
 from clusterproof.fairness import Fairness
 
@@ -79,12 +85,14 @@ def find_violation(
     fairness: Mapping[int, Fairness],
     good: NDArray[np.uint8],
     given: NDArray[np.uint8] | None = None,
+    stalling: Stalling | None = None,
 ) -> FairRun[Key] | None:
     """Find a fair run that violates a property; see `query_for`.
 
     Raises SpecError if the property is not symmetric, and UnreachedLoopError if a violation may be unreachable.
     """
-    search = _Search(query=query_for(kind, graph, fairness, good, given), full=full, good=good, given=given)
+    query = evolve(query_for(kind, graph, fairness, good, given), stalling=stalling)
+    search = _Search(query=query, full=full, good=good, given=given)
     found = _find(search)
     return None if found is None else _counterexample(search, search.query.stem_to(found.entry), found)
 
@@ -145,12 +153,14 @@ def _find_unfolded(search: _Search[Key], components: Components) -> _Candidate |
 
 
 def _query(search: _Search[Key], unfolded: Unfolded[Key], costs: NDArray[np.int32]) -> LoopQuery:
+    stalling = search.query.stalling
     return LoopQuery(
         graph=unfolded.graph,
         fairness=search.query.fairness,
         cycles=nontrivial_components(unfolded.graph),
         wanted=unfolded.lifted(search.query.wanted),
         costs=costs,
+        stalling=stalling and Stalling(stalling.timing, unfolded.states.__getitem__),
     )
 
 
@@ -193,8 +203,7 @@ def _nearest_first(components: Components, costs: NDArray[np.int32]) -> Iterator
     """The components in batches of about UNFOLDED_AT_ONCE states, the nearest to the initial states first."""
     if not len(components):
         return
-    nearest = np.minimum.reduceat(costs[components.members], components.offsets[:-1])
-    order = np.argsort(nearest, kind="stable")
+    order = by_distance(components, costs)
     parts = np.cumsum(components.sizes[order]) // UNFOLDED_AT_ONCE
     for part in np.unique(parts).tolist():
         which = np.zeros(len(components), np.bool_)
