@@ -46,12 +46,12 @@ SearchInHalves = Callable[[Sequence[PropertyInstance], int, int], EngineRun | st
 
 def has_early_steps(compiled: Compiled) -> bool:
     """Whether a fault or a slow step of a user's specification may come between two jumps of the clock."""
-    return _has_slow_steps(compiled) and not compiled.ticks
+    return compiled.schema.is_own and _has_slow_steps(compiled) and not compiled.ticks
 
 
 def _has_slow_steps(compiled: Compiled) -> bool:
     is_slow = any(each.fault or not each.urgent for each in compiled.instances)
-    return compiled.schema.is_own and has_clock(compiled) and is_slow
+    return has_clock(compiled) and is_slow
 
 
 def has_own_slow_step(compiled: Compiled) -> bool:
@@ -60,13 +60,17 @@ def has_own_slow_step(compiled: Compiled) -> bool:
 
 
 def skipped_seconds(compiled: Compiled) -> list[Limit]:
-    """The limit of a user's slow steps in a built-in model, which has too many states to repeat its proofs.
+    """The limit of a user's slow steps and timers in a built-in model, which has too many states to repeat its proofs.
 
     A fault gets no limit, because every timed verdict assumes that faults happen only when something is due.
     """
-    if compiled.schema.is_own or compiled.ticks or not (has_clock(compiled) and has_own_slow_step(compiled)):
+    if compiled.schema.is_own or compiled.ticks or not has_clock(compiled):
         return []
-    return [Limit(LimitKind.JUMPING_CLOCK, detail="a slow step of yours may also come in between")]
+    if has_own_slow_step(compiled):
+        return [Limit(LimitKind.JUMPING_CLOCK, detail="a slow step of yours may also come in between")]
+    if compiled.own_timer_slots:
+        return [Limit(LimitKind.JUMPING_CLOCK, detail="a step may also come while a Timer of yours runs")]
+    return []
 
 
 def repeat_proofs(compiled: Compiled, results: Results, search: Search) -> Ticking | None:
@@ -102,10 +106,14 @@ def repeat_in_halves(compiled: Compiled, results: Results, search: SearchInHalve
     """
     proved = (each for each, result in results.items() if result.verdict is Verdict.PROVED and not result.limits)
     left = [each for each in proved if each.prop.kind in LIVENESS]
-    if not (left and _has_slow_steps(compiled) and (compiled.schema.one_second_timers or has_checkpoints)):
+    may_be_short = any(
+        has_checkpoints or slot in compiled.schema.one_second_timers for slot in compiled.own_timer_slots
+    )
+    is_limited = bool(skipped_seconds(compiled))
+    if is_limited or not (left and _has_slow_steps(compiled) and may_be_short):
         return
     stride = LAST_SECONDS if len(compiled.clock_slots) == 1 and not compiled.ticks else TICKS
-    run = search(left, stride, HALVES_STATES)
+    run = search(left, stride, HALVES_STATES) if compiled.schema.is_own else "a cluster has only whole ones"
     verdicts = {} if isinstance(run, str) else {each.instance: each.verdict for each in run.answers}
     cut = run if isinstance(run, str) else run.cut
     for instance in (each for each in left if verdicts.get(each) is not Verdict.PROVED):

@@ -61,6 +61,8 @@ class Slot:
     """The id type that the slot contains or is about, if any."""
     hint: Any = None
     """The type of the field."""
+    is_own_timer: bool = False
+    """Whether it is a timer in a user's state, or in a user's process on a built-in model."""
 
 
 class Schema:
@@ -108,6 +110,7 @@ class Schema:
         """The slots in which a step has started a timer of one second. Copies of the schema share this set."""
         self.restarts = False
         """Whether the first such read raises TimeIsRead. Otherwise the clock ticks from then on."""
+        self._is_in_own_record = False
         self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
         self.collections = tuple(shape for shape in self.root.walk() if shape.key_type is not None)
         """The shapes that have ids."""
@@ -165,7 +168,7 @@ class Schema:
 
     @property
     def may_tick(self) -> bool:
-        """Whether the state has timers whose reads are watched: those of a user."""
+        """Whether a read of the time left lets the clock tick, as it does in a user's state."""
         return self.is_own and any(slot.role == "timer" for slot in self.slots)
 
     def set_clock(self, *, ticks: bool) -> None:
@@ -175,6 +178,9 @@ class Schema:
 
     def _note_time_read(self) -> None:
         if self.stride != TICKS and (recorder := current_recorder()) is not None and not recorder.explaining:
+            if not self.is_own:  # its searches share their states and evaluations, so one cannot begin to tick
+                message = f"{recorder.who} reads the time left on a Timer, but the clock of a cluster skips seconds.\n"
+                raise SpecError(message + "  start a second Timer and test its due(), or add --timing ticks")
             if self.restarts:
                 raise recorded(TimeIsRead())
             self.stride = TICKS
@@ -273,7 +279,7 @@ class Schema:
         self.decode, self.visible, self.visible_after, self._encode = [], [], [], []
         self.foreign, self.code = ForeignObjects(), StoredCode()
         for slot in self.slots:
-            self._add_values(slot.role)
+            self._add_values(slot)
 
     def recoded(self, row: str, source: Schema) -> str:
         """Convert a row of another schema with the same slots to a row of this one."""
@@ -317,25 +323,28 @@ class Schema:
         number = len(self.slots)
         self.slots.append(Slot(number=number, **description))
         self.presence_slots.append(self._presence_slot)
-        self._add_values(self.slots[number].role)
+        self._add_values(self.slots[number])
         return number
 
-    def _add_values(self, role: Role) -> None:
+    def _add_values(self, slot: Slot) -> None:
         self.decode.append([])
-        self.visible.append([] if role.endswith("serial") or (role == "timer" and self.is_own) else self.decode[-1])
-        self.visible_after.append([] if role == "timer" and self.is_own else self.visible[-1])
+        self.visible.append([] if slot.role.endswith("serial") or slot.is_own_timer else self.decode[-1])
+        self.visible_after.append([] if slot.is_own_timer else self.visible[-1])
         self._encode.append({})
 
     def _object(self, cls: Any, value: Any, *, path: str, object_name: str, field_path: str) -> Shape:
         shape = Shape(kind="object", path=path, object_name=object_name, field_path=field_path, cls=cls)
         hints = hints_of_fields(cls)
         self.code.add(cls)
+        outer = self._is_in_own_record
+        self._is_in_own_record = outer or not is_built_in(cls)
         for attribute in attrs.fields(cls):
             name = attribute.name
             inner = _default(attribute) if value is None else getattr(value, name)
             shown = display_name(attribute)
             dotted = f"{path}.{name}" if path else name
             shape.children[name] = self._shape(inner, hints[name], dotted, object_name, field_path, shown or f".{name}")
+        self._is_in_own_record = outer
         return shape
 
     def _shape(self, value: Any, hint: Any, path: str, object_name: str, field_path: str, shown: str) -> Shape:
@@ -350,7 +359,13 @@ class Schema:
             return self._object(hint, value, path=path, object_name=object_name, field_path=field_path + shown)
         _, role, id_type, ids = field_type(hint, value, path)
         slot = self.add_slot(
-            path=path, object_name=object_name, field_path=field_path + shown, role=role, id_type=id_type, hint=hint
+            path=path,
+            object_name=object_name,
+            field_path=field_path + shown,
+            role=role,
+            id_type=id_type,
+            hint=hint,
+            is_own_timer=role == "timer" and self._is_in_own_record,
         )
         self.types.hints[slot] = hint
         if hint == Latch:

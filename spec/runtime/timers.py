@@ -43,6 +43,14 @@ def reads_time_left(trial: Any) -> bool:
     return bool(trial.ticks)
 
 
+def refuse_timers_without_expiry(schema: Schema) -> None:
+    """Raise SpecError for a user's timer in an untimed built-in model, where no step would ever see it running."""
+    for slot in () if schema.is_own else schema.slots:
+        if slot.is_own_timer:
+            message = f"{slot.path} is a Timer, which an untimed cluster would end as soon as it starts.\n"
+            raise SpecError(message + "  leave out timing=untimed, or let the process choose to give up")
+
+
 def expiries(schema: Schema) -> Iterator[tuple[Action[Any], tuple[Any, ...]]]:
     """For each timer of an untimed system: the action by which it runs out, and its arguments, which are ids."""
     clock, actions = Component("clock", fair=Fairness.WEAK), dict[str, Action[Any]]()

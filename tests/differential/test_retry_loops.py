@@ -14,13 +14,13 @@ from clusterproof.fairness import Fairness
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("pure_functions")]
 
 
-def disagreements(engine: str) -> list[tuple[int, str]]:
+def disagreements(engine: str, *, has_neighbour: bool = False) -> list[tuple[int, str]]:
     """Return the seeds and properties on which an engine differs from the kernel."""
     return [
         (seed, name)
         for seed in range(scaled(40))
-        if (holds := kernels_verdicts(random_retries(seed))) is not None
-        for name, verdict in verdicts_of(random_retries(seed), engine=engine, audit=False).items()
+        if (holds := kernels_verdicts(system := random_retries(seed, has_neighbour=has_neighbour))) is not None
+        for name, verdict in verdicts_of(system, engine=engine, audit=False).items()
         if (verdict is not Verdict.REFUTED) != holds[name]
     ]
 
@@ -33,6 +33,12 @@ def test_the_verdicts_are_those_of_the_kernel(engine: str, monkeypatch: pytest.M
     monkeypatch.setattr("clusterproof.runtime.compiled.fairness_of_clock", lambda **_: Fairness.WEAK)
 
     assert disagreements(engine)
+
+
+@pytest.mark.parametrize("engine", ["reference", "learned"])
+def test_two_rings_have_the_verdicts_of_the_kernel(engine: str) -> None:
+    """Their loops may stall a timer, start it again, or stop the clock."""
+    assert disagreements(engine, has_neighbour=True) == []
 
 
 def test_walks_refute_what_a_check_refutes() -> None:

@@ -16,9 +16,9 @@ from support.kubernetes.builder import app, workload
 from clusterproof import (
     Bounds,
     Component,
+    HeldSerial,
     Map,
     SpecError,
-    Timer,
     always,
     choose,
     claim,
@@ -415,11 +415,11 @@ def test_mistakes_pass_nothing(is_evolved):
         c.nodes[ONE].unschedulable = next(tosses)
 
     @process(fair=weak)
-    async def sleeper(_c: Cluster) -> None:
+    async def watcher(_c: Cluster) -> None:
         await label("start")
-        pause: Timer = Timer(30)
-        await label("wake")
-        require(pause.due())
+        version: HeldSerial = None
+        await label("compare")
+        require(version is None)
 
     agent = as_process(NO_RACE, (ONE,))
 
@@ -435,8 +435,8 @@ def test_mistakes_pass_nothing(is_evolved):
         check(cluster(stops_empty, power, is_evolved=is_evolved))
     with pytest.raises(PropertyFailed, match=r"ERROR: chance.toss.* depends on more than the state"):
         check(cluster(stops_empty, chance, is_evolved=is_evolved))
-    with pytest.raises(UsageError, match="sleeper keeps pause across a label"):
-        cluster(stops_empty, sleeper, is_evolved=is_evolved)
+    with pytest.raises(UsageError, match="watcher keeps version across a label"):
+        cluster(stops_empty, watcher, is_evolved=is_evolved)
     with pytest.raises((SpecError, UsageError), match="peeks reads pods, which agent forgets"):
         check(cluster(peeks, agent, is_evolved=is_evolved))
     with pytest.raises(PropertyFailed, match="forth"):

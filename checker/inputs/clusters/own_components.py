@@ -22,7 +22,7 @@ from clusterproof.processes.process import Process
 from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.records import types_in
 from clusterproof.system import System
-from clusterproof.values import HeldSerial, Timer
+from clusterproof.values import HeldSerial
 from clusterproof.wording import dashed
 
 
@@ -47,9 +47,9 @@ def _checked(given: object) -> Component:
     if taken := (faults & FAULTS.keys()) or ({given.name} & {"clock", *(each.name for each in COMPONENTS)}):
         raise UsageError(f"components: {min(taken)} is the name of a part of the model; give yours another one")
     for name, hint in given.variables.items() if isinstance(given, Process) else ():
-        if not {Timer, HeldSerial}.isdisjoint(types_in(hint)):  # a cluster lacks the checks that these need
-            why = f"{given.name} keeps {name} across a label, and a cluster takes no Timer or HeldSerial of yours"
-            raise UsageError(f"components: {why}; wait with label(..., within_seconds=N), and keep plain values")
+        if HeldSerial in types_in(hint):  # a cluster lacks the checks that it needs
+            why = f"{given.name} keeps {name} across a label, and a cluster takes no HeldSerial of yours"
+            raise UsageError(f"components: {why}; keep plain values")
     guard(given)
     return given
 

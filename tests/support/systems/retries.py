@@ -69,22 +69,26 @@ class Phases:
     phase: int = 0
     first: Timer = Timer(3)
     second: Timer = Timer()
+    beside: int = 0
 
 
-def random_retries(seed: int) -> System[Phases]:
-    """Return a ring of urgent and slow actions that test and start timers, and actions that leave the ring."""
+def random_retries(seed: int, *, has_neighbour: bool = False) -> System[Phases]:
+    """Return a ring of urgent and slow actions that test and start timers, and actions that leave the ring.
+
+    has_neighbour: whether a second ring runs beside it, so that the two can take turns at their urgent steps.
+    """
     draw = random.Random(seed)
     size = draw.choice([2, 2, 3])
     paces: list[Any] = [{}, {}, {}, {"urgent": False}, {"within_seconds": 1}, {"within_seconds": 2}]
 
-    def component(name: str, before: int, after: int, *, is_due: bool | None) -> Component:
+    def component(name: str, before: int, after: int, *, is_due: bool | None, of: str = "phase") -> Component:
         tested, started = draw.choice(["first", "first", "second"]), draw.choice(["", "", "", "first", "second"])
         seconds, made = draw.choice([1, 2, 4]), Component(name, fair=draw.choice([weak, weak, weak, strong]))
 
         @made.action(**draw.choice(paces))
         def act(s: Phases) -> None:
-            require(s.phase == before and is_due in (None, getattr(s, tested).due()))
-            s.phase = after
+            require(getattr(s, of) == before and is_due in (None, getattr(s, tested).due()))
+            setattr(s, of, after)
             if started:
                 setattr(s, started, Timer(seconds))
 
@@ -104,4 +108,7 @@ def random_retries(seed: int) -> System[Phases]:
         leads_to(name="answers")(leaves),
         again_and_again(name="keeps-answering")(leaves),
     ]
-    return System(Phases(), components=[*ring, *exits[: draw.choice([1, 1, 2])]], properties=properties)
+    components = [*ring, *exits[: draw.choice([1, 1, 2])]]
+    if has_neighbour:
+        components += [component(f"beside{n}", n, 1 - n, is_due=None if n else False, of="beside") for n in (0, 1)]
+    return System(Phases(), components=components, properties=properties)
