@@ -13,7 +13,7 @@ from clusterproof.runtime.recorder import Reader, Recorder
 from clusterproof.runtime.schema import Schema, Slot
 from clusterproof.runtime.serial_numbers import SerialNumber
 from clusterproof.runtime.source_lines import at
-from clusterproof.values import HeldSerial, Timer, is_fresh, unwatched
+from clusterproof.values import HeldSerial, Timer, WatchedTimer, is_fresh, unwatched
 
 _SERIALS = ("serial", "held serial")
 
@@ -61,10 +61,8 @@ def outcome_of(schema: Schema, recorder: Recorder, result: Any) -> ActionOutcome
             if is_fresh(value):
                 fresh_slots.append(number)
             else:
-                code = schema.encode(number, value)
-                writes.append((number, code))
-                is_running = type(value) is Timer and value.seconds
-                if is_running and recorder.writes[number] is not schema.visible[number][ord(code)]:
+                writes.append((number, schema.encode(number, value)))
+                if type(value) is Timer and value.seconds and not _runs_on(schema, recorder, number):
                     started.append(number)
         except SpecError as error:
             raise SpecError(f"{error}{at(recorder.lines.get(number, '') if recorder.tracks_lines else '')}") from None
@@ -90,9 +88,15 @@ def stored_value(schema: Schema, recorder: Recorder, number: int) -> Any:
         return int.__int__(value) - value.shift  # int() is refused
     if slot.role != "timer" or value is None:
         return value
-    if value.seconds == 1:
+    if value.seconds == 1 and not _runs_on(schema, recorder, number):
         schema.one_second_timers.add(number)
     return schema.timed(recorder.writes[number]) if recorder.timed else schema.untimed(value)
+
+
+def _runs_on(schema: Schema, recorder: Recorder, number: int) -> bool:
+    """Whether a run has assigned a user's timer to its own slot, as a process does with a variable that it keeps."""
+    timer = recorder.writes[number]
+    return type(timer) is WatchedTimer and any(timer is each for each in schema.visible[number])
 
 
 def with_unique_labels(outcomes: list[ActionOutcome]) -> tuple[ActionOutcome, ...]:

@@ -143,8 +143,6 @@ class Schema:
                 message = f"{self.slots[slot].path} has taken more than a million values.\n"
                 raise SpecError(message + "  limit it, e.g. min(n + 1, 3), or make it a Serial")
             code = codes[key] = chr(len(codes))
-            if type(value) is Timer:  # by its identity, `outcome_of` tells a timer that runs on from a new one
-                value = Timer(value.seconds)
             stored = with_shared_members(value, plain) if plain and type(value) is OrderedSet else value
             self.decode[slot].append(stored if plain else ordered(value))
             self.code.add(value, plain)
