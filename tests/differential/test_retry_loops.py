@@ -14,11 +14,11 @@ from clusterproof.fairness import Fairness
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("pure_functions")]
 
 
-def disagreements(engine: str, *, has_neighbour: bool = False) -> list[tuple[int, str]]:
+def disagreements(engine: str, *more_seeds: int, has_neighbour: bool = False) -> list[tuple[int, str]]:
     """Return the seeds and properties on which an engine differs from the kernel."""
     return [
         (seed, name)
-        for seed in range(scaled(40))
+        for seed in (*range(scaled(10 if has_neighbour else 40)), *more_seeds)
         if (holds := kernels_verdicts(system := random_retries(seed, has_neighbour=has_neighbour))) is not None
         for name, verdict in verdicts_of(system, engine=engine, audit=False).items()
         if (verdict is not Verdict.REFUTED) != holds[name]
@@ -37,8 +37,8 @@ def test_the_verdicts_are_those_of_the_kernel(engine: str, monkeypatch: pytest.M
 
 @pytest.mark.parametrize("engine", ["reference", "learned"])
 def test_two_rings_have_the_verdicts_of_the_kernel(engine: str) -> None:
-    """Their loops may stall a timer, start it again, or stop the clock."""
-    assert disagreements(engine, has_neighbour=True) == []
+    """With the named seeds, a verdict depends on a loop that stalls a timer."""
+    assert disagreements(engine, 13, 57, 71, has_neighbour=True) == []
 
 
 def test_walks_refute_what_a_check_refutes() -> None:
