@@ -19,6 +19,7 @@ from clusterproof.checker.render.phrases import (
     reasons,
     starved_text,
     step_text,
+    summary_rows,
     time_text,
     title,
 )
@@ -179,7 +180,7 @@ def why_lines(trace: Trace) -> list[str]:
     """The rows `expected`, `happened` and `change` as lines."""
     return [
         line.strip() if number else f"{heading}: {line}"
-        for heading, lines in reasons(trace)
+        for heading, lines in (*summary_rows(trace), *reasons(trace))
         for number, line in enumerate(lines)
     ]
 

@@ -160,6 +160,11 @@ def reasons(trace: Trace, *, brief: bool = False, with_fixes: bool = True) -> li
     return [(heading, lines) for heading, lines in parts if lines]
 
 
+def summary_rows(trace: Trace) -> list[tuple[str, list[str]]]:
+    """The row with which a page begins the explanation of a scenario."""
+    return [("events", [printable(trace.summary)])] if trace.summary else []
+
+
 def _expectation(why: Why) -> str:
     """A built-in claim as a sentence. Its own text is a key in stored files. A user's claim stays as it was written."""
     says = printable(why.says)

@@ -73,6 +73,8 @@ def trace_text(
     """
     width = max(width, MIN_WIDTH)
     lines = [*_wrapped("   ".join(headline_parts(trace)), width, "", " " * 8)]
+    if trace.summary:
+        lines += _wrapped(printable(names.sentence(trace.summary)), width, "  ", "  ")
     lines += execution_lines(trace, width, {} if printed is None else printed)
     if trace.outage:
         lines += outage_lines(trace.outage, width, "in short", names)

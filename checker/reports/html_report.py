@@ -16,7 +16,7 @@ from clusterproof.checker.interrupts import was_interrupted
 from clusterproof.checker.render.fixes import fix_rows
 from clusterproof.checker.render.html.document import Card, Cell, Document, Facts, Grade, Snippet, Story, Table
 from clusterproof.checker.render.html.page import page
-from clusterproof.checker.render.phrases import code_rows, reasons
+from clusterproof.checker.render.phrases import code_rows, reasons, summary_rows
 from clusterproof.checker.render.short_names import ShortNames
 from clusterproof.checker.reports.acceptance import accepted_lines
 from clusterproof.checker.reports.answers import is_expected
@@ -256,7 +256,11 @@ def _card(finding: Finding, stories: Mapping[int, Story], subject: Subject) -> C
     facts: Facts = (("Expected", (finding.says,)),)
     code: list[Snippet] = []
     if finding.traces:
-        rows = [*reasons(finding.traces[0], brief=True, with_fixes=False), *code_rows(*finding.traces)]
+        rows = [
+            *summary_rows(finding.traces[0]),
+            *reasons(finding.traces[0], brief=True, with_fixes=False),
+            *code_rows(*finding.traces),
+        ]
         for heading, changes in fix_rows(finding.traces):
             shown = [with_diffs(change, subject.applied) for change in changes]
             rows.append((heading, [text for text, _ in shown]))

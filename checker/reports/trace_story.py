@@ -18,6 +18,7 @@ from clusterproof.checker.render.phrases import (
     loop_steps,
     reasons,
     starved_text,
+    summary_rows,
 )
 from clusterproof.checker.results.trace import ERROR_KIND, Trace, TraceStep
 from clusterproof.checker.search.replay.differences import HIDDEN
@@ -41,7 +42,9 @@ def trace_story(trace: Trace, replay: str, whole: Compiled) -> Story:
     frames += [frame_of(step, state) for step, state in zip(trace.steps, states[1:], strict=True)]
     for number in loop_steps(trace) if trace.is_whole else ():
         frames[number] = evolve(frames[number], who=f"{frames[number].who} (repeats forever)".lstrip())
-    facts: Facts = tuple((heading.capitalize(), tuple(lines)) for heading, lines in reasons(trace))
+    facts: Facts = tuple(
+        (heading.capitalize(), tuple(lines)) for heading, lines in (*summary_rows(trace), *reasons(trace))
+    )
     starved = tuple(map(starved_text, trace.starved))
     return Story(
         title=_title(trace),
