@@ -27,6 +27,9 @@ from clusterproof.wording import with_object
 MAX_STEPS = 10_000
 """The maximum length of a completed run."""
 
+MAX_WAITING_STEPS = 100_000
+"""The same for a loop with waits, whose rounds of a few seconds may have to outlast a timer of hours."""
+
 
 def properties_named(whole: Compiled, name: str, object_name: str, kind: str = "") -> list[PropertyInstance]:
     """The parts of a property for one object, of any kind by default. Raises ReplayError if there are none."""
@@ -117,7 +120,7 @@ def remaining_flaw(compiled: Compiled, timeless: Counterexample) -> Counterexamp
 
     A trace has whole seconds, so the loop itself stands for rounds that have to be shorter.
     """
-    found = with_time_passing(compiled, timeless, MAX_STEPS)
+    found = with_time_passing(compiled, timeless, MAX_WAITING_STEPS)
     if found is None and compiled.schema.is_own and _breaks_in_halves(compiled, timeless):
         return attrs.evolve(timeless, starved=starved_by(compiled, timeless))
     return found
