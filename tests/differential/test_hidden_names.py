@@ -95,6 +95,14 @@ def swallows_the_refusal(c):
     return False
 
 
+def catches_the_type_error(c):
+    """Read the names in compiled code, which does not tell the tokens."""
+    try:
+        return "g" in "".join(web(c))
+    except TypeError:
+        return False
+
+
 @cache
 def three_pods():
     """Return a system with one state, in which the first two pods are on one worker and the third is on the other."""
@@ -137,6 +145,8 @@ FLAWED = {
     "name for a helper": lambda c: delete_pod(c, "web-g"),
     "name after a helper": lambda c: (stop_node(c, ONE), require("web-a" in c.containers)),
     "name from the scope": lambda c: require(c.scope.all_pods[6] in c.pods),
+    "catches": lambda c: require(catches_the_type_error(c)),
+    "exact type": lambda c: require(any(type(p) is str and "g" in p for p in web(c))),
     "swallows": lambda c: require(swallows_the_refusal(c)),
 }
 

@@ -7,7 +7,7 @@ a renaming only by the order in which ids are listed, so it is enough that every
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import chain, islice, pairwise, product
 from math import factorial, prod
 from typing import Any
@@ -29,7 +29,9 @@ from clusterproof.runtime.evaluation import Evaluation, Evaluator, Judgement
 from clusterproof.runtime.instances import Instance, PropertyInstance
 from clusterproof.runtime.purity_check import PurityCheck
 from clusterproof.runtime.records import everything_in
+from clusterproof.runtime.rewriting import instructions_in
 from clusterproof.runtime.shapes import Shape
+from clusterproof.runtime.user_code import user_functions
 
 MAX_ORDERS = 720
 """The limit on orders for one evaluation. Three replicas and their successors have at most this many."""
@@ -54,6 +56,12 @@ class Call:
     def function(self) -> Any:
         """The action or the property."""
         return self.instance.action if isinstance(self.instance, Instance) else self.instance.prop
+
+    @property
+    def code(self) -> list[Callable[..., Any]]:
+        """The Python functions that get the state."""
+        runs_when = self.function.component.runs_when if isinstance(self.instance, Instance) else None
+        return [*filter(None, (self.function.function, runs_when))]
 
     @property
     def rows(self) -> str:
@@ -90,7 +98,7 @@ class HiddenNames:
         passes: compares the call with that under one renaming. It gets all those of the ids that are not hidden.
         reads: receives the slots on which the answer depends, in the order in which they decide it.
         """
-        if not self._visible or not self._can_hide_arguments(call):
+        if not self._visible or not self._can_hide_arguments(call) or any(map(_may_notice_tokens, call.code)):
             return False
         width = len(call.row)
         for renamer in self._visible:
@@ -200,6 +208,19 @@ class HiddenNames:
     def _evaluator(self) -> MaskedEvaluator:
         own = self.compiled.evaluator
         return MaskedEvaluator(own.schema, timed=own.timed, purity=PurityCheck(is_needed=False))
+
+
+@cache
+def _may_notice_tokens(function: Callable[..., Any]) -> bool:
+    """Whether the user's code has `try`, `with` or `type`, by which it may take another path for a token.
+
+    Compiled code such as `join` raises TypeError without asking the token, so the masks cannot tell that it was caught.
+    """
+    return any(
+        each.opname == "PUSH_EXC_INFO" or (each.opname, each.argval) == ("LOAD_GLOBAL", "type")
+        for own in user_functions([function])
+        for each in instructions_in(own.__code__)
+    )
 
 
 def _orders(classes: Sequence[Sequence[Sequence[str]]]) -> list[Order] | None:
