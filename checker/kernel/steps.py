@@ -135,6 +135,16 @@ class Semantics:
             each.assign(state.serial if each.value is fresh else -state.serial)
         return state._replace(fields=all_fields(state.copy.root), serial=state.serial + 1) if new else state
 
+    def _unshared(self, before: State, after: State) -> State:
+        """Give each timer that a step has assigned an object of its own, so that the next such step shows, too."""
+        running = _running(after.fields)
+        if len({id(each.value) for each in running}) == len(running):
+            return after
+        kept = untouched_timers(before, after)
+        for each in (each for each in running if each.path not in kept):
+            each.assign(self._watched(Timer(each.value.seconds)))
+        return after._replace(fields=all_fields(after.copy.root))
+
     def _with_deadlines(self, state: State, taken: Call | None = None) -> State:
         """A deadline runs while its call is possible, whichever step has made it so. Taking the call restarts it.
 
@@ -179,7 +189,7 @@ class Semantics:
                     if has_assigned and (_values(fields) != values or running != state.deadlines):
                         spent: Any = state.used if limit is unbounded else {**state.used, call.action: used + 1}
                         after = State(copy, fields, spent, running, state.serial)
-                        yield call, ", ".join(copy.labels), self._numbered(after)
+                        yield call, ", ".join(copy.labels), self._numbered(self._unshared(state, after))
                     elif has_assigned and copy.has_started_timer:
                         yield call, "", state
                 except NoFreeId:

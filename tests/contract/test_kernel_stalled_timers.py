@@ -42,6 +42,7 @@ class Calls:
 
     is_calling: Map[Client, bool] = Map({Client("a"): False, Client("b"): False})
     timeout: Timer = Timer(3)
+    spare: Timer = Timer()
     gave_up: bool = False
     polls: bool = True
     bit: bool = False
@@ -161,3 +162,15 @@ def test_the_kernel_notices_a_wrong_rule(could_wait: bool, seconds: int, monkeyp
     monkeypatch.setattr(SlowSteps, "could_wait", lambda *_: could_wait)
 
     assert check_system(clients(seconds=seconds)).second_opinion.failed
+
+
+def test_the_kernel_takes_a_copy_from_another_field_for_a_start() -> None:
+    """It agrees with the engines, although both fields hold the same timer after the first copy."""
+    copier = Component("copier", fair=None, urgent=False)
+
+    @copier.action
+    def copy(s: Calls) -> None:
+        s.timeout = s.spare = s.spare if s.bit else s.timeout
+        s.bit = not s.bit
+
+    assert not check_system(clients(copier)).second_opinion.failed
