@@ -71,8 +71,8 @@ LAYERS = {
         setup
         couplings one_way_needs
         check_scope kubectl late_termination recovery
-        moments explain model planting
-        cluster
+        moments explain model
+        cluster planting
         custom
         builtin examples topology
     """,

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from support.kubernetes.builder import as_text, workload
 
-from clusterproof import Component, System, require, testing, weak
+from clusterproof import Claims, Component, System, claim, eventually_always, require, testing, weak
 from clusterproof.checker.check import check_system
 from clusterproof.checker.cli import main
 from clusterproof.checker.render.drawing.shapes import Label
@@ -53,7 +53,7 @@ def _manifests(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
 
 
-def cluster(fault: str, of: str = "replicas-converge", **more: Any) -> System[Any]:
+def cluster(fault: str, of: Any = "replicas-converge", **more: Any) -> System[Any]:
     """Return one pod with one fault."""
     faults = {"crash-container": 0, "stop-control-plane": 0, fault: 1}
     return system_from(manifests=Path("web.yaml").resolve(), faults=faults, properties=[of], **more)
@@ -108,3 +108,36 @@ def test_the_page_names_no_pod_that_never_existed() -> None:
     page = Path("page.html").read_text(encoding="utf-8")
     assert "UNDETERMINED" in page
     assert "web-b" not in page
+
+
+def cordon_all(c: Cluster) -> None:
+    """No new pod gets a node."""
+    for node in c.nodes.values():
+        node.unschedulable = True
+
+
+def test_only_the_further_changes_of_a_replacement_are_named() -> None:
+    """Neither the taint, which the built-in action also sets, nor the tolerations of the pod are to blame."""
+    name = "node-lifecycle.taint_no_execute"
+
+    def taint_and_cordon(c: Cluster, n: NodeId) -> None:
+        testing.built_in(name).function(c, n)
+        cordon_all(c)
+
+    why = explained(testing.plant(cluster("crash-node"), replace={name: taint_and_cordon}))
+    assert ".spec.unschedulable" in why.blame[0]
+    assert ".spec.taints" not in why.blame[0]
+    assert "spec.tolerations" not in " ".join(why.notes)
+
+
+def test_an_own_goal_names_the_step_that_nothing_undoes() -> None:
+    """The mistake is a missing step, so only the one before it can be named."""
+    patcher = Component("patcher", fair=weak)
+    patcher.action(cordon_all)
+
+    @eventually_always
+    def reopened(c: Cluster) -> Claims:
+        yield claim(not c.nodes[NodeId("kind-worker")].unschedulable, "the node is open")
+
+    why = explained(cluster("crash-container", reopened, components=[patcher]))
+    assert all(name in why.blame[0] for name in ("patcher.cordon_all", "Node/kind-worker"))

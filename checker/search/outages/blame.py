@@ -9,6 +9,7 @@ from clusterproof.checker.results.trace import Change
 from clusterproof.checker.search.outages.deviations import Effect, Originals
 from clusterproof.checker.search.replay.differences import Differences
 from clusterproof.checker.search.shared.answers import Counterexample
+from clusterproof.runtime.external_inputs import is_built_in
 from clusterproof.runtime.instances import Instance
 from clusterproof.wording import counted, dashed, series
 
@@ -28,6 +29,7 @@ class Blame:
         self._shown = shown
         self._focus = focus
         self._is_safety = found.instance.prop.kind in SAFETY_KINDS
+        self._is_own_goal = not (self._is_safety or is_built_in(found.instance.prop.function))
         last = len(self._steps)
         self._settled = last if found.loop_from is None else found.loop_from
         self._breaking = last if self._is_safety and last and self._steps[last].action else None
@@ -37,7 +39,21 @@ class Blame:
         guilty = {at for at in (self._own_step(), self._breaking) if at is not None}
         omission = self._omission()
         is_own = bool(omission) or any(self._steps[at].is_own for at in guilty)
-        return (*map(self._sentence, sorted(guilty)), *filter(None, [omission])), is_own
+        sentences = (*map(self._sentence, sorted(guilty)), *filter(None, [omission]))
+        return sentences or self._never_undone(), is_own
+
+    def _never_undone(self) -> tuple[str, ...]:
+        """The last own step whose change to an object of an own goal lasts. The cause may still lie in Kubernetes."""
+        for at, step in reversed(self._steps.items()) if self._is_own_goal else ():
+            if step.is_own and not step.fault and not self._originals.is_replaced(step):
+                lasting = tuple(each for each in self._effect(at) if each.object_name in self._focus)
+                for row in self._rows[at + 1 :] if lasting else ():
+                    since = self._differences.between(self._rows[at - 1], row)
+                    lasting = tuple(each for each in lasting if each in since)
+                if lasting:
+                    number = self._shown.index(at) + 1
+                    return (f"In step {number}, {_actor(step)} {self._deeds(lasting)}. No later step undoes that.",)
+        return ()
 
     def _own_step(self) -> int | None:
         """The last own step that differs from the built-in action, or else that changes an object of the claim.
@@ -77,6 +93,9 @@ class Blame:
             return f"{start} {who} {self._deeds(effect)}."
         nearest = min(instead, key=lambda other: len({*other} ^ {*effect}), default=())
         common = {*nearest} & {*effect}
+        if common and common == {*nearest} != {*effect}:
+            further = tuple(each for each in effect if each not in common)
+            return f"{start} {who} did what the built-in action does, but also {self._deeds(further)}."
         built_in = self._deeds(nearest, common)
         return f"{start} {who} {self._deeds(effect, common)}. The built-in action would have {built_in}."
 

@@ -31,6 +31,8 @@ from clusterproof.models.kubernetes.state.names import PodId, pod_name
 from clusterproof.system import Narration
 from clusterproof.wording import counted
 
+_LOOK_AT = "  look at "
+
 
 def describe(c: Cluster) -> list[str]:
     """The workloads of a state, and where their pods run."""
@@ -101,6 +103,11 @@ def explain(c: Cluster, says: str) -> list[str]:
     ]
 
 
+def explain_without_advice(c: Cluster, says: str) -> list[str]:
+    """The same without the fields to check, for a cluster whose components may be wrong instead of its manifests."""
+    return [line for line in explain(c, says) if not line.startswith(_LOOK_AT)]
+
+
 def unschedulable_pods(c: Cluster) -> list[str]:
     """For every pod that no node runs, the reason of each node, and the fields that it depends on."""
     lines: list[str] = []
@@ -123,7 +130,7 @@ def _fields(c: Cluster, p: PodId, pod: Pod, reasons: Iterable[Refusal]) -> list[
     if workload is None or not fields:
         return []
     shown = ", ".join(f"{workload.pod_spec}.{field}" for field in fields)
-    return [f"  look at {shown} of {workload.name} ({workload.source})"]
+    return [f"{_LOOK_AT}{shown} of {workload.name} ({workload.source})"]
 
 
 def _blocked_names(c: Cluster) -> list[str]:
