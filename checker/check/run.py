@@ -402,7 +402,8 @@ class Run:
         for action in (action for component in self.system.components for action in component.actions):
             if action.fault is fault and self.system.budgets.get(action) != 0 and not is_built_in(action.function):
                 empty = any(self.system.domains.get(hint) == () for hint in action.parameters.values())
-                names |= {str(action): None} if empty else {}  # it has no instances
+                # It may have no instances, as a replaced action has if the cluster lacks objects of its kind.
+                names |= {str(action): None} if empty or self.system.narration.changes else {}
         fired = self.fired
         return tuple(name for name in names if name not in fired) if self.last else ()
 

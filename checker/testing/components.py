@@ -8,7 +8,7 @@ from typing import Any, Concatenate, ParamSpec
 import attrs
 
 from clusterproof.checker.inputs.clusters.own_components import admit_own_actions
-from clusterproof.checker.inputs.clusters.planted_actions import action_named, planted_actions
+from clusterproof.checker.inputs.clusters.planted_actions import action_named, planted_actions, with_changed_components
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.testing.building import source_of, system_of
 from clusterproof.components import Action, Component, unbounded
@@ -93,4 +93,5 @@ def plant(
     for each in planted if source.request.events else ():
         if each.original in EVENT_ACTIONS:  # the simulator and the cells know an event by its built-in action
             raise UsageError(f"{each} begins or ends events; to change it, name faults and actions instead of events")
-    return system_of(attrs.evolve(source, own={**source.own, **dict.fromkeys(planted, unbounded)}))
+    own = {**source.own, **dict.fromkeys(planted, unbounded)}
+    return system_of(attrs.evolve(source, own=own, request=with_changed_components(source.request, planted)))

@@ -42,6 +42,13 @@ pytestmark = pytest.mark.slow
 QUIET = {"crash-container": 0, "stop-control-plane": 0}
 CREATE, BIND, CONVERGE = "replicaset-controller.create_pod", "scheduler.bind", "replicas-converge"
 LOST_WORKER = [{"events": ["worker-lost"]}, {"faults": {**QUIET, "crash-node": 1}, "properties": [CONVERGE]}]
+SCALE = "horizontal-pod-autoscaler.scale"
+AUTOSCALER = """
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: web}
+spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 1, maxReplicas: 2}
+"""
 
 
 def web(**arguments: Any) -> System[Any]:
@@ -168,6 +175,7 @@ def test_a_copy_keeps_the_changes() -> None:
         ({"remove": "fault.crash_node"}, "instead of events"),
         ({"remove": BIND, "replace": {BIND: bind_again}}, "both"),
         ({"replace": {BIND: None}}, "no plain function"),
+        ({"replace": {BIND: lambda _c, _p: (yield)}}, "one step"),
         ({"replace": {BIND: start_with_swapped_ids}}, "c: Cluster, p: PodId"),
         ({"replace": {"kubelet.reject_pod": start_with_swapped_ids}}, "n: NodeId, p: PodId"),
     ],
@@ -192,3 +200,32 @@ def test_the_manual_has_the_right_parameters() -> None:
 
     assert BIND in listed
     assert listed == {name: ", ".join(built_in(name).parameters) for name in listed}
+
+
+def close_all_nodes(c: Cluster, _autoscaler: str) -> None:
+    """No new pod gets a node."""
+    for node in c.nodes.values():
+        node.unschedulable = True
+
+
+def test_events_keep_a_changed_autoscaler() -> None:
+    """A fixed size would bypass it."""
+    system = system_from(manifests=[deployment(1), AUTOSCALER], events=["rollout"])
+
+    with pytest.raises(PropertyFailed, match=f"REFUTED {CONVERGE}"):
+        check(plant(system, replace={SCALE: close_all_nodes}))
+
+
+@pytest.mark.parametrize(
+    ("change", "idle"),
+    [
+        ({"replace": {SCALE: close_all_nodes}}, SCALE),
+        ({"runs_when": {"kubelet": lambda _: True, "scheduler": lambda _: True}}, "scheduler"),
+    ],
+)
+def test_an_idle_change_gets_one_warning(change: dict[str, Any], idle: str) -> None:
+    """An action without any object is idle. A component that acts is not, although some of its actions are."""
+    with pytest.warns(SpecWarning) as warned:
+        check(plant(web(events=["container-crash"]), **change))
+
+    assert [str(each.message).split()[0] for each in warned] == [idle]

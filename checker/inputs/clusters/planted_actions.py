@@ -4,14 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import wraps
+from inspect import iscoroutinefunction, isgeneratorfunction
 from types import FunctionType
 from typing import Any
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.autoscaled import BY_DEMAND
 from clusterproof.checker.inputs.targets.errors import UsageError
+from clusterproof.checker.inputs.targets.request import AUTOSCALED, Request
 from clusterproof.components import Action, Component
 from clusterproof.models.kubernetes.cluster import COMPONENTS
+from clusterproof.models.kubernetes.components import autoscaler_controller
 from clusterproof.models.kubernetes.components.own import guard_action
 from clusterproof.models.kubernetes.planting import Change, PlantedAction, planted_among
 from clusterproof.models.kubernetes.setup.initial.races import GROWING
@@ -53,6 +57,8 @@ def planted_actions(
     for name, function in (*replace.items(), *add.items(), *runs_when.items()):
         if not isinstance(function, FunctionType):
             raise UsageError(f"{name}: {function!r} is no plain function; write one with def, without a decorator")
+        if iscoroutinefunction(function) or isgeneratorfunction(function):
+            raise UsageError(f"{name}: an action is one step; write {function.__name__} without async and yield")
     replaced, removed = {action_named(name): each for name, each in replace.items()}, {*map(action_named, remove)}
     if both := removed.intersection(replaced):
         raise UsageError(f"{min(map(str, both))} is both replaced and removed; leave one out")
@@ -65,10 +71,25 @@ def planted_actions(
     ]
 
 
+def with_changed_components(request: Request, planted: Iterable[PlantedAction]) -> Request:
+    """The request whose searches have all changed components. Events replace an autoscaler by a fixed size."""
+    if request.events and any(each.component.name == autoscaler_controller.controller.name for each in planted):
+        return attrs.evolve(request, settings={AUTOSCALED: BY_DEMAND, **request.settings})
+    return request
+
+
+def idle_names(own: Collection[Action[Any]], never_fired: Collection[str]) -> set[str]:
+    """The own actions that never happened. Those with only a new `runs_when` count together, as their component."""
+    gated = [each for each in planted_among(own) if each.change == "gated"]
+    active = {each.component for each in own if str(each) not in never_fired}
+    idle = {str(each) for each in own if each not in gated}.intersection(never_fired)
+    return idle | {each.component.name for each in gated if each.component not in active}
+
+
 def deployment_warnings(own: Iterable[Action[Any]], idle: Collection[str]) -> Iterator[str]:
-    """A warning for each change that a deployed cluster may hide. idle: the actions that never happened."""
+    """A warning for each change that a deployed cluster may hide. idle: see `idle_names`."""
     for each in planted_among(own):
-        if each.original in GROWING and (each.change == "removed" or str(each) in idle):
+        if each.original in GROWING and (each.change == "removed" or str(each) in idle or each.component.name in idle):
             yield f'the built-in {each} has deployed the manifests; to test that, add settings={{"start": "apply"}}'
 
 
