@@ -3,6 +3,7 @@
 Annotations say how. On a Node, `played/machine` is `off` for a machine without power, and `cut` for one that runs and
 does not reach the API server. On a Pod, `played/listens: never` keeps its containers from listening, and a new value of
 `played/crash` lets them exit once. `played/unready-seconds` reports that they began so long ago, and are not ready.
+`played/waits-for: db` is an init container that waits until a pod of its namespace with the label `app: db` is ready.
 """
 
 from __future__ import annotations
@@ -218,7 +219,7 @@ class Kubelets:
             return
         elif not containers.running and not containers.since:
             containers.since = now()
-            self._timer(containers, START_SECONDS, self._started)
+            self._timer(containers, START_SECONDS, self._initialise)
         elif containers.ready and (seconds := _played(pod, "unready-seconds")):
             containers.life += 1
             containers.ready, containers.since = False, now(ago=int(seconds))
@@ -237,6 +238,17 @@ class Kubelets:
                 do(containers)
 
         self._later(seconds, still)
+
+    def _initialise(self, containers: Containers) -> None:
+        app = _played(containers.seen, "waits-for")
+        if app and not self._answers(containers.seen["metadata"]["namespace"], app):
+            self._timer(containers, START_SECONDS, self._initialise)
+        else:
+            self._started(containers)
+
+    def _answers(self, namespace: str, app: str) -> bool:
+        serving = (each.seen["metadata"] for each in self.pods.values() if each.ready and not each.stopping)
+        return any(each["namespace"] == namespace and each.get("labels", {}).get("app") == app for each in serving)
 
     def _started(self, containers: Containers) -> None:
         pod, containers.running, containers.since = containers.seen, True, now()
