@@ -6,7 +6,7 @@ Source of the names: https://kubernetes.io/docs/concepts/services-networking/dns
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.destinations import (
@@ -54,6 +54,10 @@ _WAITS_FOR_FAILURE = re.compile(rf"\b(?:while|until\s+!)\s+(?:{_CLIENTS.pattern}
 """Matches a loop that goes on while the host answers, if `do` follows."""
 _STOPS_ON_FAILURE = re.compile(r"(?:set|sh) -[a-z]{0,8}e|errexit|exit [1-9$]|\bbreak\b")
 """Without one of these, a shell goes on after a command has failed."""
+_BEGINS_LOOP = re.compile(r"(?:\A\s*|\bdo |\bthen |-[a-z]{0,8}c [\"']?)(?:for|while|until)\b")
+_LEAVES_LOOP = re.compile(r"\bbreak\b|\bexit 0")
+_ENDLESS_LOOP = re.compile(r"\b(?:while[\s\[(]{1,8}(?:true|:|1|sleep)|until\s+false)(?!\w)|\(\(\s*\Z")
+_ENDS_WITH_ERROR = re.compile(r"(?:exit|return) [\"1-9$]")
 _LOOP = re.compile(r"\b(?:until|while)\b|wait.?for|wait4x")
 _FILE_CONTENT = re.compile(r"\$\(cat [^\s()]{1,200}\)")
 """Matches a token or a password in the middle of a command, which must not end that command."""
@@ -122,11 +126,12 @@ class Hosts:
         script = _COMMENT.sub("", _OWN_NAMESPACE.sub(namespace, script)).replace("\\\n", " ")
         script = _FILE_CONTENT.sub("$FILE", script)
         statements, stops_on_failure = re.split(r"[\n;]", script.rstrip("; \n")), _STOPS_ON_FAILURE.search(script)
+        given_up = set() if _ENDS_WITH_ERROR.search(script) else {*_in_loops_that_give_up(statements)}
         for number, statement in enumerate(statements, 1):
             sets_exit_code = stops_on_failure or number == len(statements) or waits(statement)
             ends_condition = "".join(statements[number : number + 1]).split()[:1] == ["do"]
             may_fail = _IGNORES_FAILURE.search(statement) or (ends_condition and _WAITS_FOR_FAILURE.search(statement))
-            is_certain = bool(sets_exit_code) and not may_fail
+            is_certain = bool(sets_exit_code) and not may_fail and number not in given_up
             for command in _SEPARATOR.split(statement):
                 words = (word.strip("\"'(") for word in command.split())
                 program = next((word for word in words if not _BEFORE_PROGRAM.fullmatch(word)), "").rpartition("/")[2]
@@ -180,3 +185,20 @@ def _is_host(match: re.Match[str], before: str, service: api.Service) -> bool:
     ports = {"$", *(str(number) for each in service.ports for number in (each.port, each.target_port))}
     has_port = port is not None and (port[1] in ports or not service.ports) and not before.endswith("/")
     return ".svc" in match[0] or has_port or bool(_IN_URL.search(before))
+
+
+def _in_loops_that_give_up(statements: Sequence[str]) -> Iterator[int]:
+    """The numbers of the statements in loops with two ways out, such as a `break` and a limited number of attempts."""
+    begin, is_left, is_endless, depth = 0, False, False, 0
+    for number, statement in enumerate(statements, 1):
+        first_word = statement.split()[:1]
+        if _BEGINS_LOOP.search(statement):
+            if not depth:
+                begin, is_left, is_endless = number, False, False
+            is_endless |= bool(_ENDLESS_LOOP.search(statement))
+            depth += 1
+        is_left |= bool(_LEAVES_LOOP.search(statement))
+        if depth and first_word == ["done"]:
+            depth -= 1
+            if is_left and not (depth or is_endless):
+                yield from range(begin, number)
