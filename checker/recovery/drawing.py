@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 
@@ -86,7 +86,8 @@ def explore_events(subject: Subject, search: OneSearch, progress: ProgressLine, 
             )
             written.run()
             result, parts = _with_scenarios(result, written), [*parts, *written.parts]
-    cells = (*joined_cells(plan, parts), *_combined_cells(parts))
+    cells = tuple(joined_cells(plan, parts))
+    cells += tuple(_combined_cells(parts, {(each.workload, each.excuse) for each in cells}))
     properties = tuple(map(with_one_trace_for_each_cell, result.properties))
     result = attrs.evolve(result, properties=(*properties, *single.without_row), cells=cells)
     return in_requested_order(with_untraced_shortages(EventPlan.of(subject), result), subject)
@@ -108,11 +109,15 @@ def _with_scenarios(result: CheckResult, written: WrittenSearch) -> CheckResult:
     return joined(attrs.evolve(result, properties=(*properties, *written.results), assumptions=assumptions))
 
 
-def _combined_cells(parts: Sequence[EventCell]) -> Iterator[EventCell]:
-    """The column for several events has only the cells that are refuted, or whose runs have needed an excuse."""
+def _combined_cells(parts: Sequence[EventCell], told: Collection[tuple[str, str]]) -> Iterator[EventCell]:
+    """The column for several events has only the cells that are refuted, or whose runs have needed a further excuse.
+
+    told: the workloads with the excuses that they need after one event.
+    """
     for key, own in grouped((each.key, each) for each in parts if each.event == SEVERAL.event).items():
         refuted = [each for each in own if each.verdict is Verdict.REFUTED]
-        waiting = [attrs.evolve(e, verdict=Verdict.UNDETERMINED, reason=NOTHING_FOUND) for e in own if e.excuse]
+        excused = (each for each in own if each.excuse and (each.workload, each.excuse) not in told)
+        waiting = [attrs.evolve(each, verdict=Verdict.UNDETERMINED, reason=NOTHING_FOUND) for each in excused]
         if refuted or waiting:
             yield joined_cell(key, refuted or waiting)
 

@@ -13,7 +13,9 @@ from clusterproof.wording import counted, series, some_of
 
 _SKIPPED = {
     Skipped.TOO_LARGE: "Some scenarios for {} were skipped, because they exceed the allowance of steps.",
-    Skipped.UNHEALTHY: "Some scenarios for {} were skipped, because not all pods become ready even without an event.",
+    Skipped.UNHEALTHY: "Some scenarios for {} were skipped, because a placement leaves pods unready without any event.",
+    Skipped.NEW_NODE: "Some scenarios for {} assume that an autoscaler adds a node.",
+    Skipped.FINDING: "A finding ended the search before it had tried the mixes of events for {}.",
     Skipped.NO_TIME: "No time was left to mix events for {}. To reach them, set a higher --bound seconds=N.",
 }
 

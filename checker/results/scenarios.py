@@ -14,7 +14,11 @@ class Skipped(Enum):
     TOO_LARGE = "too-large"
     UNHEALTHY = "unhealthy"
     """Some pods do not become ready in one of its placements, even without an event."""
+    NEW_NODE = "new-node"
+    """A run has ended with a pod for which an autoscaler may add a node."""
     NO_TIME = "no-time"
+    FINDING = "finding"
+    """A finding has ended the search before any mix of events."""
 
 
 @frozen(kw_only=True)

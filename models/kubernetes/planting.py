@@ -7,6 +7,7 @@ The other actions stay the same objects, because events, budgets and explanation
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from functools import partial
 from typing import Any, Literal
 
 import attrs
@@ -17,7 +18,7 @@ from clusterproof.data_classes import define
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.check_scope import FAULTS, HEALS, USER_ACTIONS
 from clusterproof.models.kubernetes.components import kubectl
-from clusterproof.models.kubernetes.explain.narration import explain_without_advice
+from clusterproof.models.kubernetes.explain.narration import explain
 from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.system import LastInProofs
 from clusterproof.wording import series
@@ -72,7 +73,7 @@ def with_planted(system: System[Cluster], planted: Sequence[PlantedAction]) -> S
         components=tuple(copies.get(each.name, each) for each in system.components),
         budgets=budgets,
         assumptions=(SourceAssumption(assumed), *system.assumptions),
-        narration=attrs.evolve(system.narration, changes=text, explain=explain_without_advice),
+        narration=attrs.evolve(system.narration, changes=text, explain=partial(explain, with_fields=False)),
         # These were argued for the built-in actions. They notice an unknown action, but not a missing one.
         alike={},
         last_in_proofs=LastInProofs(),

@@ -19,13 +19,14 @@ from support.kubernetes.builder import (
     budget,
     env,
     init,
+    probe,
     quota,
     service,
     spread,
     webhook,
     workload,
 )
-from support.kubernetes.tight_clusters import command, limits_of, rolling, running, workers
+from support.kubernetes.tight_clusters import command, limits_of, rolling, running, sized, workers
 
 from clusterproof.checker.inputs.targets.errors import UsageError
 from clusterproof.checker.recovery import large_searches, variants
@@ -89,6 +90,20 @@ def test_a_drain_that_waits_for_a_client_of_its_own_worker():
     assert command("replay", first_trace()[0])[0] == 0
     assert result_of("check --event upgrade --workload db", *flawed)["table"] == {("db", "upgrade"): "UNDETERMINED"}
     assert {*result_of("check --event upgrade", *client_and_server({}))["table"].values()} == {"PROVED"}
+
+
+def test_a_wait_in_a_readiness_probe():
+    """The second pod loses its readiness, too, and the budget still refuses its eviction."""
+    web = app("web", probe("readiness", "nc", "-z", "db", "80"), replicas=2)
+
+    assert result_of("check --event upgrade", *NODES, app("db", pod=PINNED), web, budget())["exit_code"] == 1
+
+
+def test_a_pending_workload_hides_no_deadlock():
+    """The whole cluster has no healthy placement, but the client and its server have one."""
+    found = result_of("check --event upgrade --workload web", *client_and_server(PINNED), sized("huge", 9000))
+
+    assert found["table"] == {("web", "upgrade"): "REFUTED"}
 
 
 def test_a_guessed_or_unwanted_wait_refutes_nothing():

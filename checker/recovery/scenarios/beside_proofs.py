@@ -94,12 +94,9 @@ class RunsBesideProofs:
         if not questions:
             return
         stage = Stage(Starts(written=written, preparation=within_the_allowance, times=1))
-        # A first deployment that leaves a pod no room is a limit, which `room/` has given to its cells.
-        broken = stage.broken_placements()
-        self._failed += (each for each in broken if not any(t.shortage for one in each.results for t in one.traces))
+        self._failed += stage.broken_placements()
         for question in questions:
-            if failed := stage.first_failure(question):
-                self._failed.append(stage.verdicts_of(failed))
+            self._failed += stage.fixed_failures(question)
         self._waiting += stage.waiting
         self._played += stage.played
 

@@ -68,15 +68,18 @@ class WrittenSearch:
         """Search until the examples or the time are used up. Ctrl-C must be deferred."""
         cluster = WrittenCluster(self.subject)
         groups = self._in_time(partial(cluster.groups_for, self._cells))
-        unreached = EventPlan.of(self.subject).groups
-        if groups is not None:
-            self._round(groups, self.search.examples or profile_named(self.search.profile).scenarios, self.seed)
-            if not self.search.examples:
-                self._round([each for each in groups if each.ties], ENDLESS, self.seed + 1)
-            unreached = tuple(each.group for each in groups if self._is_open(each) and each not in self._mixed)
-            self.followed_waits = cluster.followed_waits(self._tested)
-        for each in unreached:
-            self.played += PlayedScenarios.skipping(each.workloads, Skipped.NO_TIME)
+        if groups is None:
+            for group in EventPlan.of(self.subject).groups:
+                self.played += PlayedScenarios.skipping(group.workloads, Skipped.NO_TIME)
+            return
+        self._round(groups, self.search.examples or profile_named(self.search.profile).scenarios, self.seed)
+        if not self.search.examples:
+            self._round([each for each in groups if each.ties], ENDLESS, self.seed + 1)
+        self.followed_waits = cluster.followed_waits(self._tested)
+        for each in groups:
+            if each not in self._mixed and each not in self._unplayable:
+                why = Skipped.NO_TIME if self._is_open(each) else Skipped.FINDING
+                self.played += PlayedScenarios.skipping(each.group.workloads, why)
 
     def _in_time(self, build: Callable[[], T]) -> T | None:
         """None if the time or Ctrl-C ends the work."""
@@ -127,8 +130,9 @@ class WrittenSearch:
         if not written.ties or written in self._mixed:
             return
         for question in sorted(written.group.questions, key=lambda each: not each.effects.takes_a_worker):
-            if self._is_open(written) and _is_before(end) and (failed := stage.first_failure(question)):
-                self._note(stage.verdicts_of(failed, self.earlier))
+            if self._is_open(written) and _is_before(end):
+                for each in stage.fixed_failures(question, self.earlier):
+                    self._note(each)
 
     def _play_mixes(self, stage: Stage, examples: int, seed: int, end: float) -> None:
         if not self._is_open(stage.starts.written):

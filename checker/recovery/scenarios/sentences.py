@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.checks import LOSE_ALL_PODS
 from clusterproof.checker.recovery.questions import CRASH, DRAIN, LOSS, OUTAGE, REBOOT, ROLLOUT
+from clusterproof.checker.recovery.scenarios.starts import Start
 from clusterproof.checker.results.result import PropertyKey
 from clusterproof.checker.search.cluster_simulator.scenarios import MadeMove
 from clusterproof.groups import grouped
@@ -29,17 +30,20 @@ _FAULTS = {
 _ROLLOUTS = frozenset(each.action for each in COMMANDS[ROLLOUT].steps)
 
 
-def sentence_of(drained: str, made: Sequence[MadeMove], broken: Sequence[PropertyKey]) -> str:
+def sentence_of(start: Start, made: Sequence[MadeMove], struck: Collection[str], broken: Sequence[PropertyKey]) -> str:
     """Such as "If web and db are updated at the same time, neither rollout ends."
 
-    drained: the worker of an earlier drain; empty if there was none.
+    struck: the workloads that do not recover, or that hold a drain.
     """
     first, *others = _together(made)
     clauses = [_clause(first)]
-    if drained:
-        clauses[0] += f" after an earlier drain of {drained}"
+    crowded = [name for name in sorted(struck) if {(n,) for n in start.nodes[name]} == {made[0].target}]
+    if sum(len(start.nodes[name]) for name in crowded) > 1:
+        clauses[0] += f" while it runs all pods of {some_of(crowded)}"
+    if start.drained:
+        clauses[0] += f" after an earlier drain of {start.drained}"
     clauses += (f"{_clause(each)} {'meanwhile' if each[0].during else 'afterwards'}" for each in others)
-    return f"If {series(clauses)}, {_outcome(drained, made, broken)}."
+    return f"If {', and '.join(clauses)}, {_outcome(start.drained, made, broken)}."
 
 
 def _is_rollout(made: MadeMove) -> bool:

@@ -27,6 +27,7 @@ from clusterproof.checker.search.shared.answers import Counterexample
 from clusterproof.data_classes import define, frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components.effects import Reach
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.wording import dashed
 
 SEVERAL = Question("combined", "")
@@ -45,6 +46,8 @@ class FailedRun:
     scenario: Scenario
     made: Sequence[MadeMove]
     broken: Sequence[Counterexample]
+    workloads: frozenset[str]
+    """Those that do not recover, or that hold a drain."""
 
 
 @frozen(kw_only=True, eq=False)
@@ -93,8 +96,19 @@ class Stage:
         """As in `WrittenGroup`."""
         return self.starts.written.group
 
-    def first_failure(self, question: Question) -> FailedRun | None:
-        """Play the fixed list of a question. It has its own allowance, so it ends in the same way without others."""
+    def fixed_failures(self, question: Question, earlier: Sequence[PropertyResult] = ()) -> Iterator[RunVerdicts]:
+        """Play the fixed list of a question, and yield each failure that strikes a further workload."""
+        left = {*self.group.rows(question)}
+        for start, scenario in self._fixed_scenarios(question):
+            if (failed := self.play(start, scenario)) is None:
+                continue
+            if struck := left & ({question.workload} if question.workload else failed.workloads or left):
+                yield self.verdicts_of(self.without_earlier_drain(failed), earlier)
+            if not (left := left - struck):
+                return
+
+    def _fixed_scenarios(self, question: Question) -> Iterator[tuple[Start, Scenario]]:
+        """Each question has its own allowance, so its list ends in the same way without the others."""
         effects, steps = question.effects, self.played.steps
         orders = DRAIN_ORDERS if effects.drains else 1
         if effects.rolls_out:
@@ -103,18 +117,16 @@ class Stage:
         starts = self.starts.healthy[:1] if moves_no_pod else self.starts.healthy
         for number, start in itertools.product(range(orders), starts):
             if self.played.steps - steps >= MAX_STEPS:
-                if not number:
-                    self._skip(Skipped.TOO_LARGE)
-                break
+                self._skip(Skipped.TOO_LARGE)
+                return
             pick = fixed_pick(number, question.start, start.server, start.drained)
-            if failed := self.play(start, chosen_scenario(pick, start, [question], is_mix=False)):
-                return self.without_earlier_drain(failed)
-        return None
+            yield start, chosen_scenario(pick, start, [question], is_mix=False)
 
     def without_earlier_drain(self, failed: FailedRun) -> FailedRun:
         """The same scenario from a placement that needs no drain, if it fails there, too."""
         others = (each for each in self.starts.healthy if failed.start.drained and not each.drained)
-        return next(filter(None, (self.play(each, failed.scenario) for each in others)), failed)
+        again = filter(None, (self.play(each, failed.scenario) for each in others))
+        return next((each for each in again if each.workloads >= failed.workloads), failed)
 
     def play(self, start: Start, scenario: Scenario) -> FailedRun | None:
         """Play a scenario, and judge the properties of its own events."""
@@ -127,30 +139,36 @@ class Stage:
         if not (player.made and (broken or simulation.needed_excuses)):
             return None
         if waits_for_new_nodes(self.plan, self.group, player.state):  # the model has only the present nodes
+            self._skip(Skipped.NEW_NODE)
             return None
         needed = {name: each for name, each in simulation.needed_excuses.items() if not each.is_unavoidable}
         self.waiting |= dict.fromkeys(waiting_cells(self.plan, self.group, self._column(player.made), needed))
         asked = self.plan.properties_for(self.group, [*filter(None, map(self._question_of, player.made))])
         broken = [each for each in broken if dashed(each.instance.prop.name) in asked]
-        return FailedRun(start=start, scenario=scenario, made=player.made, broken=broken) if broken else None
+        if not broken:
+            return None
+        workloads = _struck_workloads(player.state, broken)
+        return FailedRun(start=start, scenario=scenario, made=player.made, broken=broken, workloads=workloads)
 
     def verdicts_of(self, failed: FailedRun, earlier: Sequence[PropertyResult] = ()) -> RunVerdicts:
         """The traces of a run, and their cells. earlier: findings that the run does not repeat."""
         events = [*map(self._event_of, failed.made)]
         results = [failed.start.simulation.result(each, events) for each in failed.broken]
-        sentence = sentence_of(failed.start.drained, failed.made, [one.key for one in results])
+        sentence = sentence_of(failed.start, failed.made, failed.workloads, [one.key for one in results])
         results = [_in_traces(one, summary=sentence) for one in results]
         return self._with_cells(failed.start, self._column(failed.made), results, earlier)
 
     def broken_placements(self) -> Iterator[RunVerdicts]:
         """What fails on a crowded worker without any event. It refutes all columns.
 
-        A group that fails in its first placement or in that of a dump may rather lack something in the model.
+        A group that fails in its first placement or in that of a dump may rather lack something in the model. A first
+        deployment that leaves a pod no room refutes nothing either: a check has the limit `first-deployment` for it.
         """
         for start, broken in self.starts.broken:
             if start.server and not waits_for_new_nodes(self.plan, self.group, start.simulation.player().state):
                 results = [*map(start.simulation.result, broken)]
-                yield from (self._with_cells(start, each, results, ()) for each in self.group.questions)
+                if not any(each.shortage for one in results for each in one.traces):
+                    yield from (self._with_cells(start, each, results, ()) for each in self.group.questions)
 
     def _with_cells(
         self, start: Start, question: Question, results: Sequence[PropertyResult], earlier: Sequence[PropertyResult]
@@ -182,3 +200,9 @@ class Stage:
 
     def _skip(self, why: Skipped) -> None:
         self.played += PlayedScenarios.skipping(self.group.workloads, why)
+
+
+def _struck_workloads(c: Cluster, broken: Sequence[Counterexample]) -> frozenset[str]:
+    owners, awaited = owners_in(c.scope), (f"Pod/{p}" for p, pod in c.pods.items() if pod.awaited)
+    objects = (*(each.instance.object_name for each in broken), *awaited)
+    return frozenset(name for each in objects for name in owners.get(each, ()))

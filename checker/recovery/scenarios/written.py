@@ -84,13 +84,14 @@ class WrittenCluster:
     def groups_for(self, cells: Collection[CellKey]) -> list[WrittenGroup]:
         """The groups that have some of these cells, those with the most ties first."""
         own = [each for each in self._plan.groups if not self._cells_of(each).isdisjoint(cells)]
-        found = list[WrittenGroup]()
-        if own and self._shared:
-            found += (WrittenGroup(_at_written_size(self._shared), each) for each in self._shared.groups)
-            own = [each for each in own if each.questions[0].is_added]
         # The events that a proof keeps apart for the sake of circular waits can be mixed here.
         alike = grouped(((e.with_modelled_guards, e.loses_a_zone, e.questions[0].is_added), e) for e in own)
-        found += map(self._joined, alike.values())
+        found = [*map(self._joined, alike.values())]
+        if own and self._shared:
+            # A tied group keeps its own turn, because any workload may fail first in the whole cluster.
+            rows = {*self._shared.groups[0].workloads}
+            found = [e for e in found if e.group.questions[0].is_added or (e.ties and {*e.group.workloads} != rows)]
+            found += (WrittenGroup(_at_written_size(self._shared), each) for each in self._shared.groups)
         return sorted(found, key=lambda each: each.ties, reverse=True)
 
     def _joined(self, alike: Sequence[WorkloadGroup]) -> WrittenGroup:

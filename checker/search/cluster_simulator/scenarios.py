@@ -30,7 +30,7 @@ from clusterproof.claims import RESPONSES, Property
 from clusterproof.data_classes import frozen
 from clusterproof.equal_names import is_all_built_in
 from clusterproof.models.kubernetes.api.refs import Ref
-from clusterproof.models.kubernetes.components import apiserver, scheduler
+from clusterproof.models.kubernetes.components import apiserver, kubectl, scheduler
 from clusterproof.models.kubernetes.one_way_needs import CREATIONS
 from clusterproof.models.kubernetes.setup.initial.pod_pools import pod_pools
 from clusterproof.models.kubernetes.state import Cluster, DrainState
@@ -45,7 +45,9 @@ ROUNDS = 3
 """How often a cluster that does not come to rest gets that many instants, and its repairs."""
 MIN_STEPS, STEPS_PER_POD = 2_000, 500
 """The limit of one instant."""
-_CREATIONS = frozenset(map(str, CREATIONS))
+_LAST = 2
+_LATE_RANKS = {str(kubectl.evict): 1} | dict.fromkeys(map(str, CREATIONS), _LAST)
+"""See `Scenario.creates_last`. The keys are names, which an action keeps if a test replaces it."""
 
 
 @frozen
@@ -89,7 +91,10 @@ class Scenario:
     nodes: NodesOfPods = attrs.field(factory=dict, eq=False)
     """Where the pods should be in the end. A new pod takes such a node if it can."""
     creates_last: bool = False
-    """Whether pods are created after all other steps of their instant, so that no replacement wins a race."""
+    """Whether pods are created after all other steps of their instant, so that no replacement wins a race.
+
+    Evictions then come just before, so that none slips through while the status of its budget is stale.
+    """
 
 
 class ScenarioPlayer(Simulator[Cluster]):
@@ -102,7 +107,7 @@ class ScenarioPlayer(Simulator[Cluster]):
         self._scenario, self._wanted = Scenario(), WantedNodes(first.scope, {})
         self._priorities: dict[Hashable, int] = {}
         self._taken = Counter[Hashable]()
-        self._creations = {each for each in actions if str(each) in _CREATIONS}
+        self._ranks = {each: _LATE_RANKS.get(str(each), 0) for each in actions}
         self._pools = {each.name: each.pods for each in pod_pools(first.scope)}
         self._is_settled = True
         self.made: list[MadeMove] = []
@@ -255,14 +260,14 @@ class ScenarioPlayer(Simulator[Cluster]):
 
     def _order_of(self, action: Action[Any], *arguments: Any) -> tuple[int, ...]:
         last = self._scenario.last
-        is_late = self._scenario.creates_last and action in self._creations
-        if action is scheduler.bind and last:
-            is_late = self._wanted.workload_of(*arguments) in last
+        rank = self._ranks[action] if self._scenario.creates_last else 0
+        if action is scheduler.bind and last and self._wanted.workload_of(*arguments) in last:
+            rank = _LAST
         if not self.seed:
-            return (is_late,) if is_late else ()
+            return (rank,) if rank else ()
         if (instance := (action, arguments)) not in self._priorities:
             self._priorities[instance] = draw(self.seed, str(action), arguments, self._taken[instance])
-        return is_late, self._priorities[instance]
+        return rank, self._priorities[instance]
 
     def _note_step(self, action: Action[Any], arguments: tuple[Any, ...]) -> None:
         """An instance gets a new priority after each of its steps. Other moves leave it alone, so scenarios shrink."""

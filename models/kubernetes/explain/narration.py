@@ -31,8 +31,6 @@ from clusterproof.models.kubernetes.state.names import PodId, pod_name
 from clusterproof.system import Narration
 from clusterproof.wording import counted
 
-_LOOK_AT = "  look at "
-
 
 def describe(c: Cluster) -> list[str]:
     """The workloads of a state, and where their pods run."""
@@ -89,11 +87,14 @@ def _verb(where: str, names: list[str]) -> str:
     return where.replace("run on", "runs on") if len(names) == 1 else where
 
 
-def explain(c: Cluster, says: str) -> list[str]:
-    """The reasons why nothing progresses: unschedulable or refused pods, names in use, refused drains and so on."""
+def explain(c: Cluster, says: str, *, with_fields: bool = True) -> list[str]:
+    """The reasons why nothing progresses: unschedulable or refused pods, names in use, refused drains and so on.
+
+    with_fields: whether to name the fields to check. That misleads if a component is wrong instead of the manifests.
+    """
     del says
     return [
-        *unschedulable_pods(c),
+        *unschedulable_pods(c, with_fields=with_fields),
         *refused_pods(c),
         *_terminating(c),
         *_blocked_names(c),
@@ -103,22 +104,18 @@ def explain(c: Cluster, says: str) -> list[str]:
     ]
 
 
-def explain_without_advice(c: Cluster, says: str) -> list[str]:
-    """The same without the fields to check, for a cluster whose components may be wrong instead of its manifests."""
-    return [line for line in explain(c, says) if not line.startswith(_LOOK_AT)]
-
-
-def unschedulable_pods(c: Cluster) -> list[str]:
+def unschedulable_pods(c: Cluster, *, with_fields: bool = True) -> list[str]:
     """For every pod that no node runs, the reason of each node, and the fields that it depends on."""
     lines: list[str] = []
     for p, pod in c.pods.items():
         if (reasons := refusals_of_nodes(c, p, pod)) is not None:
             lines += [f"Pod/{p} cannot be scheduled:", *(f"  {n}: {reason}" for n, reason in reasons.items())]
-            lines += _fields(c, p, pod, reasons.values())
+            lines += _fields(c, p, pod, reasons.values()) if with_fields else []
         elif pod.node is not None and p not in c.containers and not pod.deleting:
             reason = kubelet_admission.why_rejected(c, pod.node, p, pod)
             if reason is not None:
-                lines += [f"Pod/{p} is rejected by the kubelet of {pod.node}: {reason}", *_fields(c, p, pod, [reason])]
+                lines.append(f"Pod/{p} is rejected by the kubelet of {pod.node}: {reason}")
+                lines += _fields(c, p, pod, [reason]) if with_fields else []
             lines += [f"Pod/{p} waits on {pod.node}: {line}" for line in volumes.why_not_mounted(c, p, pod)]
     return lines
 
@@ -130,7 +127,7 @@ def _fields(c: Cluster, p: PodId, pod: Pod, reasons: Iterable[Refusal]) -> list[
     if workload is None or not fields:
         return []
     shown = ", ".join(f"{workload.pod_spec}.{field}" for field in fields)
-    return [f"{_LOOK_AT}{shown} of {workload.name} ({workload.source})"]
+    return [f"  look at {shown} of {workload.name} ({workload.source})"]
 
 
 def _blocked_names(c: Cluster) -> list[str]:
