@@ -21,8 +21,8 @@ class _Failed(Exception):
     """Tells Hypothesis that an example fails."""
 
 
-class _Stopped(BaseException):
-    """Ends the search. Hypothesis would shrink an Exception."""
+class _Stopped(KeyboardInterrupt):
+    """Ends the search. Hypothesis would shrink an Exception, and store the example of another BaseException."""
 
 
 def find_and_shrink(
