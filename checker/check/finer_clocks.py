@@ -68,7 +68,7 @@ def skipped_seconds(compiled: Compiled) -> list[Limit]:
         return []
     if has_own_slow_step(compiled):
         return [Limit(LimitKind.JUMPING_CLOCK, detail="a slow step of yours may also come in between")]
-    if compiled.own_timer_slots:
+    if compiled.schema.own_timer_slots:
         return [Limit(LimitKind.JUMPING_CLOCK, detail="a step may also come while a Timer of yours runs")]
     return []
 
@@ -107,7 +107,7 @@ def repeat_in_halves(compiled: Compiled, results: Results, search: SearchInHalve
     proved = (each for each, result in results.items() if result.verdict is Verdict.PROVED and not result.limits)
     left = [each for each in proved if each.prop.kind in LIVENESS]
     may_be_short = any(
-        has_checkpoints or slot in compiled.schema.one_second_timers for slot in compiled.own_timer_slots
+        has_checkpoints or slot in compiled.schema.one_second_timers for slot in compiled.schema.own_timer_slots
     )
     is_limited = bool(skipped_seconds(compiled))
     if is_limited or not (left and _has_slow_steps(compiled) and may_be_short):

@@ -93,5 +93,6 @@ def plant(
     for each in planted if source.request.events else ():
         if each.original in EVENT_ACTIONS:  # the simulator and the cells know an event by its built-in action
             raise UsageError(f"{each} begins or ends events; to change it, name faults and actions instead of events")
-    own = {**source.own, **dict.fromkeys(planted, unbounded)}
+    own = dict(source.own)
+    own.update((each, unbounded) for each in planted)
     return system_of(attrs.evolve(source, own=own, request=with_changed_components(source.request, planted)))

@@ -10,8 +10,9 @@ from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.runtime.branches import Chosen
 from clusterproof.runtime.recorder import Reader, Recorder
-from clusterproof.runtime.schema import Schema, Slot
+from clusterproof.runtime.schema import Schema
 from clusterproof.runtime.serial_numbers import SerialNumber
+from clusterproof.runtime.slot_roles import Slot
 from clusterproof.runtime.source_lines import at
 from clusterproof.values import HeldSerial, Timer, WatchedTimer, is_fresh, unwatched
 

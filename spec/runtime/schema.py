@@ -18,7 +18,6 @@ from typing import Any
 import attrs
 
 from clusterproof.containers import Map, SetOf, Table
-from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError, TimeIsRead, recorded
 from clusterproof.runtime.clock import JUMPS, TICKS
 from clusterproof.runtime.declared_types import DeclaredTypes
@@ -30,7 +29,7 @@ from clusterproof.runtime.recorder import current_recorder
 from clusterproof.runtime.records import everything_in, hints_of_fields, identity_of, types_in
 from clusterproof.runtime.serial_numbers import SerialNumber, SerialText
 from clusterproof.runtime.shapes import Kind, Shape, assign, short_text
-from clusterproof.runtime.slot_roles import Role, field_type
+from clusterproof.runtime.slot_roles import Slot, field_type
 from clusterproof.runtime.tracing import StoredCode
 from clusterproof.state_class import display_name, is_state_class
 from clusterproof.values import Latch, Timer, WatchedTimer, is_fresh
@@ -43,26 +42,6 @@ _SHIFT = 1001
 
 _FEW_WRITES = 8
 """`patch` replaces up to this many characters one by one, which is faster than building a list."""
-
-
-@frozen(kw_only=True)
-class Slot:
-    """One scalar of the state."""
-
-    number: int
-    path: str
-    """The path in Python, such as "pods[web-0].node"."""
-    object_name: str = ""
-    """The user's name of the object, such as "Pod/web-0"."""
-    field_path: str = ""
-    """The user's name of the field, such as ".spec.nodeName"."""
-    role: Role = "value"
-    id_type: Any = None
-    """The id type that the slot contains or is about, if any."""
-    hint: Any = None
-    """The type of the field."""
-    is_own_timer: bool = False
-    """Whether it is a timer in a user's state, or in a user's process on a built-in model."""
 
 
 class Schema:
@@ -112,6 +91,7 @@ class Schema:
         """Whether the first such read raises TimeIsRead. Otherwise the clock ticks from then on."""
         self._is_in_own_record = False
         self.root = self._object(type(initial), initial, path="", object_name="", field_path="")
+        self.own_timer_slots = tuple(slot.number for slot in self.slots if slot.is_own_timer)
         self.collections = tuple(shape for shape in self.root.walk() if shape.key_type is not None)
         """The shapes that have ids."""
         self._link_references()

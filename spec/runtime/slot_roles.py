@@ -1,4 +1,4 @@
-"""Derives the role of a slot, and the type of the ids in it, from the type hint of its field."""
+"""A slot, whose role and type of ids follow from the type hint of its field."""
 
 from __future__ import annotations
 
@@ -9,12 +9,33 @@ from collections.abc import Iterator
 from typing import Any, Literal, NamedTuple
 
 from clusterproof.containers import Map, SetOf, Table
+from clusterproof.data_classes import frozen
 from clusterproof.errors import SpecError
 from clusterproof.runtime.records import hints_of_fields, refuse_lookalikes, types_in
 from clusterproof.state_class import is_state_class
 from clusterproof.values import Timer, _SerialKind
 
 Role = Literal["value", "presence", "member", "timer", "serial", "held serial", "budget", "deadline"]
+
+
+@frozen(kw_only=True)
+class Slot:
+    """One scalar of the state."""
+
+    number: int
+    path: str
+    """The path in Python, such as "pods[web-0].node"."""
+    object_name: str = ""
+    """The user's name of the object, such as "Pod/web-0"."""
+    field_path: str = ""
+    """The user's name of the field, such as ".spec.nodeName"."""
+    role: Role = "value"
+    id_type: Any = None
+    """The id type that the slot contains or is about, if any."""
+    hint: Any = None
+    """The type of the field."""
+    is_own_timer: bool = False
+    """Whether it is a timer in a user's state, or in a user's process on a built-in model."""
 
 
 def _parts(hint: Any) -> Iterator[Any]:

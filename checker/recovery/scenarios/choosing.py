@@ -64,7 +64,7 @@ def chosen_scenario(pick: Pick, start: Start, questions: Sequence[Question], *, 
 
 def _aims(pick: Pick, start: Start) -> Sequence[str]:
     """The workloads that the moves strike: mostly a server and one of its clients."""
-    if start.needs and pick(MOSTLY):
+    if bool(start.needs) and pick(MOSTLY):
         return pick(sorted(start.needs, key=lambda each: each[0] != start.server))
     return [*start.nodes] or [""]
 
