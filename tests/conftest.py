@@ -94,6 +94,12 @@ def _short_audit(request: pytest.FixtureRequest) -> Iterator[None]:
 
 
 @pytest.fixture
+def without_scenarios(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Play no tied workloads together, so that no scenario refutes a cell whose proof or limit is being tested."""
+    monkeypatch.setattr("clusterproof.checker.recovery.scenarios.written.WrittenCluster.tied_cells", lambda _: set())
+
+
+@pytest.fixture
 def only_jumps(monkeypatch: pytest.MonkeyPatch) -> None:
     """Take no proof and no walk between two timers: walks in machine code and checkpoints do not go there."""
     monkeypatch.setattr("clusterproof.checker.check.run.has_early_steps", lambda _: False)

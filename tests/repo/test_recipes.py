@@ -31,13 +31,12 @@ def python_test(name: str) -> Recipe:
     return lambda text: f"printf %s {shlex.quote(text)} > test_it.py; {pytest_}"
 
 
-def github_job(name: str) -> Recipe:
-    """Return the recipe that runs the command of a job."""
+def github_job(name: str, further: str = "") -> Recipe:
+    """Return the recipe that runs the last command of a job. further: options that keep it short."""
 
     def script(text: str) -> str:
-        (step,) = (each for each in yaml.safe_load(text)["jobs"][name]["steps"] if "OWNER" in each.get("uses", ""))
-        at_night = re.sub(r"\$\{\{.*'(nightly)' }}", r"\1 --examples 5", step["with"]["args"])
-        return f"clusterproof {at_night}"
+        *_, step = (each for each in yaml.safe_load(text)["jobs"][name]["steps"] if "OWNER" in each.get("uses", ""))
+        return f"clusterproof {step['with']['args']} {further}"
 
     return script
 
@@ -58,7 +57,7 @@ RECIPES = {
     "random search in pytest": ("examples/application/test_manifests.py", python_test("test_several_events")),
     "pull request": ("guides/check-a-pull-request.md", command(r"\$ clusterproof (check .*)")),
     "nightly check": ("ci/nightly.yml", github_job("check")),
-    "random search on GitHub": ("ci/nightly.yml", github_job("explore")),
+    "random search on GitHub": ("ci/nightly.yml", github_job("explore", "--examples 5")),
     "GitLab": ("ci/gitlab-comment.yml", gitlab_job),
     "pre-commit": ("ci.md", command(r"args: \[(check, .*)\]")),
     "container": ("ci.md", command(r"docker run .* clusterproof (.*)")),

@@ -90,7 +90,13 @@ def test_commands_exist(checkout: Checkout) -> None:
     ]
     inputs = yaml.safe_load((checkout.root / "action.yml").read_text())["inputs"]
 
-    assert [parse(shlex.split(each["args"])).command for each in own] == ["drill", "check", "explore", "check"]
+    assert [parse(shlex.split(each["args"])).command for each in own] == [
+        "drill",
+        "check",
+        "explore",
+        "explore",
+        "check",
+    ]
     assert {name for each in own for name in each} <= inputs.keys()
 
 

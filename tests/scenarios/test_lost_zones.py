@@ -113,14 +113,15 @@ def test_it_needs_described_zones(zones, capsys):
     assert ZONE in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(("homes", "wanted"), [(("n1", "n3"), "REFUTED"), (("n1", "n2"), "simulated")])
-def test_it_begins_where_the_dump_has_the_pods(homes, wanted):
-    """A webhook that guards its own pods survives only if they run in two zones, and the trace replays."""
+@pytest.mark.parametrize(("homes", "needs_a_drain"), [(("n1", "n3"), False), (("n1", "n2"), True)])
+def test_it_begins_where_the_dump_has_the_pods(homes, needs_a_drain):
+    """A webhook that guards its own pods survives only while they run in two zones, and the trace replays."""
     pods = [dumps.pod(f"web-{i}", home) for i, home in enumerate(homes)]
     _, result = ask([*dumps.NODES, *dumps.workload("web"), webhook(), *pods], (), "--out traces")
 
-    assert words(result) == {"web": wanted}
-    assert [main(["replay", str(each)]) for each in Path("traces").glob("*.json")] == [0] * (wanted == "REFUTED")
+    assert words(result) == {"web": "REFUTED"}
+    assert bool(result.get("scenarios", {}).get("after_a_drain")) == needs_a_drain
+    assert [main(["replay", str(each)]) for each in Path("traces").glob("*.json")] == [0]
 
 
 def test_a_shortage_has_all_nodes_of_the_zone():

@@ -121,6 +121,7 @@ def test_the_drains_of_other_groups_are_still_searched(drained, name):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("allowed", "wanted"), [(0, (3, "UNDETERMINED")), (1, (0, "PROVED, but"))])
+@pytest.mark.usefixtures("without_scenarios")
 def test_a_pod_without_room_needs_the_drain_of_its_own_group(allowed, wanted, tmp_path, monkeypatch):
     """A budget in the same group may prevent the uncordon, although no named property is about the drain."""
     monkeypatch.chdir(tmp_path)

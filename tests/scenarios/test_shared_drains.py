@@ -107,6 +107,7 @@ def test_an_interrupt_proves_no_tied_pod(monkeypatch: pytest.MonkeyPatch) -> Non
     assert cell_of(upgraded([PINNED, *MENDED], "--workload=web")) == ("UNDETERMINED", [])
 
 
+@pytest.mark.usefixtures("without_scenarios")
 def test_a_held_drain_is_named_once() -> None:
     """The client's drain has a limit only because of the server, whose cell says so already."""
     found = upgraded([workload("web", replicas=2, pod=WAITS_FOR_DB), budget("web"), PINNED_DB])

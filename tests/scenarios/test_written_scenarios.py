@@ -184,7 +184,7 @@ def test_the_choices_of_a_check_are_fixed():
 
 
 def test_two_rollouts_that_wait_for_each_other():
-    """Only `explore` mixes events. The finding has just these two, replays, and comes first in the next search."""
+    """Only `explore` finds them, and its finding has just these two events, replays, and is remembered."""
     words = f"{EXPLORE} --event rollout --database kept --out found"
     found = result_of(f"{words} --examples 40 --try-fixes on", *under_a_quota(5))
     file, trace = first_trace()

@@ -84,6 +84,7 @@ FIELDS[Trace] = {
     "fields": st.just(()),  # test_step_pictures.py reads some back
     "false_in": st.sampled_from([(), (0,)]),
     "events": texts,
+    "summary": text,
     "outnumbered_pods": st.just(0),
     "steps": tuples_of(TraceStep),
     "states": st.just(()),
