@@ -13,6 +13,7 @@ import attrs
 
 from clusterproof.checker.inputs.targets.request import DUMP, PLACEMENT
 from clusterproof.checker.render.escape import printable
+from clusterproof.checker.render.focus import is_event
 from clusterproof.checker.render.shortages.text import pool_text, resource_name
 from clusterproof.checker.reports.broken_now import is_only_broken_now
 from clusterproof.checker.reports.findings import Finding, findings
@@ -204,6 +205,7 @@ def _shortage_words(finding: Finding) -> str:
     pods = counted(len(shortage.waiting), "pod")
     # From any placement but that of a dump, the run is one of those that the scheduler may choose.
     is_present = trace.run.get("request", {}).get("settings", {}).get(PLACEMENT) == DUMP
+    is_present &= sum(map(is_event, trace.steps)) <= 1  # an earlier drain has moved the pods
     if not trace.events:
         lack = f"even before a worker is lost, {pods} {'will' if is_present else 'may'} not fit on any node"
         return f"{lack}. {_remedy(trace, pool_text(shortage))}"

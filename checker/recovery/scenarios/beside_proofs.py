@@ -43,7 +43,6 @@ class RunsBesideProofs:
     show: Callable[[int, int], None]
     """Gets the number of groups that are done, and that of all."""
     _done: set[CellKey] = field(init=False, factory=set)
-    _tied: set[CellKey] | None = field(init=False, default=None)
     _failed: list[RunVerdicts] = field(init=False, factory=list)
     _waiting: list[EventCell] = field(init=False, factory=list)
     _played: PlayedScenarios = field(init=False, factory=PlayedScenarios)
@@ -52,7 +51,7 @@ class RunsBesideProofs:
         """Play those of some cells that have ties, in a share of the time. Return what they refute in any case."""
         self._play(cells, (), share)
         certain = (each for each in self._failed if not _clients_of_broken(each))
-        return [one for each in certain for one in each.refuting(lambda part: part.key in cells)[0]]
+        return [one for each in certain for one in each.refuting(lambda part: part.key in self._done)[0]]
 
     def after_the_searches(self, result: CheckResult) -> CheckResult:
         """Play the cells that would pass without their scenarios, and add all that the scenarios have shown."""
@@ -69,15 +68,12 @@ class RunsBesideProofs:
         return attrs.evolve(result, cells=cells, scenarios=self._played)
 
     def _wanted(self, cells: Collection[CellKey], simulated: Collection[CellKey]) -> set[CellKey]:
-        """Until the ties are known, any cell may have one."""
-        return {each for each in cells if self._tied is None or each in self._tied or each in simulated} - self._done
+        return self.cluster.tied_cells().intersection(cells).union(simulated) - self._done
 
     def _play(self, cells: Collection[CellKey], simulated: Collection[CellKey], share: float) -> None:
-        if not self._wanted(cells, simulated) or was_interrupted():
+        if not (wanted := self._wanted(cells, simulated)) or was_interrupted():
             return
         with suppress(KeyboardInterrupt, Overdue), dropped_when(lambda: self.limit.left() == 0):
-            self._tied = self.cluster.tied_cells()
-            wanted = self._wanted(cells, simulated)
             # A server without ties of its own is played with its clients.
             groups = [e for e in self.cluster.groups_for(wanted) if e.ties or not e.cells.isdisjoint(simulated)]
             last = {cell: each for each in groups for cell in each.cells & wanted}
@@ -108,6 +104,8 @@ class RunsBesideProofs:
         def is_new(part: EventCell) -> bool:
             if (cell := cells.get(part.key)) is None:
                 return False
+            if part.key not in self._done and any(each.kind is LimitKind.ONE_PLACEMENT for each in cell.limits):
+                return False  # it has no ties, and its verdict must not depend on whether others have some
             if part.workload in clients and any(e in of_waits or e.kind is LimitKind.LIMITED_NEED for e in cell.limits):
                 return False  # who accepts the finding of a server need not accept one for each client
             return all(e.verdict is not Verdict.REFUTED for e in cell.parts if e.property_name == part.property_name)

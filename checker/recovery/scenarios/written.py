@@ -77,9 +77,16 @@ class WrittenCluster:
         return {*map(str, EventPlan.of(self.subject).whole.facts.ignored_waits(workloads))}
 
     def tied_cells(self) -> set[CellKey]:
-        """The cells of the workloads that need or influence each other in more ways than by taking room."""
-        tied = (each for each in self._plan.groups if each.modelled_guards or _ties_of(each))
-        return {cell for each in tied if not each.questions[0].is_added for cell in self._cells_of(each)}
+        """The cells of the workloads that need or influence each other in more ways than by taking room.
+
+        They follow from the plan of the proof, so they are known even if no time is left for another plan.
+        """
+        plan = EventPlan.of(self.subject)
+        waiting = {*(each.workload for each in plan.whole.facts.waits), *plan.whole.facts.cycles.workloads}
+        groups = (each for each in plan.all_groups if not each.questions[0].is_added)
+        tied = [each for each in groups if each.guards or _ties_of(each) or not waiting.isdisjoint(each.workloads)]
+        servers = (guard.server for each in tied for guard in each.guards)
+        return {*cells_of(attrs.evolve(plan, groups=(*tied, *servers)))}
 
     def groups_for(self, cells: Collection[CellKey]) -> list[WrittenGroup]:
         """The groups that have some of these cells, those with the most ties first."""
