@@ -93,6 +93,7 @@ def ways(monkeypatch):
 
 
 @pytest.mark.parametrize("name", INPUTS)
+@pytest.mark.usefixtures("without_scenarios")
 def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
     """The client is searched in the cheapest sound way, and each cell that the joined search decides is the same."""
     *_, verdict, way = INPUTS[name]
@@ -117,10 +118,12 @@ def test_the_joined_search_agrees(cells, ways, monkeypatch, name):
         ("outlasts_any_worker", lambda *_: True, "circle"),
     ],
 )
-def test_a_mistake_in_a_guarantee_turns_a_verdict(cells, monkeypatch, rule, mistake, name):
-    """The flawed inputs above depend on these rules."""
+def test_a_mistake_in_a_guarantee_turns_a_verdict(cells, monkeypatch, request, rule, mistake, name):
+    """The flawed inputs above depend on these rules, and only the scenarios catch the false proof."""
     monkeypatch.setattr(one_way_needs, rule, mistake)
 
+    assert cells(name)["Deployment/web"]["verdict"] == "REFUTED"
+    request.getfixturevalue("without_scenarios")
     assert cells(name)["Deployment/web"]["verdict"] == "PROVED"
 
 

@@ -128,7 +128,7 @@ def assert_lasting(what: str, holds: Callable[[], object]) -> None:
 
 @pytest.mark.parametrize("twin", ["flawed", "mended"])
 def test_a_budget_waits_for_a_pinned_database(server: ControlPlane, twin: str) -> None:
-    """The drain waits for web, web for db, and db for the uncordon. It ends if db may move."""
+    """The drain waits for web, web for db, and db for the uncordon, unless db may move."""
     shop, is_flawed = Shop(server, f"drain-{twin}"), twin == "flawed"
     manifests, node = [*shop.manifests(pins_db=is_flawed), builder.budget("web")], f"{shop.name}-1"
     shop.deploy(manifests)
@@ -148,7 +148,7 @@ def test_a_budget_waits_for_a_pinned_database(server: ControlPlane, twin: str) -
 
 @pytest.mark.parametrize("twin", ["flawed", "mended"])
 def test_two_rollouts_share_a_quota(server: ControlPlane, twin: str) -> None:
-    """The new pods of web take the quota of db, and wait for it. Both rollouts end if the quota has one more pod."""
+    """The new pods of web take the quota of db, and wait for it, unless the quota has one more pod."""
     shop, is_flawed = Shop(server, f"quota-{twin}"), twin == "flawed"
     manifests = [builder.quota({"pods": "4" if is_flawed else "5"}), *shop.manifests()]
     shop.deploy(manifests)

@@ -224,7 +224,7 @@ def test_events_keep_a_changed_autoscaler() -> None:
     ],
 )
 def test_an_idle_change_gets_one_warning(change: dict[str, Any], idle: str) -> None:
-    """An action without any object is idle. A component that acts is not, although some of its actions are."""
+    """An action without any object is idle, and a component that acts is not, although some actions are."""
     with pytest.warns(SpecWarning) as warned:
         check(plant(web(events=["container-crash"]), **change))
 

@@ -252,6 +252,7 @@ def cell(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("name", PAIRS)
+@pytest.mark.usefixtures("without_scenarios")
 def test_the_flawed_version_gets_no_plain_proof(cell, name):
     """The mended version gets one, and each counterexample is an ordinary trace."""
     event, objects, (flawed, word), mended = PAIRS[name]
@@ -293,7 +294,9 @@ def test_a_spread_that_counts_a_daemon_set_keeps_all_workers(cell, zones, counte
     many = in_other(workload("many", replicas=4, pod=apart("many"), strategy=IN_PLACE))
     others = [worker(f"n{n}", 4000, zone) for n, zone in enumerate(zones)] or [in_other(IN_TWO_ZONES), many]
 
-    assert cell("rollout --workload web", web, agent, default_class(), *others)["verdict"] == verdict
+    found = cell("rollout --workload web --stop-at-first", web, agent, default_class(), *others)
+
+    assert found["verdict"] == verdict
 
 
 def test_an_accepted_finding_hides_none_at_another_size(cell):
