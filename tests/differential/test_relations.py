@@ -128,6 +128,7 @@ PLANTED = {
 
 
 @pytest.mark.parametrize("name", PLANTED)
+@pytest.mark.usefixtures("without_scenarios")
 def test_a_planted_mistake_breaks_a_relation(check, tmp_path, monkeypatch, name):
     """The relations hold for the cluster, until the mistake gives one of its cells a wrong word."""
     plant, drawn, noticing = PLANTED[name]

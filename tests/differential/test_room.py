@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 
+import pytest
 from differential.room_comparison import Argument, Comparison
 from hypothesis import Phase, given, note, seed
 from support.harness.effort import repeated
@@ -13,6 +14,7 @@ CLUSTERS = int(os.environ.get("ROOM_CLUSTERS", "40"))
 SEED = int(os.environ.get("ROOM_SEED", "0"))
 
 
+@pytest.mark.usefixtures("without_scenarios")
 def test_no_cell_contradicts_the_whole_cluster(tmp_path):
     """Each proof holds from the placements that it claims, each finding is real, and each argument is compared."""
     comparison = Comparison(tmp_path)

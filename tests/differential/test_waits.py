@@ -132,6 +132,7 @@ def cells(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("name", INPUTS)
+@pytest.mark.usefixtures("without_scenarios")
 def test_a_client_is_plain_only_beside_a_proved_database(cells, name):
     """A finding blames only its cause, and the client keeps its limit wherever the argument does not apply."""
     event, objects, web, db = INPUTS[name]
@@ -140,6 +141,7 @@ def test_a_client_is_plain_only_beside_a_proved_database(cells, name):
 
 
 @pytest.mark.parametrize("name", ["lost for ever", "may wait", "holds the drain", "limited server", "start"])
+@pytest.mark.usefixtures("without_scenarios")
 def test_a_selected_client_still_needs_its_database(cells, name):
     """`--workload`, `--part` and `--accept` leave out or excuse the cells of the database, but not its guarantee."""
     event, objects, web, _ = INPUTS[name]
