@@ -39,6 +39,9 @@ SLOW = {"differential", "quality"}
 
 SLOW_FILE = re.compile(rb"^pytestmark = (\[\s*)?pytest\.mark\.slow\b", re.MULTILINE)
 
+MANY_CASES, SAMPLED_STEP = 6, 3
+"""`--sample` keeps every third case of a slow test that has six or more. An odd step keeps both kinds of a pair."""
+
 ABOUT_AUDITS = {"snapshots", "test_audit.py", "test_proof_basis.py"}
 """Tests that look at the audit of a proof, or at what is printed about it."""
 
@@ -47,7 +50,8 @@ ABOUT_THE_MODEL = {"kubernetes", "test_high_availability.py", "test_reference_sc
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the option that writes the golden files again."""
+    """Add the options of this suite."""
+    parser.addoption("--sample", action="store_true", help="run only every third case of the slow tests that have many")
     parser.addoption("--rewrite-snapshots", action="store_true", help="write the golden files instead of comparing")
 
 
@@ -58,12 +62,27 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return _is_in_a_slow_folder(collection_path) or bool(SLOW_FILE.search(collection_path.read_bytes())) or None
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Mark the tests of slow folders, so that only `-m slow` runs them, and begin with the file that takes longest."""
     items.sort(key=lambda item: item.path.name != "test_ray.py")
     for item in items:
         if _is_in_a_slow_folder(item.path):
             item.add_marker(pytest.mark.slow)
+    if config.getoption("--sample"):
+        left_out = set(_outside_the_sample(items))
+        config.hook.pytest_deselected(items=[*left_out])
+        items[:] = [item for item in items if item not in left_out]
+
+
+def _outside_the_sample(items: list[pytest.Item]) -> Iterator[pytest.Item]:
+    """Every test keeps some cases, and every page of the manual is still followed."""
+    cases: dict[str, list[pytest.Item]] = {}
+    for item in items:
+        if item.get_closest_marker("slow") and item.path.name != "test_docs.py":
+            cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
+    for own in cases.values():
+        if len(own) >= MANY_CASES:
+            yield from (item for number, item in enumerate(own) if number % SAMPLED_STEP)
 
 
 @cache
