@@ -61,7 +61,7 @@ def _consequence(note: Note, facts: ManifestFacts) -> Consequence:
     if note.rule == missing_backend.name:  # another release may have a missing Service, but cannot add a port
         fails = note.case == "port" and any(_dead_routes(note, facts.manifests))
     elif note.rule == blocked_address.name:  # policies add up, so an unread one may let the proxy in
-        fails = facts.absence is Basis.READ
+        fails = facts.absence_in(note.objects[1].namespace) is Basis.READ
     else:  # each named case of these rules leaves a way for some requests to be answered
         fails = note.rule in (wrong_selector.name, never_answers.name) and not note.case
     return Consequence.FAILS if fails else Consequence.WARNS

@@ -40,11 +40,11 @@ class ManifestFacts:
         """What a dump shows of the real cluster, and today's date."""
         return Present(status=self.manifests.status, date=int(time.time()))
 
-    @property
-    def absence(self) -> Basis:
-        """The origin of the fact that an object does not exist. What was not read or simulated may create it."""
+    def absence_in(self, *namespaces: str) -> Basis:
+        """The origin of the fact that namespaces lack an object. What was not read or simulated may create it."""
         is_choice = any(each.has_alternatives for each in self.coverage.folders)
-        return Basis.ASSUMED if self.coverage.omitted or self.coverage.unknown_kinds or is_choice else Basis.READ
+        is_reached = any(each.reaches(namespace) for each in self.coverage.parts for namespace in namespaces)
+        return Basis.ASSUMED if is_reached or is_choice else Basis.READ
 
 
 AnyFacts = TypeVar("AnyFacts", bound=ManifestFacts)

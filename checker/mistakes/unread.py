@@ -2,12 +2,12 @@
 
 from collections.abc import Sequence
 
-from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
+from clusterproof.checker.inputs.clusters.facts.other_owners import fields_with_other_pods, other_owners
+from clusterproof.checker.inputs.clusters.facts.reach import UnknownPart, unknown_parts
 from clusterproof.checker.inputs.repository.deployed import Deployed
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
-from clusterproof.models.kubernetes.api.refs import Ref
 
 
 @frozen(kw_only=True)
@@ -18,6 +18,8 @@ class Unread:
     """The objects and sources that were left out."""
     unknown_kinds: Sequence[str] = ()
     """The kinds of objects that may make pods."""
+    parts: Sequence[UnknownPart] = ()
+    """All of these, each with its reach."""
     folders: Sequence[Deployed] = ()
     """The contents of the folders that the user named."""
 
@@ -31,9 +33,8 @@ def unread_in(manifests: Manifests, folders: Sequence[Deployed]) -> Unread:
             omitted.append(Omission(kind=each.kind, name=name, reason=Reason.OPERATOR, source=each.source))
         else:
             unknown.append(each.kind)
-    dumped = {Ref.to(each) for each in manifests.written if each.is_stored}
-    for field in dict.fromkeys(each.other_pods for each in manifests.made.values()):
-        if field and field.owner not in dumped:
-            name = f"{field.owner.name} ({field.path})"
-            omitted.append(Omission(kind=field.owner.kind, name=name, reason=Reason.OPERATOR, source=field.source))
-    return Unread(omitted=omitted, unknown_kinds=[*dict.fromkeys(unknown)], folders=folders)
+    for field in fields_with_other_pods(manifests):
+        name = f"{field.owner.name} ({field.path})"
+        omitted.append(Omission(kind=field.owner.kind, name=name, reason=Reason.OPERATOR, source=field.source))
+    kinds = [*dict.fromkeys(unknown)]
+    return Unread(omitted=omitted, unknown_kinds=kinds, parts=unknown_parts(manifests), folders=folders)

@@ -182,7 +182,7 @@ class CheckFile(pytest.File):
         """Issue the warnings of the result, unless another test has."""
         if not self._has_warned:
             self._has_warned = True
-            warn_of_mistakes(self.result, self.mistakes)
+            warn_of_mistakes(self.result, self.mistakes, self.subject)
 
     @cached_property
     def evidence(self) -> Evidence:

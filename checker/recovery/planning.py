@@ -371,7 +371,7 @@ def _has_only_harmless_jobs(group: WorkloadGroup, whole: WholeCluster) -> bool:
     if model.budgets or model.quotas or model.webhooks or model.has_needs:
         return False
     limits = whole.facts.limits(group.scope, group.workloads)
-    return all(each.is_cluster_wide or each.limit.is_minor for each in limits)
+    return not any(each.is_own for each in limits)
 
 
 def _changed_subject(

@@ -18,6 +18,7 @@ from clusterproof.checker.reports.proof_basis import audit_lines, between_timers
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.scenario_lines import scenario_lines
 from clusterproof.checker.reports.terminal import Terminal
+from clusterproof.checker.reports.unread import unknown_pod_lines
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.coverage import PROVES_NOTHING
 from clusterproof.checker.results.reasons import NEVER_GIVEN, NO_CLAIM, joined_reasons, parts_of
@@ -45,6 +46,7 @@ def details(outcome: ReportData) -> str:
         ("", [outcome.evidence.message, outcome.evidence.warning]),
     ]
     statistics = [("functions", statistics_rows(result.statistics)), ("more orders", result.unmerged[:MAX_UNMERGED])]
+    unknown = [("unchecked", each) for each in unknown_pod_lines(outcome.subject, result)]
     sections = [
         [_summary(result)],
         broken_now_lines(outcome.subject.contradictions, outcome.answers, terminal, is_whole=True),
@@ -54,7 +56,7 @@ def details(outcome: ReportData) -> str:
         *mistake_sections(outcome.judgement.mistakes, terminal, failing=False, is_whole=True),
         _verdicts(result, terminal),
         event_table(outcome),
-        terminal.with_full_names.rows(_each_alone(outcome.subject.facts), FACTS_COLUMN),
+        terminal.with_full_names.rows(_each_alone((*outcome.subject.facts, *unknown)), FACTS_COLUMN),
         terminal.rows([*counts, *written], FACTS_COLUMN),
         terminal.rows(statistics if outcome.statistics else (), FACTS_COLUMN),
         _assumptions_and_notes(outcome),

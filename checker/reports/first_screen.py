@@ -26,6 +26,7 @@ from clusterproof.checker.reports.proof_basis import (
 )
 from clusterproof.checker.reports.report_data import ReportData
 from clusterproof.checker.reports.scenario_lines import scenario_lines
+from clusterproof.checker.reports.unread import unknown_pod_lines
 from clusterproof.checker.reports.words import in_files
 from clusterproof.checker.results.cell import NOT_ASKED, SIMULATED, UNCHANGED
 from clusterproof.checker.results.coverage import PROVES_NOTHING
@@ -265,7 +266,7 @@ def properties(number: int, which: str = "") -> str:
 def _scope(outcome: ReportData) -> Iterator[tuple[str, Iterable[str]]]:
     result, subject, evidence = outcome.result, outcome.subject, outcome.evidence
     yield "scope", [subject.scope]
-    yield "unchecked", _without_details(subject.excused, outcome)
+    yield "unchecked", [*_without_details(subject.excused, outcome), *unknown_pod_lines(subject, result)]
     yield "together", subject.together[:MAX_GROUPS]
     yield "part", [subject.part.description] if subject.part else []
     yield "searched", [extent(outcome), *between_timers(result), *in_files(result.disk_bytes), *why_so_many(outcome)]

@@ -117,7 +117,7 @@ def test_its_annotation_accepts_a_finding() -> None:
     assert checked([stuck, quota({"pods": 1})], "--event=upgrade", "--try-fixes=off")[0] == 0
 
 
-def test_a_workload_ref_limits_every_cell() -> None:
+def test_a_workload_ref_limits_its_deployment() -> None:
     """Its pods are not checked."""
     spec = {"replicas": 2, "workloadRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "cart"}}
     _, cells = checked([thing("Rollout", "web", ARGO, spec=spec), workload("cart")], "--event=upgrade")

@@ -89,6 +89,7 @@ def coverage_of(manifests: Manifests, applications: Sequence[Application], folde
         drilled=len(drilled),
         omitted=unread.omitted,
         unknown_kinds=unread.unknown_kinds,
+        parts=unread.parts,
         jobs=[type(each).__name__ for each in (*manifests.jobs, *manifests.cron_jobs, *once)],
         idle=[e for e in workloads_of(manifests) if full_name(e) not in drilled and runs_permanently(e)],
         folders=folders,

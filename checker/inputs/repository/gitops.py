@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Self
 
-from attrs import Factory, field
+from attrs import Factory, evolve, field
 
 from clusterproof.checker.inputs.repository.application_sets import APPLICATION_SET, applications_of
 from clusterproof.checker.inputs.repository.argo import APPLICATION, Argo, sources_of
@@ -34,6 +34,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Reason
 from clusterproof.models.kubernetes.api.written import canonical, plain
 from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.models.kubernetes.manifests.target_namespaces import target_namespaces
 
 DEPLOYERS = (KUSTOMIZATION, APPLICATION_SET, APPLICATION, HELM_RELEASE)
 """The kinds that deploy other objects, by group and kind."""
@@ -139,6 +140,8 @@ class UnitTree:
             new = rendered(unit, deployer.source, partial(self._render, deployer))
             new.declared_by, new.listed_as = deployer, parent.listed_as
             new.files |= workspace.opened
+            destinations = target_namespaces(deployer, deployer.namespace)
+            new.omitted = [evolve(each, destinations=destinations) for each in new.omitted]
             tops = [each for each, above in self.parents.items() if above is None]
             for replaced in (each for each in tops if _is_replaced_by(each, new)):
                 self._remove(replaced)

@@ -131,7 +131,8 @@ def render_release(workspace: Workspace, release: Release, into: Rendered) -> No
     into.folders |= {*assembly.folders.values()}
     for each in missing:
         unit = Unit(CHART, each.dependency.text("name"))
-        into.omitted.append(not_fetched(_remote(each)).omission(unit, each.dependency.source))
+        omission = not_fetched(_remote(each)).omission(unit, each.dependency.source)
+        into.omitted.append(evolve(omission, destinations=frozenset(filter(None, [release.namespace]))))
     _add_objects(text, release, templates, assembly, into)
     speaking = {
         Path(each).resolve() for each in {one.file for one in into.resources} | {one.file for one in into.errors}

@@ -164,6 +164,9 @@ class _Build:
             taken_out = self.into.omitted[before:]
             del self.into.omitted[before:]
             raise self._failure(error.detail, tree, taken_out) from None
+        if namespace := copies[top].get("namespace"):  # it replaces the namespace of every object
+            missing = self.into.omitted[before:]
+            self.into.omitted[before:] = [evolve(each, destinations=frozenset([str(namespace)])) for each in missing]
         origins = Origins(self.workspace, top, self.made, self.moved)
         return [*map(origins.placed, self.workspace.parsed(text, top.written.file))]
 

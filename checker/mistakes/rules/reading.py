@@ -9,22 +9,24 @@ from attrs import evolve
 from clusterproof.checker.mistakes.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.operators import LEADER
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.api.remarks import Flaw
+from clusterproof.models.kubernetes.manifests.routes import routes
 
 QUOTED = "{text}"
 """The reader of manifests words its own warnings, because `check` prints them too."""
 
 
-def notes_of_remarks(facts: ManifestFacts, flaw: Flaw, origin: Basis = Basis.READ) -> Iterator[Note]:
+def notes_of_remarks(facts: ManifestFacts, flaw: Flaw) -> Iterator[Note]:
     """What the reader of manifests has noticed, in its own words."""
     for each in facts.manifests.remarks:
         if each.flaw is flaw:
             kind, namespace, name = each.about
             about = Ref(kind, name, namespace or "default"), Ref(PART, each.part)
             data = {"text": each.text} if each.port is None else {"text": each.text, "port": each.port}
-            yield Note(objects=about, source=each.source, data=data, origin=origin)
+            yield Note(objects=about, source=each.source, data=data)
 
 
 @mistake(
@@ -50,8 +52,10 @@ def missing_backend(facts: ManifestFacts) -> Iterator[Note]:
             yield evolve(note, case="operator", origin=Basis.ASSUMED)
         else:
             yield evolve(note, case="port")
-    for note in notes_of_remarks(facts, Flaw.MISSING_SERVICE, facts.absence):
-        route, name = note.objects[0], note.objects[1].name
+    backends = grouped(((Ref.to(e.by), e.service), e.namespace) for e in routes(facts.manifests.written))
+    for found in notes_of_remarks(facts, Flaw.MISSING_SERVICE):
+        route, name = found.objects[0], found.objects[1].name
+        note = evolve(found, origin=facts.absence_in(*backends.get((route, name), [route.namespace])))
         spaces = {each.metadata.namespace for each in facts.manifests.services if each.metadata.name == name}
         is_open = spaces and "default" in (route.namespace, *spaces)  # which stands for any that is not written down
         case = "unread" if note.origin is Basis.ASSUMED and not spaces else ""

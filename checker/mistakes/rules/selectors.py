@@ -21,7 +21,10 @@ from clusterproof.models.kubernetes.api.selectors import matches, selects_a_lead
 def idle_budget(facts: ManifestFacts) -> Iterator[Note]:
     """Pods that were not read may have the labels, and an operator may set more labels than its table lists."""
     with_operators = {each.metadata.namespace for each in facts.manifests.made.values()}
-    for budget in () if facts.coverage.omitted else budgets_without_workload(facts.manifests):
+    for budget in budgets_without_workload(facts.manifests):
+        absence = facts.absence_in(budget.metadata.namespace)
+        if facts.coverage.omitted and absence is Basis.ASSUMED:
+            continue
         if selects_a_leader(budget.selector.match_labels if budget.selector else ()):
             continue
         near = (each for each in facts.manifests.status.pods if each.namespace == budget.metadata.namespace)
@@ -30,7 +33,7 @@ def idle_budget(facts: ManifestFacts) -> Iterator[Note]:
         if budget.metadata.namespace in with_operators:
             yield note_on(budget, case="operator", origin=Basis.ASSUMED)
         else:
-            yield note_on(budget, origin=facts.absence)
+            yield note_on(budget, origin=absence)
 
 
 @mistake(

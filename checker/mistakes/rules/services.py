@@ -83,19 +83,20 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
     for service in _without_pods(manifests):
         ref, selector = Ref.to(service), service.selector or {}
         note = partial(note_on, ref, source=_place(manifests, service, "spec.selector"))
+        absence = facts.absence_in(ref.namespace)
         if workload := meant.get(ref):
             labels = template_of(workload).labels
             wrong = [key for key in selector if labels.get(key) != selector[key]]
             # A mutation is expected to add a label, but not to replace one that the template has.
             may_be_added = labels.keys().isdisjoint(wrong) and _may_change_new_pods(manifests)
-            is_open = facts.absence is Basis.ASSUMED or may_be_added or _may_label_pods(manifests, workload)
+            is_open = absence is Basis.ASSUMED or may_be_added or _may_label_pods(manifests, workload)
             yield note(
                 Ref.to(workload),
                 case="open" if is_open else "",
                 wanted=tuple(f"{key}={selector[key]}" for key in wrong),
                 labels=tuple(f"{key}={labels[key]}" if key in labels else f"no label {key}" for key in wrong),
             )
-        elif facts.absence is Basis.READ and not _has_operator(manifests):
+        elif absence is Basis.READ and not _has_operator(manifests, ref.namespace):
             yield note(case="alone", wanted=",".join(f"{key}={value}" for key, value in selector.items()))
 
 
@@ -116,10 +117,11 @@ def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:
             yield service
 
 
-def _has_operator(manifests: api.Manifests) -> bool:
-    """Whether an operator may make further pods, or set more labels than are known."""
+def _has_operator(manifests: api.Manifests, namespace: str) -> bool:
+    """Whether an operator may make further pods in a namespace, or set more labels than are known."""
     resources = ("pods", "deployments", "statefulsets", "daemonsets")
-    return bool(manifests.made) or any(pods_may_create([manifests], each) for each in resources)
+    is_known = any(each.metadata.namespace == namespace for each in manifests.made.values())
+    return is_known or any(pods_may_create([manifests], each) for each in resources)
 
 
 def _may_label_pods(manifests: api.Manifests, workload: Workload) -> bool:
@@ -160,7 +162,7 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
         if len(dead) < len(service.ports):  # charts leave a port for metrics when its exporter is switched off
             case, dead = "some", [each for each in dead if not is_side_port(each)]
         else:
-            is_open = facts.absence is Basis.ASSUMED or all(map(is_side_port, dead))
+            is_open = facts.absence_in(service.metadata.namespace) is Basis.ASSUMED or all(map(is_side_port, dead))
             case = "open" if is_open or any(_may_get_sidecar(manifests, each) for each in behind) else ""
         if dead:
             yield note_on(

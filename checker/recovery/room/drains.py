@@ -57,7 +57,7 @@ class _Doubts(NamedTuple):
     holding: list[str]
     """Their drain is not proved to end."""
     limited: list[str]
-    """The proof has a limit."""
+    """The proof has a limit, or the pods are unknown."""
 
 
 @define(eq=False, kw_only=True)
@@ -183,7 +183,9 @@ class _Drains:
 
     def _doubts_in(self, results: Results) -> _Doubts:
         held = (each for each in self.shared.plan.whole.comparison.contradictions if each.only_drains)
-        holding, limited = [name for each in held for name in each.workloads or [each.about]], list[str]()
+        holding = [name for each in held for name in each.workloads or [each.about]]
+        facts = self.shared.plan.whole.facts  # a part that may take capacity limits every drain already
+        limited = [each.name for each in facts.unknown_parts if not facts.may_take_capacity(each)]
         for search, result in results.items():
             group = search.group
             drains = [one for one in result.result.properties if one.name == drain_is_not_blocked.name]

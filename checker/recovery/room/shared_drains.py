@@ -32,7 +32,7 @@ class SharedDrains:
         if group.constants.budgets or group.constants.user.missing_flags or any(map(guards_deletions, needs)):
             return True
         limits = self.plan.whole.facts.limits(group.scope, group.workloads)
-        return any(e.concerns(drain_is_not_blocked) and not (e.is_cluster_wide or e.limit.is_minor) for e in limits)
+        return any(each.is_own and each.concerns(drain_is_not_blocked) for each in limits)
 
     def may_wait_for(self, group: WorkloadGroup, others: Collection[str]) -> list[str]:
         """Those of some workloads that may be on a worker to which a pod of a group has to return."""

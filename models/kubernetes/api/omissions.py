@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from enum import Enum
 
+from attrs import field
+
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api.metadata import Source
 
@@ -70,6 +72,8 @@ class Omission:
     """Whether the detail is a whole message that begins with this place."""
     lacks_source: bool = False
     """Whether it is an object of Flux whose source is in no file."""
+    destinations: frozenset[str] = field(default=frozenset(), eq=False)
+    """The namespaces that it deploys into; empty if they are unknown."""
 
     @property
     def is_remote(self) -> bool:

@@ -70,6 +70,13 @@ class ObjectLimit(NamedTuple):
     concerns: Callable[[Property[Any]], bool] = _any_property
     is_cluster_wide: bool = False
     """Whether all pods depend on the object, which may then be of any kind."""
+    is_from_outside: bool = False
+    """Whether the object only depends on something that the model lacks."""
+
+    @property
+    def is_own(self) -> bool:
+        """Whether the model lacks something of the object itself, on which users can act."""
+        return not (self.is_cluster_wide or self.is_from_outside or self.limit.is_minor)
 
 
 def unmet_need(client: Ref, detail: str, *, pods_stay_ready: bool = False) -> ObjectLimit:

@@ -1,6 +1,6 @@
 """Finds the facts of every kind in some manifests."""
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import rollouts_in
 from clusterproof.checker.inputs.clusters.facts.dependencies.dependency import Dependency, Origin, Purpose, service_name
@@ -14,7 +14,6 @@ from clusterproof.checker.inputs.clusters.facts.hooks import recreated_by
 from clusterproof.checker.inputs.clusters.facts.leaders import is_for_a_leader
 from clusterproof.checker.inputs.clusters.facts.missing_objects import missing_objects
 from clusterproof.checker.inputs.clusters.facts.open_counts import open_counts
-from clusterproof.checker.inputs.clusters.facts.other_owners import other_owners
 from clusterproof.checker.inputs.clusters.facts.ports import ports_beside_variable, undeclared_ports
 from clusterproof.checker.inputs.clusters.facts.quorums import group_of, quorum_of, shared_quorum
 from clusterproof.checker.inputs.clusters.facts.record import Fact, FactKind, Stake
@@ -38,12 +37,10 @@ def facts_in(
     manifests: api.Manifests,
     dependencies: Dependencies,
     applied: Sequence[api.Manifests] = (),
-    kinds: Collection[tuple[str, str]] = (),
 ) -> list[Fact]:
     """All facts. Guessed calls are none, because they change the answer of no command.
 
     applied: the whole manifests of each `kubectl apply`, if `manifests` merges some of their objects.
-    kinds: the operator kinds that the user has described, if the manifests were read without them.
     """
     return [
         *_quorums(manifests, dependencies),
@@ -57,7 +54,7 @@ def facts_in(
         *gates_in(applied or [manifests]),
         *unasked_admission(applied or [manifests]),
         *dropped_webhooks(applied or [manifests]),
-        *_other_owners(applied or [manifests], kinds),
+        *_other_owners(applied or [manifests]),
     ]
 
 
@@ -170,12 +167,8 @@ def _missing_objects(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
         yield Fact(FactKind.MISSING_OBJECT, each.user, f"find {each.missing}, {why}", each.source)
 
 
-def _other_owners(applied: Sequence[api.Manifests], kinds: Collection[tuple[str, str]]) -> Iterator[Fact]:
-    assumed = "stay healthy and not to block a drain. Its pods are not checked"
+def _other_owners(applied: Sequence[api.Manifests]) -> Iterator[Fact]:
     for manifests in applied:
-        for each, has_pods in other_owners(manifests, kinds):
-            if has_pods:
-                yield Fact(FactKind.OTHER_OWNER, Ref.to(each), assumed, each.source, is_cluster_wide=True)
         yield from _made_by_operators(manifests)
         yield from _argo_rollouts(manifests)
 

@@ -9,6 +9,7 @@ from functools import cached_property
 
 from clusterproof.checker.inputs.clusters.facts.named_objects import needed_by, pods_in
 from clusterproof.checker.inputs.clusters.facts.permissions import pods_may_create
+from clusterproof.checker.inputs.clusters.facts.reach import UnknownPart, unknown_parts
 from clusterproof.data_classes import frozen
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests, Source
@@ -72,10 +73,15 @@ class _Supply:
 
     def may_create(self, ref: Ref) -> bool:
         """Whether an unread source, a controller or a pod may create an object."""
-        if any(each.omitted or _may_be_encrypted(ref, each) for each in self.applied):
+        is_reached = any(each.reaches(ref.namespace) for each in self._unread_parts)
+        if is_reached or any(_may_be_encrypted(ref, each) for each in self.applied):
             return True
         is_asked_for = any(_asks_for(each, ref) for each in self.written.values())
         return is_asked_for or pods_may_create(self.applied, f"{ref.kind.lower()}s")
+
+    @cached_property
+    def _unread_parts(self) -> list[UnknownPart]:
+        return [each for manifests in self.applied for each in unknown_parts(manifests) if not each.is_read]
 
     @cached_property
     def _by_name(self) -> dict[tuple[str, str], list[WrittenObject]]:

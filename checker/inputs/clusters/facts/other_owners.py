@@ -3,8 +3,9 @@
 from collections.abc import Collection, Iterator
 
 from clusterproof.models.kubernetes.api import Manifests
-from clusterproof.models.kubernetes.api.operators import makes_pods
+from clusterproof.models.kubernetes.api.operators import UnreadField, makes_pods
 from clusterproof.models.kubernetes.api.other import OtherObject
+from clusterproof.models.kubernetes.api.refs import Ref
 
 
 def other_owners(
@@ -23,3 +24,10 @@ def other_owners(
         has_pods = (group, each.kind) in declared or makes_pods(group, each.kind, is_stored=is_stored)
         if identity not in makers and has_pods is not False:
             yield each, bool(has_pods)
+
+
+def fields_with_other_pods(manifests: Manifests) -> list[UnreadField]:
+    """The fields with which the objects of known operators ask for pods that the manifests lack."""
+    dumped = {Ref.to(each) for each in manifests.written if each.is_stored}
+    fields = dict.fromkeys(each.other_pods for each in manifests.made.values())
+    return [each for each in fields if each and each.owner not in dumped]

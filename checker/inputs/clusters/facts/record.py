@@ -36,7 +36,7 @@ class FactKind(Enum):
     DROPPED_WEBHOOK = auto()
     """A webhook that may be away, and that the model does not call for a request that recovery needs."""
     OTHER_OWNER = auto()
-    """An object for which a controller outside the model makes pods."""
+    """A workload whose pods a controller outside the model manages. `reach.py` has those with unknown pods."""
     TINY_LIMIT = auto()
     REGISTRY = auto()
     """A Service of the cluster serves its image."""
