@@ -8,7 +8,8 @@ from clusterproof.checker.mistakes.changes.deployer_names import lost_by_deploye
 from clusterproof.checker.mistakes.changes.lost_names import LostName, lost_names
 from clusterproof.checker.mistakes.describing import Describer, in_order
 from clusterproof.checker.mistakes.notes import Severity
-from clusterproof.checker.mistakes.rule import ManifestFacts
+from clusterproof.checker.mistakes.rule import ManifestFacts, rules_in
+from clusterproof.checker.mistakes.rules import losses
 from clusterproof.checker.mistakes.rules.changes import lost_name, refused_update
 from clusterproof.checker.mistakes.rules.reading import missing_backend
 from clusterproof.checker.mistakes.rules.releases import missing_object
@@ -30,6 +31,9 @@ def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: 
     for note in lost_name.notes(facts):
         consequence = Consequence.FAILS if note.objects[:2] in needed else Consequence.WARNS
         found.append(describer.mistake(lost_name, note, consequence))
+    for rule in rules_in(losses):
+        certain = (each for each in rule.notes(facts) if each.severity is not Severity.QUESTION)
+        found += (describer.mistake(rule, each, Consequence.WARNS) for each in certain)
     explained = {(str(each.user), each.lost.name) for each in lost}
     return in_order([*found, *(each for each in others if not _is_explained(each, explained))])
 

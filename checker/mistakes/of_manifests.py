@@ -3,7 +3,9 @@
 from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block, blocks_in
-from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies, find_dependencies
+from clusterproof.checker.inputs.clusters.facts.dependencies.hosts import Hosts
+from clusterproof.checker.inputs.clusters.facts.dependencies.infrastructure import needs_of_registries
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.targets.request import Request
 from clusterproof.checker.mistakes.describing import Describer, in_order
@@ -28,7 +30,10 @@ def mistakes_in(inputs: Inputs, request: Request) -> tuple[Mistake, ...]:
     """The mistakes in the manifests that are deployed before any event. Raises UsageError and ManifestError."""
     manifests = inputs.applied[0]
     facts = ManifestFacts(
-        manifests=manifests, coverage=unread_in(manifests, inputs.folders), blocks=_blocks(manifests, request)
+        manifests=manifests,
+        coverage=unread_in(manifests, inputs.folders),
+        blocks=_blocks(manifests, request),
+        dependencies=_dependencies(manifests, request),
     )
     describer = Describer(manifests)
     found = [
@@ -52,6 +57,12 @@ def _blocks(manifests: Manifests, request: Request) -> list[Block]:
         return []  # which saves the search for addresses and dependencies
     needs = find_dependencies(manifests, request, with_guesses=False).edges
     return blocks_in(manifests, read_backends(manifests), needs)
+
+
+def _dependencies(manifests: Manifests, request: Request) -> Dependencies:
+    """Only `registry-cycle` reads them, so the search is saved unless the manifests serve an image."""
+    has_registry = any(needs_of_registries(manifests, Hosts(manifests.services)))
+    return find_dependencies(manifests, request) if has_registry else Dependencies()
 
 
 def _consequence(note: Note, facts: ManifestFacts) -> Consequence:

@@ -9,12 +9,17 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.facts.applications import with_min_replicas
 from clusterproof.checker.inputs.clusters.facts.dependencies.blocks import Block
+from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
+from clusterproof.checker.inputs.clusters.facts.scalers import scalers
 from clusterproof.checker.inputs.clusters.present.record import Present
 from clusterproof.checker.mistakes.notes import Basis, Note, Severity
 from clusterproof.checker.mistakes.unread import Unread
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import Manifests
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, replicas_of, workloads_of
 
 if TYPE_CHECKING:  # only --from needs to load these
     from clusterproof.checker.mistakes.changes.comparison import Change
@@ -31,9 +36,17 @@ class ManifestFacts:
     manifests: Manifests
     coverage: Unread
     blocks: Sequence[Block] = ()
+    dependencies: Dependencies = attrs.Factory(Dependencies)
     change: Change | None = None
     """The difference from an earlier version, for `--from`."""
     lost: Sequence[LostName] = ()
+
+    @property
+    def scaled(self) -> list[tuple[Workload, Scaler]]:
+        """The running workloads that have an autoscaler, each with it."""
+        found = scalers(self.manifests)
+        sized = workloads_of(with_min_replicas(self.manifests, found)) if found else ()
+        return [(each, found[full_name(each)]) for each in sized if full_name(each) in found and replicas_of(each)]
 
     @property
     def present(self) -> Present:

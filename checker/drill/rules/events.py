@@ -48,20 +48,6 @@ def pull_always(facts: Facts) -> Iterator[Note]:
 
 
 @warning(
-    "Each release resets an autoscaled workload",
-    "Each release sets {0} back to replicas: {replicas}, although the autoscaler keeps {least} to {most} pods.",
-    "Leave replicas out. The first release without it sets 1 pod.",
-)
-def reset_replicas(facts: Facts) -> Iterator[Note]:
-    """Those that fall below their minimum come first. Source: helm/helm#11917"""
-    site = facts.cluster.site
-    scaled = [(each, site.scalers[full_name(each)]) for each in site.workloads if full_name(each) in site.scalers]
-    for workload, scaler in sorted(scaled, key=lambda each: (each[1].reset_to or 0) >= each[1].min_replicas):
-        if scaler.reset_to is not None and scaler.reset_to < scaler.max_replicas:
-            yield note_on(workload, replicas=scaler.reset_to, least=scaler.min_replicas, most=scaler.max_replicas)
-
-
-@warning(
     "Several pods have no PodDisruptionBudget",
     "{0} {0:has|have} no PodDisruptionBudget, so nothing keeps a drain from taking the last pod.",
     "The drill drained one node at a time.",

@@ -11,14 +11,14 @@ from clusterproof.checker.drill.plan.coverage import Coverage
 from clusterproof.checker.drill.simulate.cluster import DrilledCluster
 from clusterproof.checker.inputs.clusters.events.catalogue import Event
 from clusterproof.checker.inputs.clusters.facts.applications import Application
-from clusterproof.checker.inputs.clusters.facts.dependencies.discovery import Dependencies
 from clusterproof.checker.inputs.clusters.present.record import Eviction, Present
 from clusterproof.checker.inputs.targets.request import DrillChoice, Request
 from clusterproof.checker.mistakes.rule import ManifestFacts
 from clusterproof.checker.reports.acceptance import Accepted
 from clusterproof.data_classes import frozen
 from clusterproof.models.kubernetes.api import NodeSpec
-from clusterproof.models.kubernetes.setup.workloads import Workload
+from clusterproof.models.kubernetes.explain.catalogue.target import Scaler
+from clusterproof.models.kubernetes.setup.workloads import Workload, full_name
 
 
 @frozen(kw_only=True)
@@ -32,7 +32,6 @@ class Facts(ManifestFacts):
     """The nodes as they were given or assumed, before any shortcut."""
     sizes_known: bool
     """Whether the nodes have a size. Otherwise they have capacity for everything."""
-    dependencies: Dependencies
     coverage: Coverage
     accepted: Sequence[Accepted] = ()
     events: Sequence[Event] = ()
@@ -54,6 +53,12 @@ class Facts(ManifestFacts):
     def present(self) -> Present:
         """The state of the real cluster; empty unless a dump shows it."""
         return self.cluster.present
+
+    @property
+    def scaled(self) -> list[tuple[Workload, Scaler]]:
+        """Only those that are simulated."""
+        site = self.cluster.site
+        return [(each, site.scalers[full_name(each)]) for each in site.workloads if full_name(each) in site.scalers]
 
     @property
     def services(self) -> list[ServiceResult]:

@@ -5,47 +5,19 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.inputs.clusters.facts.ports import (
     PortGuess,
-    UndeclaredPort,
     idle_side_ports,
     is_side_port,
     ports_beside_variable,
-    undeclared_ports,
 )
 from clusterproof.checker.inputs.clusters.programs import probed_sidecars
-from clusterproof.checker.inputs.clusters.selecting import selected, services_by_workload
+from clusterproof.checker.inputs.clusters.selecting import selected
 from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import question, unchecked, warning
-from clusterproof.models.kubernetes import api
+from clusterproof.checker.mistakes.rules.ports import declared_by, undeclared_in
 from clusterproof.models.kubernetes.api.refs import PART, Ref
 from clusterproof.models.kubernetes.explain.assumptions import undeclared_ports as asked_by_probes
-from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
-
-
-def _undeclared(manifests: api.Manifests, guess: PortGuess) -> Iterator[tuple[Workload, UndeclaredPort]]:
-    services, index = services_by_workload(manifests), WorkloadIndex(workloads_of(manifests))
-    behind = {id(service): selected(service, index) for service in manifests.services}
-    for workload in workloads_of(manifests):
-        own = services[full_name(workload)]
-        others = [other for service in own for other in behind[id(service)]]
-        yield from ((workload, each) for each in undeclared_ports(own, workload, others) if each.guess is guess)
-
-
-def _declared(workload: Workload) -> tuple[int, ...]:
-    return tuple(port.container_port for each in template_of(workload).spec.containers for port in each.ports)
-
-
-@warning(
-    "A Service selects the pods of another application",
-    "{0:kind} also {0:selects|select} the pods of {1}, which declare no port {port}[[, only {declared}]]. "
-    "Their share of the requests probably fails all the time.",
-    "Add a label to the selector that {1} does not have.",
-)
-def wide_selector(facts: Facts) -> Iterator[Note]:
-    """Another workload behind the Service declares the port."""
-    found = _undeclared(facts.manifests, PortGuess.OTHER_APPLICATION)
-    for workload, each in {(id(port.service), id(w)): (w, port) for w, port in found}.values():
-        yield note_on(each.service, Ref.to(workload), port=each.port, declared=_declared(workload))
+from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 
 @question(
@@ -56,9 +28,9 @@ def wide_selector(facts: Facts) -> Iterator[Note]:
 )
 def other_port(facts: Facts) -> Iterator[Note]:
     """The Service or the declaration is out of date, and nothing says which."""
-    for workload, each in _undeclared(facts.manifests, PortGuess.MISMATCH):
+    for workload, each in undeclared_in(facts.manifests, PortGuess.MISMATCH):
         yield note_on(
-            each.service, Ref.to(workload), origin=Basis.ASSUMED, port=each.port, declared=_declared(workload)
+            each.service, Ref.to(workload), origin=Basis.ASSUMED, port=each.port, declared=declared_by(workload)
         )
 
 
@@ -94,7 +66,7 @@ def sidecar_probe(facts: Facts) -> Iterator[Note]:
 def undeclared_port(facts: Facts) -> Iterator[Note]:
     """Other ports of the same workload are declared and used."""
     asked = [(w, port) for w in workloads_of(facts.manifests) for port in asked_by_probes(template_of(w).spec)]
-    asked += ((workload, each.port) for workload, each in _undeclared(facts.manifests, PortGuess.FURTHER_PORT))
+    asked += ((workload, each.port) for workload, each in undeclared_in(facts.manifests, PortGuess.FURTHER_PORT))
     for workload, port in {(full_name(w), port): (w, port) for w, port in asked}.values():
         yield note_on(workload, origin=Basis.ASSUMED, port=port)
 

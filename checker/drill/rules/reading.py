@@ -1,4 +1,4 @@
-"""Rules on the text of the input: what is doubtful, and what was written for the drill but has no effect."""
+"""Rules on the text of the input: what was skipped, and what was written for the drill but has no effect."""
 
 import re
 from collections.abc import Iterator
@@ -22,12 +22,6 @@ _PLACES = re.compile(r"(?<!\S)(\S+:\d+: |(?![A-Z])\S*/)")
 def _quoting(warning: str) -> Note:
     """A note on a part of the input that is no object, which only the words of the warning identify."""
     return Note(objects=(Ref(PART, _PLACES.sub("", warning)),), data={"text": warning})
-
-
-@warning("A value is probably a mistake", QUOTED)
-def doubtful_value(facts: Facts) -> Iterator[Note]:
-    """Such as a preStop pause that outlasts the grace period."""
-    return notes_of_remarks(facts, Flaw.DOUBTFUL_VALUE)
 
 
 @warning("Something in the files is skipped, repeated or missing", QUOTED)

@@ -1,6 +1,5 @@
 """Rules on the memory and the disks that pods use. A limit is never taken for the use, nor a sample for a peak."""
 
-import re
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
@@ -21,15 +20,12 @@ from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.written import at, items_of
 from clusterproof.models.kubernetes.decisions.memory import memory_limit
 from clusterproof.models.kubernetes.decisions.scheduling.requests import pod_requests
-from clusterproof.models.kubernetes.explain.catalogue.resources import MEBIBYTE, request_for
+from clusterproof.models.kubernetes.explain.catalogue.resources import request_for
 from clusterproof.models.kubernetes.setup.workloads import full_name, template_of, workloads_of
 
 LARGE_VOLUME = 2**30
 NEAR_LIMIT = 90
 """In percent of the limit."""
-_JAVA = re.compile(r"(?<![\w-])(?:-Xmx|-XX:MaxHeapSize=)(\d{1,15})([kmgt]?)\b", re.IGNORECASE)
-_NODE = re.compile(r"(?<![\w-])--max[-_]old[-_]space[-_]size[= ](\d{1,9})\b")
-_UNITS = {"": 1, "k": 2**10, "m": 2**20, "g": 2**30, "t": 2**40}
 
 
 @assumption(
@@ -97,26 +93,6 @@ def memory_eviction(facts: Facts) -> Iterator[Note]:
                 request=request,
                 enough=request_for(use, memory_limit(spec)),
             )
-
-
-@warning(
-    "A heap may grow to the limit of its container",
-    "{flag} lets the heap of {0} grow to {heap:bytes}, but its container is killed at {limit:bytes}.",
-    "Keep the heap below about three quarters of the limit.",
-)
-def heap_above_limit(facts: Facts) -> Iterator[Note]:
-    """Of Java and Node.js. The last flag counts, and the command comes after the environment."""
-    for workload in workloads_of(facts.manifests):
-        for container in template_of(workload).spec.containers:
-            heaps = [*_heaps(" ".join((*container.environment.values(), container.command_line)))]
-            limit = container.limits.get("memory")
-            if heaps and limit and heaps[-1][1] >= limit:
-                yield note_on(workload, flag=heaps[-1][0], heap=heaps[-1][1], limit=limit)
-
-
-def _heaps(text: str) -> Iterator[tuple[str, int]]:
-    yield from ((found[0], int(found[1]) * _UNITS[found[2].lower()]) for found in _JAVA.finditer(text))
-    yield from ((found[0], int(found[1]) * MEBIBYTE) for found in _NODE.finditer(text))
 
 
 @warning(

@@ -1,6 +1,7 @@
 """The table of all rules."""
 
 from collections.abc import Mapping
+from typing import Any
 
 from clusterproof.checker.drill.rules import (
     assumptions,
@@ -23,6 +24,7 @@ from clusterproof.checker.drill.rules.facts import Facts
 from clusterproof.checker.mistakes.notes import Note, Severity
 from clusterproof.checker.mistakes.rule import Rule, rules_in
 from clusterproof.checker.mistakes.rules import changes as refusals
+from clusterproof.checker.mistakes.rules import losses
 from clusterproof.checker.mistakes.rules.table import OF_ONE_VERSION
 
 _MODULES = (
@@ -44,8 +46,29 @@ _MODULES = (
 )
 """Every rule that one of them defines is in the table."""
 
+_STANDS_BEFORE = {
+    "reinstall": "service-moves-first",
+    "no-restart": "no-way-back",
+    "lost-host": "no-way-back",
+    "lost-data": "down-now",
+    "idle-spread": "readiness-gate-unknown",
+    "registry-cycle": "ordered-quorum",
+    "vital-webhook": "blocking-webhook",
+    "wide-selector": "other-port",
+    "reset-replicas": "drain-pace",
+    "doubtful-value": "input",
+    "heap-above-limit": "near-memory-limit",
+}
+"""The shared rules that are less urgent than some of the drill's own. The other shared rules come first."""
+
+
+def _in_order(*rules: Rule[Any]) -> list[Rule[Facts]]:
+    places = {each.name: number for number, each in enumerate(rules)}
+    return sorted(rules, key=lambda each: places[_STANDS_BEFORE.get(each.name, each.name)])
+
+
 RULES: Mapping[str, Rule[Facts]] = {
-    each.name: each for each in (*rules_in(refusals), *OF_ONE_VERSION, *rules_in(*_MODULES))
+    each.name: each for each in _in_order(*rules_in(refusals, losses), *OF_ONE_VERSION, *rules_in(*_MODULES))
 }
 """By name. Among notes of the same severity, those of earlier rules come first."""
 
@@ -58,4 +81,5 @@ def notes_of(facts: Facts) -> list[Note]:
 
 def notes_of_change(facts: Facts) -> list[Note]:
     """The notes of the rules that compare two versions."""
-    return [note for each in rules_in(refusals, changes) for note in each.notes(facts)]
+    comparing = rules_in(refusals, losses, changes)
+    return [note for each in RULES.values() if each in comparing for note in each.notes(facts)]

@@ -8,7 +8,7 @@ from attrs import evolve
 
 from clusterproof.checker.mistakes.annotations import ALSO_OF_PODS, KINDS, OF_PODS, own_annotations
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
-from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
+from clusterproof.checker.mistakes.rule import ManifestFacts, mistake, warning
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api.operators import LEADER
 from clusterproof.models.kubernetes.api.refs import PART, Ref
@@ -110,3 +110,9 @@ def idle_annotation(facts: ManifestFacts) -> Iterator[Note]:
         else:
             continue
         yield note_on(Ref.to(written), Ref(PART, key), source=written.place(f"{path}.{key}"), case=case, **data)
+
+
+@warning("A value is probably a mistake", QUOTED)
+def doubtful_value(facts: ManifestFacts) -> Iterator[Note]:
+    """Such as a preStop pause that outlasts the grace period."""
+    return notes_of_remarks(facts, Flaw.DOUBTFUL_VALUE)

@@ -1,13 +1,20 @@
-"""Rules on budgets and autoscalers that do not reach the pods that they are meant for."""
+"""Rules on selectors and autoscalers that do not work on the pods that they are meant for."""
 
 from collections.abc import Iterator
 
 from clusterproof.checker.inputs.clusters.facts.scalers import idle_autoscalers
 from clusterproof.checker.inputs.clusters.selecting import budgets_without_workload
+from clusterproof.checker.inputs.clusters.workload_index import WorkloadIndex, placed_pod
 from clusterproof.checker.mistakes.notes import Basis, Note, note_on
-from clusterproof.checker.mistakes.rule import ManifestFacts, mistake
+from clusterproof.checker.mistakes.rule import ManifestFacts, mistake, warning
 from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.api.selectors import matches, selects_a_leader
+from clusterproof.models.kubernetes.decisions.scheduling.pod_topology_spread import constraint_selector
+from clusterproof.models.kubernetes.setup.workloads import (
+    identity_of,
+    replicas_of,
+    workloads_of,
+)
 
 
 @mistake(
@@ -44,3 +51,38 @@ def idle_budget(facts: ManifestFacts) -> Iterator[Note]:
 def idle_autoscaler(facts: ManifestFacts) -> Iterator[Note]:
     """They scale by CPU utilization alone."""
     return (note_on(autoscaler, Ref.to(workload)) for autoscaler, workload in idle_autoscalers(facts.manifests))
+
+
+@warning(
+    "A rule that should keep pods apart has no effect",
+    {
+        "podAntiAffinity": "A selector in podAntiAffinity of {0} matches none of the pods here, so it has no effect.",
+        "spread": "A selector in topologySpreadConstraints of {0} matches none of its own pods, so it has no effect.",
+    },
+)
+def idle_spread(facts: ManifestFacts) -> Iterator[Note]:
+    """The workloads with several pods whose anti-affinity or spread selects no pod."""
+    index = WorkloadIndex(workloads_of(facts.manifests))
+    made = facts.manifests.made  # these may have more labels than are known
+    for workload in index.workloads:
+        if (replicas_of(workload) or 0) < 2 or identity_of(workload) in made:
+            continue
+        pod = placed_pod(workload)
+        preferred = (each.pod_affinity_term for each in pod.spec.preferred_pod_anti_affinity)
+        if any(not index.matched_by(workload, term) for term in (*pod.spec.required_pod_anti_affinity, *preferred)):
+            yield note_on(workload, case="podAntiAffinity")
+        selectors = (constraint_selector(each, pod.labels) for each in pod.spec.topology_spread_constraints)
+        if any(not matches(selector, pod.labels) for selector in selectors):
+            yield note_on(workload, case="spread")
+
+
+@warning(
+    "Each release resets an autoscaled workload",
+    "Each release sets {0} back to replicas: {replicas}, although the autoscaler keeps {least} to {most} pods.",
+    "Leave replicas out. The first release without it sets 1 pod.",
+)
+def reset_replicas(facts: ManifestFacts) -> Iterator[Note]:
+    """Those that fall below their minimum come first. Source: helm/helm#11917"""
+    for workload, scaler in sorted(facts.scaled, key=lambda each: (each[1].reset_to or 0) >= each[1].min_replicas):
+        if scaler.reset_to is not None and scaler.reset_to < scaler.max_replicas:
+            yield note_on(workload, replicas=scaler.reset_to, least=scaler.min_replicas, most=scaler.max_replicas)

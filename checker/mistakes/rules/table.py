@@ -3,8 +3,17 @@
 from collections.abc import Sequence
 
 from clusterproof.checker.mistakes.rule import ManifestFacts, Rule, rules_in
-from clusterproof.checker.mistakes.rules import certificates, policies, reading, releases, resources, selectors
+from clusterproof.checker.mistakes.rules import (
+    certificates,
+    cold_starts,
+    policies,
+    ports,
+    reading,
+    releases,
+    resources,
+    selectors,
+)
 
 OF_ONE_VERSION: Sequence[Rule[ManifestFacts]] = rules_in(
-    certificates, selectors, policies, reading, resources, releases
+    certificates, selectors, policies, reading, resources, releases, ports, cold_starts
 )
