@@ -9,11 +9,11 @@ from clusterproof.checker.mistakes.changes.lost_names import LostName, lost_name
 from clusterproof.checker.mistakes.describing import Describer, in_order
 from clusterproof.checker.mistakes.notes import Severity
 from clusterproof.checker.mistakes.rule import ManifestFacts, rules_in
-from clusterproof.checker.mistakes.rules import losses
+from clusterproof.checker.mistakes.rules import losses, lost_services
 from clusterproof.checker.mistakes.rules.changes import lost_name, refused_update
 from clusterproof.checker.mistakes.rules.reading import missing_backend
 from clusterproof.checker.mistakes.rules.releases import missing_object
-from clusterproof.checker.mistakes.unread import Unread
+from clusterproof.checker.mistakes.unread import unread_in
 from clusterproof.checker.results.mistake import Consequence, Mistake
 from clusterproof.models.kubernetes.api.refs import Ref
 
@@ -22,7 +22,8 @@ def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: 
     """The mistakes of a change, and those of its new version that they do not explain."""
     # The uncertain names are questions, which only a drill asks. A check would raise false alarms with them.
     lost = [each for each in lost_names(change, request, lost_by_deployers(change)) if each.is_certain]
-    facts = ManifestFacts(manifests=change.after, coverage=Unread(), change=change, lost=lost)
+    unread = unread_in(change.after, [*change.new.folders.values()])
+    facts = ManifestFacts(manifests=change.after, coverage=unread, change=change, lost=lost)
     describer, found = Describer(change.after, change.before), list[Mistake]()
     for note in refused_update.notes(facts):  # it is a question if the refusal depends on the tool that applies it
         consequence = Consequence.FAILS if note.severity is Severity.ERROR else Consequence.WARNS
@@ -34,8 +35,20 @@ def with_mistakes_of_change(others: Sequence[Mistake], change: Change, request: 
     for rule in rules_in(losses):
         certain = (each for each in rule.notes(facts) if each.severity is not Severity.QUESTION)
         found += (describer.mistake(rule, each, Consequence.WARNS) for each in certain)
+    others = _with_lost_services(others, facts, describer)
     explained = {(str(each.user), each.lost.name) for each in lost}
     return in_order([*found, *(each for each in others if not _is_explained(each, explained))])
+
+
+def _with_lost_services(others: Sequence[Mistake], facts: ManifestFacts, describer: Describer) -> list[Mistake]:
+    """Add the Services that no longer answer. If the new version alone shows one, the more serious mistake stays."""
+    found = [*others]
+    for rule in rules_in(lost_services):
+        for note in rule.notes(facts):
+            lost = describer.mistake(rule, note, Consequence.WARNS if note.case else Consequence.FAILS)
+            same = [each for each in found if (each.code, each.objects[0]) == (lost.code, lost.objects[0])]
+            found = [*(each for each in found if each not in same), in_order([*same, lost])[0]]
+    return found
 
 
 def _is_needed(name: LostName) -> bool:

@@ -21,6 +21,7 @@ from support.kubernetes.drills import drill_cells
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.reference.entries import is_dump
 from clusterproof.checker.inputs.clusters.events.catalogue import CHECKED_EVENTS
+from clusterproof.checker.results.codes import CODES
 
 pytestmark = pytest.mark.slow
 
@@ -30,6 +31,14 @@ NOT_COMPARABLE = {
     "no-answer": "it is too large for both",
     "input": "check refuses a repeated object, and the drill warns that it uses the later one",
 }
+ONLY_IN_THE_DRILL = {
+    **dict.fromkeys(("moving-tag", "pull-always", "drain-pace", "sidecar-probe"), "it is advice about downtime"),
+    **dict.fromkeys(("blocking-webhook", "scale-down-together", "memory-eviction"), "it needs a simulation"),
+    **dict.fromkeys(("no-capacity", "tainted-nodes", "other-version"), "it needs the nodes"),
+    **dict.fromkeys(("certificate-ends-soon", "renewal-overdue"), "it is a reminder, and no manifest is wrong"),
+    **dict.fromkeys(("input", "idle-declaration", "idle-acceptance"), "it is about what the command was given"),
+}
+"""The warnings about plain manifests that are no mistakes of a check."""
 
 
 def manifests() -> Mapping[str, str]:
@@ -59,7 +68,7 @@ def both_results(text: str, folder: Path) -> Iterator[Results]:
 
 @pytest.mark.parametrize("code", MANIFESTS)
 def test_the_commands_agree(code: str, tmp_path: Path) -> None:
-    """Both fail or both pass, with the same codes, and `check` reports each mistake that the drill does."""
+    """Both fail or both pass, with the same codes, and `check` reports the mistakes and warnings of the drill."""
     shown = set()
     for found in both_results(MANIFESTS[code], tmp_path):
         intended = {each.example for each in INTENDED if each.applies(found)}
@@ -67,7 +76,9 @@ def test_the_commands_agree(code: str, tmp_path: Path) -> None:
         assert intended or bool(found.outages) == bool(found.refutations), found.event
         if found.endless and found.refutations and not intended:
             assert found.check_codes <= found.drill_codes, found.event
-        assert found.drill_notes("error", "mistake") <= {each["code"] for each in found.check["mistakes"]}
+        mistakes = {each["code"] for each in found.check["mistakes"]}
+        assert found.drill_notes("error", "mistake", "warning") - ONLY_IN_THE_DRILL.keys() <= mistakes
+        assert mistakes <= found.drill_codes | found.drill_notes("warning", "question") | CODES.keys()
     assert code in shown or all(each.example != code for each in INTENDED)
 
 

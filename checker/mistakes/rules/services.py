@@ -88,8 +88,8 @@ def wrong_selector(facts: ManifestFacts) -> Iterator[Note]:
             labels = template_of(workload).labels
             wrong = [key for key in selector if labels.get(key) != selector[key]]
             # A mutation is expected to add a label, but not to replace one that the template has.
-            may_be_added = labels.keys().isdisjoint(wrong) and _may_change_new_pods(manifests)
-            is_open = absence is Basis.ASSUMED or may_be_added or _may_label_pods(manifests, workload)
+            may_be_added = labels.keys().isdisjoint(wrong) and may_change_new_pods(manifests)
+            is_open = absence is Basis.ASSUMED or may_be_added or may_label_pods(manifests, workload)
             yield note(
                 Ref.to(workload),
                 case="open" if is_open else "",
@@ -105,26 +105,40 @@ def _without_pods(manifests: api.Manifests) -> Iterator[api.Service]:
 
     Those that select a label which pods get only when they run are left out, and those with written endpoints.
     """
-    slices = (each.metadata for each in manifests.written if each.kind == "EndpointSlice")
-    served = {str(Ref("Service", each.labels.get(_SERVICE_NAME, ""), each.namespace)) for each in slices}
-    idle = set(services_without_workload(manifests)) - served
+    idle = set(services_without_workload(manifests)) - with_written_endpoints(manifests)
     labels = grouped((each.owner.namespace, each.template.labels) for each in pod_origins(manifests))
     for service in (each for each in manifests.services if service_name(each) in idle):
         selector, near = service.selector or {}, labels.get(service.metadata.namespace, [])
-        is_dynamic = selects_a_leader(selector) or any(key in selector for key in _OF_CONTROLLERS)
+        is_dynamic = any(map(is_set_at_run_time, selector))
         has_pods = any(matches_labels(selector, each) for each in near) or ready_pods(service, manifests.status.pods)
         if near and not is_dynamic and not has_pods:  # a namespace without any pod is filled by other manifests
             yield service
 
 
+def with_written_endpoints(manifests: api.Manifests) -> set[str]:
+    """The full names of the Services that have an EndpointSlice in the manifests."""
+    slices = (each.metadata for each in manifests.written if each.kind == "EndpointSlice")
+    return {str(Ref("Service", each.labels.get(_SERVICE_NAME, ""), each.namespace)) for each in slices}
+
+
+def is_set_at_run_time(key: str) -> bool:
+    """Whether pods may get a label from their controller, or as a leader."""
+    return key in _OF_CONTROLLERS or selects_a_leader([key])
+
+
 def _has_operator(manifests: api.Manifests, namespace: str) -> bool:
     """Whether an operator may make further pods in a namespace, or set more labels than are known."""
-    resources = ("pods", "deployments", "statefulsets", "daemonsets")
     is_known = any(each.metadata.namespace == namespace for each in manifests.made.values())
-    return is_known or any(pods_may_create([manifests], each) for each in resources)
+    return is_known or pods_may_make_pods(manifests)
 
 
-def _may_label_pods(manifests: api.Manifests, workload: Workload) -> bool:
+def pods_may_make_pods(manifests: api.Manifests) -> bool:
+    """Whether some pods have the right to create pods or workloads."""
+    resources = ("pods", "deployments", "statefulsets", "daemonsets")
+    return any(pods_may_create([manifests], each) for each in resources)
+
+
+def may_label_pods(manifests: api.Manifests, workload: Workload) -> bool:
     """Whether the pods of a workload may change their own labels, as some do to mark a leader."""
     account = account_of(template_of(workload).spec, workload.metadata.namespace)
     patching = accounts_with(manifests.written, partial(allows, verbs=("patch", "update"), resource="pods"))
@@ -156,14 +170,14 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
         if not behind or service.cluster_ip == "None":
             continue
         running = {port.name for pod in ready_pods(service, manifests.status.pods) for port in pod.ports}
-        dead = [each for each in _dead_ports(service, behind) if each.target_port not in running]
+        dead = [each for each in dead_ports(service, behind) if each.target_port not in running]
         if not made.isdisjoint(map(Ref.to, (service, *behind))) or not dead:
             continue
         if len(dead) < len(service.ports):  # charts leave a port for metrics when its exporter is switched off
             case, dead = "some", [each for each in dead if not is_side_port(each)]
         else:
             is_open = facts.absence_in(service.metadata.namespace) is Basis.ASSUMED or all(map(is_side_port, dead))
-            case = "open" if is_open or any(_may_get_sidecar(manifests, each) for each in behind) else ""
+            case = "open" if is_open or any(may_get_sidecar(manifests, each) for each in behind) else ""
         if dead:
             yield note_on(
                 Ref.to(service),
@@ -175,19 +189,20 @@ def never_answers(facts: ManifestFacts) -> Iterator[Note]:
             )
 
 
-def _dead_ports(service: api.Service, behind: Sequence[Workload]) -> list[api.ServicePort]:
+def dead_ports(service: api.Service, behind: Sequence[Workload]) -> list[api.ServicePort]:
     """The ports of a Service whose name none of its workloads has."""
     results = [targets(service, template_of(each).spec, ()) for each in behind]
     return [port for n, port in enumerate(service.ports) if all(each[n] is Target.ABSENT for each in results)]
 
 
-def _may_get_sidecar(manifests: api.Manifests, workload: Workload) -> bool:
+def may_get_sidecar(manifests: api.Manifests, workload: Workload) -> bool:
     """Whether a label or an annotation asks for an injection, or a webhook of the manifests may change pods."""
     marks = injection_marks(manifests, workload.metadata.namespace, template_of(workload))
-    return bool(marks) or _may_change_new_pods(manifests)
+    return bool(marks) or may_change_new_pods(manifests)
 
 
-def _may_change_new_pods(manifests: api.Manifests) -> bool:
+def may_change_new_pods(manifests: api.Manifests) -> bool:
+    """Whether a webhook or a policy of the manifests may mutate pods."""
     return any(map(is_mutation, manifests.written))
 
 

@@ -6,14 +6,19 @@ import pytest
 from support.kubernetes import dumps
 from support.kubernetes.builder import (
     Object,
+    apart,
     autoscaler,
     budget,
+    env,
     ingress,
     job,
+    ports,
     postgres,
     read,
     said,
+    scaled_object,
     service,
+    spread,
     thing,
     with_metadata,
     workload,
@@ -162,6 +167,30 @@ def test_a_flaw_is_found_and_its_fix_is_clean(name: str) -> None:
         True,
         True,
     )
+    assert found(*mended) == ()
+
+
+def with_heap(size: str) -> Object:
+    """Return a workload of Java with a limit of 1Gi."""
+    return workload("web", {**env(JAVA_OPTS=f"-Xmx{size}"), "resources": {"limits": {"memory": "1Gi"}}})
+
+
+MAILER = workload("mailer", ports(25), selector={"part": "mail"}, labels={"app": "web"})
+REGISTRY: Objects = [service(), ingress(host="images.example.com")]
+RISKS: list[tuple[str, Objects, Objects]] = [
+    ("wide-selector", [WEB, service(), MAILER], [WEB, service(), workload("mailer", ports(25))]),
+    ("reset-replicas", [workload(replicas=1), service(), scaled_object()], [WEB, service(), scaled_object()]),
+    ("idle-spread", [workload(replicas=2, pod=apart("wbe"))], [workload(replicas=2, pod=apart())]),
+    ("idle-spread", [workload(replicas=2, pod=spread("wbe"))], [workload(replicas=2, pod=spread())]),
+    ("heap-above-limit", [with_heap("2g")], [with_heap("512m")]),
+    ("registry-cycle", [workload("web", {"image": "images.example.com/web:1"}), *REGISTRY], [WEB, *REGISTRY]),
+]
+
+
+@pytest.mark.parametrize(("code", "flawed", "mended"), RISKS)
+def test_a_risk_warns(code: str, flawed: Objects, mended: Objects) -> None:
+    """The drill's warnings that read only manifests are warnings of a check, too."""
+    assert [(each.code, each.consequence.value) for each in found(*flawed)] == [(code, "warns")]
     assert found(*mended) == ()
 
 
