@@ -57,7 +57,7 @@ class Note:
     origin: Basis = Basis.READ
     """The weakest origin among its facts. An assumed error, mistake or warning becomes a question."""
     feared: str = ""
-    """For a question, the code of the finding that the worse answer would bring; empty if there is no such code."""
+    """The code that the same flaw has at worst, as with the worse answer to a question; empty if there is none."""
     rule: str = ""
     """The name of its rule, which sets this field and the next."""
     severity: Severity = Severity.WARNING

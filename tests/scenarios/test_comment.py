@@ -2,12 +2,26 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 from attrs import evolve
-from support.kubernetes.builder import Object, apart, app, as_text, budget, disk, mounts, thing
+from support.kubernetes.builder import (
+    Object,
+    apart,
+    app,
+    as_text,
+    budget,
+    disk,
+    mounts,
+    ports,
+    scaled_object,
+    service,
+    thing,
+    workload,
+)
 
 from clusterproof.checker.cli import main
 from clusterproof.checker.drill.change.judging import since_version
@@ -80,6 +94,28 @@ def test_a_flaw_of_both_commands_appears_once(commented: Commented, old: Files, 
     assert (code, text.count("error["), text.count(tag.removeprefix("error"))) == (1, 1, 1)
     assert text.startswith("**clusterproof: 1 new error")
     assert tag in text
+
+
+FRONT = service("front", {"app": "web"})
+
+
+@pytest.mark.parametrize(
+    ("objects", "tag"),
+    [
+        ([workload("web", ports(80)), service("front", {"app": "wbe"})], "error[wrong-selector]"),
+        ([FRONT], "error[wrong-selector]"),
+        (
+            [workload("web", {**ports(81), "readinessProbe": {"tcpSocket": {"port": 81}}}), FRONT],
+            "warning[never-answers]",
+        ),
+        ([workload("web", ports(80), replicas=1), FRONT, scaled_object(maxReplicaCount=2)], "warning[reset-replicas]"),
+    ],
+)
+def test_a_mistake_is_the_only_news(commented: Commented, objects: list[Object], tag: str) -> None:
+    """It stands for all that the drill says about the same flaw, also under other codes."""
+    _, text = commented({"k8s/a.yaml": as_text(workload("web", ports(80)), FRONT)}, {"k8s/a.yaml": as_text(*objects)})
+
+    assert re.findall(r"(?:error|warning|question)\[[\w-]+]", text) == [tag]
 
 
 def test_other_flaws_stay(commented: Commented) -> None:

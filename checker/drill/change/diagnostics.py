@@ -122,10 +122,12 @@ def _of_applying(answer: Answer, found: ChangeResult) -> Diagnostic:
         effects = (Impact("this change", answer.text, with_fix),)
         keys = tuple(_with_defects(each, found.ordinary) for each in cause.keys)
         return attrs.evolve(cause, level=level, effects=effects, details=details, keys=keys)
+    is_dead = answer.seconds == FOREVER and not answer.is_stuck  # if it has lost its pods, a check says so
     return Diagnostic(
         level=level,
         code="harmful-change",
         title=answer.text,
         place=f"{answer.file}:{answer.line}" if answer.file else "",
         details=(("help", answer.change),) if answer.change else (),
+        keys=(FlawKey(("wrong-selector",), (answer.about,)),) if is_dead else (),
     )

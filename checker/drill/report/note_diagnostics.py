@@ -42,7 +42,7 @@ def note_diagnostic(notes: Sequence[Note], result: DrillResult) -> Diagnostic:
 
 
 def _key(note: Note) -> FlawKey:
-    """A question is about the same flaw as the finding that it fears."""
+    """A note is about the same flaw as the finding that it fears."""
     return FlawKey((note.rule, note.feared) if note.feared else (note.rule,), tuple(map(str, note.objects)))
 
 

@@ -47,7 +47,8 @@ def service_moves_first(facts: Facts) -> Iterator[Note]:
         has_pods = service and any(selects(service, each) for each in workloads_of(change.before))
         field = "ports" if has_pods else "selector"
         if change.changes(ref, "spec", field):
-            yield note_on(ref, source=change.new.objects[ref].written.place(f"spec.{field}"), case=field)
+            source = change.new.objects[ref].written.place(f"spec.{field}")
+            yield note_on(ref, source=source, case=field, feared="never-answers" if has_pods else "wrong-selector")
 
 
 @question(
@@ -60,7 +61,7 @@ def lost_pods(facts: Facts) -> Iterator[Note]:
         before, after = map(_with_pods, (facts.change.before, facts.change.after))
         lost = before - after
         services = (each for each in facts.change.new.manifests.services if each.selector and Ref.to(each) in lost)
-        yield from (note_on(each) for each in services if str(Ref.to(each)) not in facts.rows)
+        yield from (note_on(each, feared="wrong-selector") for each in services if str(Ref.to(each)) not in facts.rows)
 
 
 def _with_pods(manifests: Manifests) -> set[Ref]:
@@ -79,7 +80,9 @@ def workload_replaced(facts: Facts) -> Iterator[Note]:
     for change, ref in _interrupted(facts):
         gone = [each for each in workloads_of(change.before) if Ref.to(each) in (*change.deleted, *change.replaced)]
         for service in (each for each in change.after.services if Ref.to(each) == ref):
-            yield from (note_on(service, Ref.to(each)) for each in gone if selects(service, each))
+            yield from (
+                note_on(service, Ref.to(each), feared="wrong-selector") for each in gone if selects(service, each)
+            )
 
 
 @warning("The change cannot be reverted", "A revert would be refused, because {1} of {0:kind} cannot be changed back.")

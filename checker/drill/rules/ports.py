@@ -30,7 +30,12 @@ def other_port(facts: Facts) -> Iterator[Note]:
     """The Service or the declaration is out of date, and nothing says which."""
     for workload, each in undeclared_in(facts.manifests, PortGuess.MISMATCH):
         yield note_on(
-            each.service, Ref.to(workload), origin=Basis.ASSUMED, port=each.port, declared=declared_by(workload)
+            each.service,
+            Ref.to(workload),
+            origin=Basis.ASSUMED,
+            feared="never-answers",
+            port=each.port,
+            declared=declared_by(workload),
         )
 
 
