@@ -62,7 +62,10 @@ SECTIONS = {
     ),
     Severity.ERROR: ("Errors", "These do certain harm, and fail the run."),
     Severity.MISTAKE: ("Mistakes", MISTAKES),
-    Severity.WARNING: ("Risks", "These are warnings."),
+    Severity.WARNING: (
+        "Risks",
+        "These are warnings. `check` and `explore` report [some of them](events.md#mistakes), too.",
+    ),
     Severity.QUESTION: ("Questions", "These depend on a fact that only you know, and fail nothing."),
 }
 SECTIONS_OF_ASSUMPTIONS = {
