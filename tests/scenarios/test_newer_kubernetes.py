@@ -105,7 +105,8 @@ def test_a_workload_without_a_minimum_is_checked_with_one_pod(replicas: int) -> 
     scaled = [workload(replicas=replicas), TO_ZERO]
 
     assert checked([*scaled, budget(minAvailable=1)], workers(), UPGRADE).exit_code == 1
-    assert checked([*scaled, budget(maxUnavailable=1)], workers(), UPGRADE, "--strict").exit_code == 0
+    strict = ("--strict", "--accept=reset-replicas")
+    assert checked([*scaled, budget(maxUnavailable=1)], workers(), UPGRADE, *strict).exit_code == 0
 
 
 def test_a_drill_gives_it_one_pod_too() -> None:
