@@ -152,11 +152,19 @@ class StateKeys:
         region_of, held = self._equal.region_of, defaultdict[Any, list[tuple[int, ...]]](list)
         for region, signatures in grouped((region_of.get(at), places[at]) for at in places).items():
             held[region] += ((signature,) for signature in _counted(signatures, forgets=forgets))
+        on_place = defaultdict[Any, list[tuple[int, ...]]](list)
         for own, links in objects:
             for kind, at in links:
-                held[region_of.get(at)].append((places[at], own, kind))
+                on_place[at].append((places[at], own, kind))
+        # Regions with the same objects may spread them differently. With a tie, the exchange of the two would change
+        # the key, and the audit would miss an initial state that only differs by this exchange.
+        spread = defaultdict[Any, list[list[tuple[int, ...]]]](list)
+        for at, there in on_place.items():
+            held[region_of.get(at)] += there
+            if not forgets:
+                spread[region_of.get(at)].append(sorted(there))
         regions = self._own_signatures(self._regions, row)
-        order = sorted(regions, key=lambda region: (regions[region], sorted(held[region])))
+        order = sorted(regions, key=lambda region: (regions[region], sorted(held[region]), sorted(spread[region])))
         names = {region: (number, regions[region]) for number, region in enumerate(order)}
         return {at: self._number(("in", names.get(region_of.get(at)), signature)) for at, signature in places.items()}
 
