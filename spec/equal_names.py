@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial, wraps
-from typing import Any, TypeVar, cast
+from typing import Any, Self, TypeVar, cast
 
 from clusterproof.claims import Property
 from clusterproof.components import Action
@@ -19,6 +19,28 @@ class EqualIds(tuple[Any, ...]):
     """A group in `System(alike=...)` that no built-in function tells apart, so that a search tests only the others."""
 
     __slots__ = ()
+
+
+class EqualRegions(tuple[Any, ...]):  # noqa: SLOT001  (a tuple can have no slots for attributes)
+    """A group in `System(exchanged=...)` whose ids are exchanged only together with their places, as zones are."""
+
+    place_type: Any
+    places: Mapping[Any, Sequence[Any]]
+    """The places in each region. Those at the same position replace each other."""
+
+    def __new__(cls, place_type: Any, places: Mapping[Any, Sequence[Any]]) -> Self:
+        """The group of the regions that have these places."""
+        group = super().__new__(cls, places)
+        group.place_type, group.places = place_type, places
+        return group
+
+    def __getnewargs__(self) -> tuple[Any, ...]:
+        return self.place_type, self.places
+
+    @property
+    def counterparts(self) -> list[tuple[Any, ...]]:
+        """The groups of places that replace each other, each in the order of the regions."""
+        return list(zip(*self.places.values(), strict=True))
 
 
 def ignores_names(function: F) -> F:

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import attrs
 
 from clusterproof.checker.results.result import PropertyResult
 from clusterproof.checker.results.verdict import Verdict
-from clusterproof.checker.search.symmetry.exchanged import MAX_STATES, may_depend_on_names
-from clusterproof.checker.search.symmetry.renaming import hints_of, is_one_of
+from clusterproof.checker.search.symmetry.exchanged import MAX_STATES, first_equal_id, may_depend_on_names
+from clusterproof.checker.search.symmetry.renaming import hints_of
 from clusterproof.equal_names import is_all_built_in
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.runtime.instances import PropertyInstance
@@ -56,9 +58,5 @@ def _may_differ(result: PropertyResult) -> bool:
 
 def _orbit_key(whole: Compiled, instance: PropertyInstance) -> object:
     """A key that is equal for the instances of a property whose ids are interchangeable."""
-
-    def first(argument: object, hint: object) -> object:
-        groups = (ids for of, groups in whole.system.exchanged.items() if is_one_of(hint, of) for ids in groups)
-        return next((ids[0] for ids in groups if argument in ids), argument)
-
+    first = partial(first_equal_id, whole.system)
     return instance.prop, tuple(map(first, instance.arguments, hints_of(instance.prop)))

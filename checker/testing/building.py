@@ -251,18 +251,20 @@ def as_pinned(system: System[Any], steps: Sequence[str] = (), *, simulated: bool
     """The system for a pinned test of some steps.
 
     Without a startup time, containers listen as soon as they are ready. The pods of the steps have every placement.
-    Two or three equal workers, which only the simulator counts once, are exchanged again.
+    Equal zones and two or three equal workers, which only the simulator counts once, are exchanged again.
     """
     from clusterproof.models.kubernetes.setup.initial.equal_nodes import MIN_EQUAL_NODES
-    from clusterproof.models.kubernetes.state.names import NodeId, PodId
+    from clusterproof.models.kubernetes.state.names import NodeId, PodId, ZoneId
 
     if source := source_of(system):
         source = attrs.evolve(source, request=with_startup(source.request, WHEN_READY))
         system = source.whole(is_pinned=True, simulated=simulated)
     named = [word for step in steps for word in re.findall(r"[^\s(),]+", step)]
     few = [n for nodes in system.exchanged.get(NodeId, ()) if len(nodes) < MIN_EQUAL_NODES for n in nodes]
-    limit = MAX_STATES if simulated else math.inf
-    return with_every_place_of(with_every_place_of(system, NodeId, few, limit), PodId, named, limit)
+    zones = [zone for equal in system.exchanged.get(ZoneId, ()) for zone in equal]
+    for hint, names in ((ZoneId, zones), (NodeId, few), (PodId, named)):
+        system = with_every_place_of(system, hint, names, MAX_STATES if simulated else math.inf)
+    return system
 
 
 def as_searched(system: System[Any], group: Sequence[str], *, sampled: bool, simulated: bool) -> System[Any]:

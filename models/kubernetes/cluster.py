@@ -58,7 +58,7 @@ from clusterproof.models.kubernetes.setup.initial.equal_ids import alike_ids
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import reducible_node_classes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import equal_pods
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import NodeId, PodId
+from clusterproof.models.kubernetes.state.names import NodeId, PodId, ZoneId
 from clusterproof.models.kubernetes.state.scope import ClusterScope
 from clusterproof.runtime.compiled import Compiled
 
@@ -146,8 +146,7 @@ def cluster_system(
     kills_processes = scope.fault_budgets()["kill-process"].budget != 0
     under_way = any(c.kubectl.applied < c.kubectl.to_apply for c in initial)
     budgets = {**scope.action_budgets(apply_is_under_way=under_way, has_needs=constants.has_needs), **further}
-    small = {} if found is None else {"also_small": found.has_small_pools, "few_nodes": found.has_few_nodes}
-    assumed = assumptions(constants, applied, scope.start, scope.deployed, **small)
+    assumed = assumptions(constants, applied, scope.start, scope.deployed, found)
     placed = found if scope.start == "deployed" else None
     may_end = scope.asks_for_recovery and placed is not None and placed.complete and not placed.endless
     system = System(
@@ -158,7 +157,7 @@ def cluster_system(
         domains=model.domains,
         timing=scope.timing,
         alike={} if components and not scope.own else alike_ids(constants, kills_processes=kills_processes),
-        exchanged=_exchanged(constants, initial, **small) if placed else {},
+        exchanged=_exchanged(constants, initial, placed) if placed else {},
         assumptions=(*assumed, *(restarted_kubelets(constants) if kills_processes else ())),
         limits=ClusterLimits(constants, applied, scope, limits),
         last_in_proofs=LATE_TERMINATION,
@@ -171,15 +170,15 @@ def cluster_system(
 
 
 def _exchanged(
-    scope: ClusterScope, initial: Sequence[Cluster], *, also_small: bool, few_nodes: bool
+    scope: ClusterScope, initial: Sequence[Cluster], found: StableStates
 ) -> dict[Any, Sequence[Sequence[Any]]]:
-    """The groups of interchangeable workers and pods. Placements that only permute them are checked once."""
-    pools = equal_pods(scope, also_small=also_small)
+    """The groups of interchangeable zones, workers and pods. Placements that only permute them are checked once."""
+    pools = equal_pods(scope, also_small=found.has_small_pools)
     existing = (tuple(p for p in pool if any(p in c.pods for c in initial)) for pool in pools)
     pods = [pool for pool in existing if len(pool) > 1]
-    nodes = reducible_node_classes(scope, also_small=few_nodes)
-    found: dict[Any, Sequence[Sequence[Any]]] = {NodeId: nodes, PodId: pods}
-    return {hint: groups for hint, groups in found.items() if groups}
+    nodes = reducible_node_classes(scope, also_small=found.has_few_nodes)
+    equal: dict[Any, Sequence[Sequence[Any]]] = {NodeId: nodes, PodId: pods, ZoneId: found.equal_zones}
+    return {hint: groups for hint, groups in equal.items() if groups}
 
 
 __all__ = ["COMPONENTS", "FAULTS", "HEALS", "FaultBudget", "Scope", "cluster_system", "unbounded"]

@@ -25,6 +25,7 @@ from clusterproof.checker.search.engines import choice
 from clusterproof.checker.search.engines.termination import engine, random_runs
 from clusterproof.checker.search.engines.termination.reduced_steps import DeclinedError
 from clusterproof.checker.search.shared.options import Options
+from clusterproof.checker.search.symmetry.exchanged import with_every_place_of
 from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.components import (
     daemonset_controller,
@@ -36,7 +37,7 @@ from clusterproof.models.kubernetes.components import (
 from clusterproof.models.kubernetes.one_way_needs import CREATIONS, Delay, with_delays
 from clusterproof.models.kubernetes.recovery.first_steps import Conditions
 from clusterproof.models.kubernetes.state import Cluster
-from clusterproof.models.kubernetes.state.names import NodeId
+from clusterproof.models.kubernetes.state.names import NodeId, ZoneId
 
 REBOOT, RESTART = "reboot-node", "lose-all-pods"
 STARTS = ("drain", REBOOT, "rollout", "crash-node", RESTART, "crash-container")
@@ -304,7 +305,7 @@ def placements_of(cluster: SmallCluster) -> set[frozenset]:
     for nodes in system.exchanged.get(NodeId, ()):
         renamings = [each | dict(zip(nodes, other, strict=True)) for each in renamings for other in permutations(nodes)]
     found = set()
-    for c in system.initial_states:
+    for c in with_every_place_of(system, ZoneId, system.initial_states[0].zones).initial_states:
         places = [(pod.owner if pod.owner in c.scope.replica_sets else p, pod.node) for p, pod in c.pods.items()]
         places += [((name, claim.volume), claim.home) for name, claim in c.claims.items()]
         found |= {frozenset(Counter((who, new.get(n, n)) for who, n in places).items()) for new in renamings}
@@ -315,6 +316,7 @@ def unreduced_placements(cluster: SmallCluster) -> set[frozenset]:
     """Return the same from a search that binds every pod to every worker, in every order."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(placements, "bound_by_ordinal", lambda _: ())
+        patch.setattr(placements, "equal_zones", lambda _: [])
         patch.setattr("clusterproof.models.kubernetes.setup.initial.equal_nodes.equal_nodes", lambda _: [])
         return placements_of(cluster)
 

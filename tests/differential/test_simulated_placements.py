@@ -12,6 +12,7 @@ from support.kubernetes.clusters import (
     CPU,
     EARLY,
     USED,
+    WORKER,
     autoscaler,
     claim,
     daemon_set,
@@ -25,7 +26,8 @@ from support.kubernetes.clusters import (
 )
 from support.kubernetes.variety import ANTI_AFFINITY, PROBE
 
-from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
+from clusterproof import Component, choose, require
+from clusterproof.checker.search.cluster_simulator.placements import SIMULATED, SIMULATED_AS_IN_0_6
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.checker.search.symmetry.exchanged import with_exchanged_states
 from clusterproof.checker.search.walks.starts import Starts
@@ -33,6 +35,7 @@ from clusterproof.models.kubernetes.check_scope import Scope
 from clusterproof.models.kubernetes.cluster import cluster_system
 from clusterproof.models.kubernetes.setup.initial import deployed
 from clusterproof.models.kubernetes.setup.initial.applying import counted_as_reachable
+from clusterproof.models.kubernetes.state import Cluster
 from clusterproof.runtime.compiled import Compiled
 
 ZONE = "topology.kubernetes.io/zone"
@@ -115,14 +118,44 @@ def test_random_clusters_have_the_same_placements(seed):
         ([stateful_set(2, spec=CLAIMED)], 16),
         ([deployment(container=CPU), autoscaler(2, 3)], 5),
         ([EARLY, claim("storageClassName: fast"), pod(USED)], 4),
+        ([daemon_set(pod="tolerations: [{operator: Exists}]"), service()], 1),
     ],
-    ids=["spread", "one too many", "claims", "an autoscaler", "an early volume"],
+    ids=["spread", "one too many", "claims", "an autoscaler", "an early volume", "an agent on all nodes"],
 )
-def test_ordinary_clusters_need_no_rows(documents, count, monkeypatch):
+@pytest.mark.parametrize("control_planes", [1, 3])
+def test_ordinary_clusters_need_no_rows(documents, count, control_planes, monkeypatch):
     """The simulator alone finds each placement on two pairs of equal workers, and only once."""
     monkeypatch.setattr(deployed, "deployed_states", lambda *_, **__: pytest.fail("rows were searched"))
 
-    assert len(deploy(documents, in_zones(4, 2)).initial_states) == count
+    assert len(deploy(documents, in_zones(4, 2, control_planes=control_planes)).initial_states) == count
+
+
+@pytest.mark.slow
+def test_several_control_planes_have_the_same_placements():
+    """The simulator finds the same states, and earlier traces keep the numbers of the search on rows."""
+    cluster = [deployment(2), service()], in_zones(2, 1, control_planes=3)
+    found, earlier, on_rows = (deploy(*cluster, each) for each in (SIMULATED, SIMULATED_AS_IN_0_6, None))
+
+    assert all_starts(found) == all_starts(on_rows)
+    assert len(found.initial_states) < len(on_rows.initial_states)
+    assert comparable(earlier.initial_states) == comparable(on_rows.initial_states)
+
+
+@pytest.mark.parametrize("enabled", [None, 0, 1, 2])
+def test_a_choice_is_a_race_if_any_option_is_a_step(enabled):
+    """An action outside the growing ones hands over to the search on rows, whichever of its options is enabled."""
+    other = Component("other")
+
+    @other.action
+    def cordon(c: Cluster) -> None:
+        require(choose([0, 1, 2], label="option") == enabled)
+        c.nodes[WORKER].unschedulable = True
+
+    cluster = [manifests(pod())], in_zones(2, 1), Scope(default_faults=False)
+    _, found = cluster_system(*cluster, components=[other], searches=SIMULATED)
+
+    assert found.has_few_nodes == (enabled is None)
+    assert any(each.node == WORKER for c in found.states for each in c.pods.values())
 
 
 PORT = "ports: [{containerPort: 80, hostPort: 80}]"

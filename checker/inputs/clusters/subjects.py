@@ -28,7 +28,7 @@ from clusterproof.checker.inputs.targets.request import PLACEMENT, RECOVERY, Req
 from clusterproof.checker.inputs.targets.subject import Group, Preparation, Subject
 from clusterproof.checker.results.stop_reason import ALL_DECIDED, INTERRUPTED, StoppedBy, quoting, stopped_by
 from clusterproof.checker.search.cluster_simulator.given_placement import given_placement
-from clusterproof.checker.search.cluster_simulator.placements import SIMULATED
+from clusterproof.checker.search.cluster_simulator.placements import SIMULATED, SIMULATED_AS_IN_0_6
 from clusterproof.checker.search.shared.memo import remember
 from clusterproof.components import Action, Budget
 from clusterproof.data_classes import frozen
@@ -315,15 +315,16 @@ class CheckedCluster:
 
     def _searches(self, preparation: Preparation) -> Searches | None:
         """How its placements are found."""
+        simulated = SIMULATED if self.request.release >= Release.V0_7 else SIMULATED_AS_IN_0_6
         if PLACEMENT in self.request.settings:
             placement, dumped = Placement.of(self.request), self.whole.dumped
             real = attrs.evolve(placement, further={}).nodes(dumped)
             given = partial(given_placement, placement.nodes(dumped), real)
             # An invented placement proves nothing, so a proof that has one begins in all placements of its group.
             if placement.further:
-                return attrs.evolve(SIMULATED, sampled=given)
-            return attrs.evolve(SIMULATED, every=given, sampled=given, has_only_these=True)
-        return SIMULATED if self.request.release >= Release.V0_4 and not preparation.on_rows else None
+                return attrs.evolve(simulated, sampled=given)
+            return attrs.evolve(simulated, every=given, sampled=given, has_only_these=True)
+        return simulated if self.request.release >= Release.V0_4 and not preparation.on_rows else None
 
     def _excused(self, system: System[Any]) -> Iterator[str]:
         may_stop = self.scope.fault_budgets()["stop-control-plane"].budget != 0

@@ -33,6 +33,7 @@ class Release(IntEnum):
     """The pods of a dump keep their labels, ports and rules, and `-n` removes none of its objects.
 
     Events also strike the control-plane nodes that take pods, and count the static pods that these really have.
+    Placements that exchange equal zones count once, and the simulator finds them beside several control-plane nodes.
     """
 
 

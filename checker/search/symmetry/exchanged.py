@@ -7,13 +7,13 @@ models. Nothing is known about a user's function, so a system that has one gets 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 import attrs
 
 from clusterproof.checker.search.symmetry.renaming import Renamer, Renaming, is_one_of
-from clusterproof.equal_names import is_all_built_in
+from clusterproof.equal_names import EqualRegions, is_all_built_in
 from clusterproof.runtime.compiled import Compiled
 from clusterproof.system import Representatives, System
 
@@ -28,11 +28,19 @@ def may_depend_on_names(system: System[Any]) -> str:
             return f"the action {action}"
     if system.constraint is not None and not is_all_built_in(system.constraint):
         return f"the constraint {system.constraint.name}"
-    for of, ids in _groups(system):
+    for of, ids in (*_counterparts(system), *_groups(system)):
         for hint, domain in system.domains.items():
             if is_one_of(hint, of) and 0 < len(set(ids).intersection(domain)) < len(ids):
                 return f"the domain of {hint.__name__}"
     return ""
+
+
+def first_equal_id(system: System[Any], identity: Any, hint: Any) -> Any:
+    """The id that stands for all those which may replace this one in an omitted state."""
+    for of, ids in (*_counterparts(system), *_groups(system)):  # into the first region, and then within it
+        if is_one_of(hint, of) and identity in ids:
+            identity = ids[0]
+    return identity
 
 
 def with_exchanged_states(system: System[Any], *, always: bool = False) -> System[Any]:
@@ -76,7 +84,8 @@ def with_every_place_of(system: System[Any], hint: Any, names: Iterable[str], li
         for one in (identity for identity in ids if identity in wanted):
             if len(rows) * len(ids) > limit:
                 break
-            exchanges = [Renamer(compiled, {hint: {one: other, other: one}}) for other in ids if other != one]
+            swaps = ({one: other, other: one} for other in ids if other != one)
+            exchanges = [Renamer(compiled, _renaming(hint, ids, swap)) for swap in swaps]
             rows |= dict.fromkeys([exchange.row(row) for row in rows for exchange in exchanges])
     return _starting_from(system, compiled, rows)
 
@@ -90,9 +99,25 @@ def _groups(system: System[Any]) -> Iterator[tuple[Any, Sequence[Any]]]:
     return ((hint, ids) for hint, groups in system.exchanged.items() for ids in groups if len(ids) > 1)
 
 
+def _counterparts(system: System[Any]) -> Iterator[tuple[Any, Sequence[Any]]]:
+    """The groups of places that replace each other when their regions do."""
+    for _, ids in _groups(system):
+        if isinstance(ids, EqualRegions):
+            yield from ((ids.place_type, places) for places in ids.counterparts)
+
+
+def _renaming(hint: Any, ids: Sequence[Any], to: Mapping[Any, Any]) -> Renaming:
+    """A permutation of a group, in which regions take their places along."""
+    if not isinstance(ids, EqualRegions):
+        return {hint: to}
+    moved = (pair for old, new in to.items() for pair in zip(ids.places[old], ids.places[new], strict=True))
+    return {hint: to, ids.place_type: dict(moved)}
+
+
 def _generators(hint: Any, ids: Sequence[Any]) -> tuple[Renaming, Renaming]:
     """A swap and a rotation, which together generate all permutations of the ids."""
-    return {hint: {ids[0]: ids[1], ids[1]: ids[0]}}, {hint: dict(zip(ids, (*ids[1:], ids[0]), strict=True))}
+    swap, rotation = {ids[0]: ids[1], ids[1]: ids[0]}, dict(zip(ids, (*ids[1:], ids[0]), strict=True))
+    return _renaming(hint, ids, swap), _renaming(hint, ids, rotation)
 
 
 def _starting_from(system: System[Any], compiled: Compiled, rows: Iterable[str]) -> System[Any]:

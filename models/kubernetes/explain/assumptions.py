@@ -17,6 +17,7 @@ from clusterproof.models.kubernetes.components.initialization import is_sidecar,
 from clusterproof.models.kubernetes.components.webhooks import REQUESTS
 from clusterproof.models.kubernetes.decisions.autoscaler import calculate_pod_requests
 from clusterproof.models.kubernetes.decisions.failing_starts import early_kill
+from clusterproof.models.kubernetes.decisions.node_lifecycle import zone_name
 from clusterproof.models.kubernetes.decisions.ports import listening_port, probe_port
 from clusterproof.models.kubernetes.decisions.webhooks import rule_matches
 from clusterproof.models.kubernetes.manifests.stored import MADE_IN_EACH_NAMESPACE
@@ -27,6 +28,7 @@ from clusterproof.models.kubernetes.setup.constants.documents import name_of
 from clusterproof.models.kubernetes.setup.constants.jobs import CRON_JOB_RUNS, scheduled_times
 from clusterproof.models.kubernetes.setup.constants.later_versions import later_versions
 from clusterproof.models.kubernetes.setup.constants.storage import claims_given
+from clusterproof.models.kubernetes.setup.initial.deployed import StableStates
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import reducible_node_classes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import equal_pods
 from clusterproof.models.kubernetes.setup.initial.placements import why_in_any_placement
@@ -59,14 +61,12 @@ def assumptions(
     applied: Sequence[Manifests],
     start: str,
     deployed: int = 1,
-    *,
-    also_small: bool = False,
-    few_nodes: bool = False,
+    found: StableStates | None = None,
 ) -> tuple[str, ...]:
     """The assumptions of a check: first the general ones, then those about these manifests.
 
     deployed: how many of the manifests are applied before the check begins.
-    also_small, few_nodes: see `StableStates`.
+    found: the result of the search for placements.
     """
     any_node, *first, last = ALWAYS
     scores_decide = scope.scheduler == "highest-score"
@@ -74,14 +74,8 @@ def assumptions(
     lines: list[str] = [scheduler, *first, *_control_planes(scope), last, *_traffic_assumptions(scope.traffic)]
     if start == "deployed":
         lines.append("the check begins when all pods run, from each placement of pods on nodes that was found")
-        lines += [
-            f"{len(nodes)} workers ({nodes[0]}, ...) are equal, so placements that only exchange them are checked once"
-            for nodes in reducible_node_classes(scope, also_small=few_nodes)
-        ]
-        lines += [
-            f"the pods {pods[0]}, {pods[1]}, ... are equal, so placements that only exchange them are checked once"
-            for pods in equal_pods(scope, also_small=also_small)
-        ]
+        equal = _equal_objects(scope, found or StableStates((), 0))
+        lines += [f"{each} are equal, so placements that only exchange them are checked once" for each in equal]
     if start == "sampled":
         lines.append("the check begins when all pods run, in a random sample of their placements")
     if start != "apply" and (why := why_in_any_placement(scope, deployed)):
@@ -102,6 +96,15 @@ def assumptions(
     specific += _changed_later(applied)
     specific += _assumed_to_exist(scope, applied)
     return (*lines, *map(_as_specific, specific))
+
+
+def _equal_objects(scope: ClusterScope, found: StableStates) -> Iterator[str]:
+    for zones in found.equal_zones:
+        yield f"{len(zones)} zones ({zone_name(scope.nodes[zones.places[zones[0]][0]].labels)}, ...)"
+    for nodes in reducible_node_classes(scope, also_small=found.has_few_nodes):
+        yield f"{len(nodes)} workers ({nodes[0]}, ...)"
+    for pods in equal_pods(scope, also_small=found.has_small_pools):
+        yield f"the pods {pods[0]}, {pods[1]}, ..."
 
 
 def _as_specific(line: str) -> SpecificAssumption:

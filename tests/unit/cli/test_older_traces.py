@@ -40,7 +40,7 @@ def test_a_trace_from_before_replays(
     with monkeypatch.context() as earlier:
         earlier.setattr(equal_pods, "MIN_POOL_SIZE", 1_000)
         earlier.setattr(clusters, "with_check_preset", lambda inputs, _: inputs)
-        earlier.setattr(subjects, "SIMULATED", None)
+        earlier.setattr(subjects, "SIMULATED_AS_IN_0_6", None)
         earlier.setattr(model, "counted_as_reachable", lambda c: c)
         command(
             "check", "-f", "web.yaml", *LOST, "--property", "service-available", "--try-fixes=off", "--out", "traces"
@@ -74,7 +74,7 @@ def test_a_trace_of_0_3_replays(
     faults = ("--fault=crash-node=0", "--fault=stop-control-plane=0", "--workers=1")
     with monkeypatch.context() as earlier:
         earlier.setattr(f"clusterproof.checker.inputs.clusters.{correction}", lambda given, *_: given)
-        earlier.setattr(subjects, "SIMULATED", None)
+        earlier.setattr(subjects, "SIMULATED_AS_IN_0_6", None)
         command("check", "-f", "web.yaml", *faults, "--property=service-available", "--try-fixes=off", "--out=traces")
     path = min(Path("traces").glob("*.json"))
     assert command("replay", str(path)).code == 2

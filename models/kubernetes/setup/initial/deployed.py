@@ -16,6 +16,7 @@ from attrs import field
 
 from clusterproof import System
 from clusterproof.data_classes import define, frozen
+from clusterproof.equal_names import EqualRegions
 from clusterproof.models.kubernetes.components import scheduler
 from clusterproof.models.kubernetes.setup.initial.equal_nodes import EmptyNodes, reducible_node_classes
 from clusterproof.models.kubernetes.setup.initial.equal_pods import PodSymmetry, equal_pods
@@ -53,6 +54,8 @@ class StableStates:
     """Whether placements also count once if they only exchange the pods of a small workload."""
     has_few_nodes: bool = False
     """The same for two or three equal workers."""
+    equal_zones: Sequence[EqualRegions] = ()
+    """The classes of zones whose exchanges count once."""
 
 
 def deployed_states(
