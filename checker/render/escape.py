@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from itertools import chain, count
 
 MAX_STEM = 100
-_MARKDOWN = re.compile(r"[\\`*_\[<&|~$@#]|:(?=//)|(?<=www)\.", re.IGNORECASE)
+_MENTION = r"(?<![a-z0-9])@[a-z0-9][a-z0-9_@/-]*"
+_MARKDOWN = re.compile(rf"(?P<mention>{_MENTION})|[\\`*_\[<&|~$@#]|:(?=//)|(?<=www)\.", re.IGNORECASE | re.ASCII)
 _DEVICES = {"CON", "PRN", "AUX", "NUL", *(f"{port}{n}" for port in ("COM", "LPT") for n in range(10))}
 
 
@@ -24,8 +25,12 @@ def printable(text: str) -> str:
 
 def markdown(text: str) -> str:
     """Escape text for a cell of a Markdown table: bars, emphasis, links, mentions and HTML."""
-    lines = [_MARKDOWN.sub(lambda found: f"&#{ord(found.group())};", printable(line)) for line in text.split("\n")]
-    return "<br/>".join(lines)
+    return "<br/>".join(_MARKDOWN.sub(_as_text, printable(line)) for line in text.split("\n"))
+
+
+def _as_text(markup: re.Match[str]) -> str:
+    """GitHub looks for mentions after it has decoded the entities, but not in code."""
+    return f"`{markup[0]}`" if markup["mention"] else f"&#{ord(markup[0])};"
 
 
 def file_stem(text: str) -> str:

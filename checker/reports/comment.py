@@ -82,7 +82,7 @@ class Summary:
         def lines(blocks: int, count: int) -> list[str]:
             rows = (
                 line
-                for each in _first_items(self.items, count)
+                for each in _first_items(self.items, count, "more; -v shows all")
                 for label, text in ((each.label, each.text), ("", each.advice))
                 for line in (terminal.rows([(label, [text])], COLUMN))
             )
@@ -119,14 +119,14 @@ class Summary:
         brief = [Item(markdown(each.tag), each.title, each.place) for each in self.diagnostics[MAX_BLOCKS:]]
         items = [
             f"- **{each.label}** {_inline(each.text)}" + (f"<br/>{_inline(each.advice)}" if each.advice else "")
-            for each in _first_items([*brief, *self.items], MAX_ITEMS - len(blocks))
+            for each in _first_items([*brief, *self.items], MAX_ITEMS - len(blocks), "more")
         ]
         return "\n\n".join(filter(None, (top, *blocks, "\n".join(items), _inline(self.footer)))) + "\n"
 
 
-def _first_items(items: Sequence[Item], count: int) -> list[Item]:
+def _first_items(items: Sequence[Item], count: int, more: str) -> list[Item]:
     rest = len(items) - count
-    return [*items] if rest <= 1 else [*items[:count], Item("and", f"{rest} more; -v shows all")]
+    return [*items] if rest <= 1 else [*items[:count], Item("and", f"{rest} {more}")]
 
 
 def _inline(text: str) -> str:

@@ -21,6 +21,8 @@ GUTTER = 5
 INDENT = GUTTER + 3
 LABEL_WIDTH = 18
 MIN_WIDTH = 30
+_FOR_THE_REST = " (-v)"
+"""It ends a shortened text, except in a comment, which has no such option."""
 
 
 class Level(Enum):
@@ -104,7 +106,7 @@ def wrapped(text: str, width: int, limit: int | None = None, indent: str = "") -
         break_on_hyphens=False,
         break_long_words=False,
         max_lines=limit,
-        placeholder=" ... (-v)",
+        placeholder=f" ...{_FOR_THE_REST}",
     )
 
 
@@ -157,9 +159,13 @@ def markdown_block(diagnostic: Diagnostic, limit: int | None = None) -> str:
     """The title in bold, and the rest as code. Each line of that is indented, so no text can end the block."""
     title = _markdown_text(f"{diagnostic.tag}: {diagnostic.title}")
     heading = _headed(diagnostic, diagnostic.title, Terminal(), limit, style="")
-    body = [f"    {line}" for line in block_lines(diagnostic, Terminal(), limit)[len(heading) :]]
+    body = [
+        f"    {line.removesuffix(_FOR_THE_REST)}" for line in block_lines(diagnostic, Terminal(), limit)[len(heading) :]
+    ]
     others = " ".join(line.strip() for line in lines_of_others(diagnostic, Terminal(), limit))
-    return "\n\n".join(filter(None, (f"**{title}**", "\n".join(body), _markdown_text(others)))).rstrip()
+    return "\n\n".join(
+        filter(None, (f"**{title}**", "\n".join(body), _markdown_text(others.removesuffix(_FOR_THE_REST))))
+    ).rstrip()
 
 
 def _markdown_text(text: str) -> str:

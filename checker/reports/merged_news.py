@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from itertools import chain
 
 from attrs import evolve
 
 from clusterproof.checker.reports.comment import Summary
-from clusterproof.checker.reports.diagnostic import Diagnostic, Level
+from clusterproof.checker.reports.diagnostic import Diagnostic, FlawKey, Level
 from clusterproof.checker.reports.news import NO_ANSWER, NOT_READ, News, NewsItem
 from clusterproof.groups import grouped
 from clusterproof.wording import counted, limited, listed, series
@@ -45,17 +46,43 @@ def _each_once(runs: Sequence[News]) -> list[NewsItem]:
         others = [other for other in kept if found[other][0] != run]  # a run has told its own flaws apart
         same = [other for other in others if _shares_a_flaw(item, found[other][1])]
         reported = [key for other in same for key in kept[other].diagnostic.keys]
-        if same and all(any(map(key.matches, reported)) for key in item.diagnostic.keys):
+        if same and _is_reported(item, reported):
             kept |= {other: _standing_for(kept[other], item) for other in same}
         else:
             kept[index] = item
     return sorted((kept[index] for index in sorted(kept)), key=lambda each: _order(each.diagnostic))
 
 
+def _is_reported(item: NewsItem, reported: Sequence[FlawKey]) -> bool:
+    """Whether some keys have all flaws of an item. One that several environments share has a key for each of them."""
+    flaws = grouped((_in_any_namespace(key) if item.environments[1:] else key, key) for key in item.diagnostic.keys)
+    return all(any(key.matches(other) for key in keys for other in reported) for keys in flaws.values())
+
+
+def _in_any_namespace(key: FlawKey) -> FlawKey:
+    return FlawKey(key.codes, tuple(re.sub(r"^(\w+)/[^/]+/", r"\1/", each) for each in key.objects))
+
+
+def _edit_for(item: NewsItem) -> Hashable:
+    """What the copies of a flaw share: the code and the place to edit. Their words may differ by environment."""
+    found = item.diagnostic
+    if not (item.environments and found.place and found.keys):
+        return found
+    places = frozenset((found.place, *(each.place for each in found.diffs)))
+    return found.level, found.code, places, frozenset(map(_in_any_namespace, found.keys))
+
+
 def _without_copies(runs: Sequence[News]) -> Iterator[tuple[int, NewsItem]]:
-    """One item for the equal diagnostics of several environments, with the number of the first run that has it."""
-    numbered = ((item.diagnostic, (number, item)) for number, run in enumerate(runs) for item in run.items)
-    for diagnostic, copies in grouped(numbered).items():
+    """One item for the copies of a flaw in several environments, with the number of the first run that has it."""
+    numbered = [(number, item) for number, run in enumerate(runs) for item in run.items]
+    alike = grouped(((_edit_for(item), item.environments), item.diagnostic) for _, item in numbered)
+
+    def flaw(item: NewsItem) -> Hashable:
+        """Two diagnostics of one environment are no copies."""
+        return _edit_for(item), alike[_edit_for(item), item.environments].index(item.diagnostic)
+
+    for copies in grouped((flaw(item), (number, item)) for number, item in numbered).values():
+        diagnostic = copies[0][1].diagnostic
         keys = dict.fromkeys(key for _, each in copies for key in each.diagnostic.keys)
         item = NewsItem(diagnostic=evolve(diagnostic, keys=tuple(keys)))
         yield copies[0][0], _also_in(item, chain.from_iterable(each.environments for _, each in copies))

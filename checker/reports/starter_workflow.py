@@ -12,6 +12,8 @@ on:
 permissions:
   contents: read
   pull-requests: write # only to post the comment
+# The runs of a pull request take turns, so that an older one cannot overwrite the comment of a newer one.
+concurrency: ${{ github.workflow }}-${{ github.event.number || github.run_id }}
 jobs:
   clusterproof:
     runs-on: ubuntu-latest

@@ -33,8 +33,6 @@ from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.paths import relative_path
 
 WORKFLOW = Path(".github", "workflows", "clusterproof.yml")
-MAX_ENVIRONMENTS = 4
-"""Each one is rendered, so further ones are only named."""
 MAX_QUESTIONS = 3
 
 
@@ -103,13 +101,13 @@ def _add_workflow(folder: Path, file: Path, settings: Settings) -> None:
 
 
 def _trials(folder: Path, wanted: str, settings: Settings) -> list[Trial]:
-    """The tried proposal for the default environment, and for the next few."""
+    """The tried proposal for each environment, the default one first."""
     with _showing_progress():
         first = proposal_for(folder, evolve(settings, environment=wanted))
         if wanted and not named(wanted, [*first.environments]):
             raise unknown("environment", wanted, first.environments, "--environment")
         others = [each for each in first.environments if each != first.environment and not wanted]
-        rest = [proposal_for(folder, evolve(settings, environment=each)) for each in others[: MAX_ENVIRONMENTS - 1]]
+        rest = [proposal_for(folder, evolve(settings, environment=each)) for each in others]
         rest = [each for each in rest if each.active]
         if not first.environment and any(each.environment == "default" for each in rest):
             first = evolve(first, environment="unnamed")

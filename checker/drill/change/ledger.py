@@ -9,7 +9,7 @@ from enum import Enum
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from clusterproof.checker.inputs.clusters.inputs import Inputs
 from clusterproof.checker.inputs.repository.argo import referenced_values
@@ -48,6 +48,9 @@ class Use(Enum):
     NO_MANIFEST = "no manifest"
 
 
+_UNRENDERED = (Use.IN_PART, Use.NOT_RENDERED)
+
+
 @frozen
 class Claim:
     """What one version of one environment does with a file."""
@@ -55,6 +58,8 @@ class Claim:
     use: Use
     unit: Unit | None = None
     skipped: Skipped | None = None
+    is_known_gap: bool = False
+    """Whether the old version has left the file unread, too."""
 
 
 @frozen(kw_only=True)
@@ -66,6 +71,8 @@ class Entry:
     claim: Claim
     environments: Sequence[str] = ()
     """The environments whose input it is."""
+    is_news: bool = False
+    """Whether a reviewer has to be told that it was not read."""
 
 
 @frozen(kw_only=True)
@@ -200,14 +207,30 @@ def claims_of(trees: Trees, old: Footprint, new: Footprint) -> dict[Path, Claim]
     """
     found: dict[Path, Claim] = {}
     for name in trees.changed:
-        claim = new.claim(trees.new / name)
+        claim, before = new.claim(trees.new / name), old.claim(trees.old / name)
         is_decided = claim.use in (Use.READ, Use.NOT_RENDERED, Use.SKIPPED, Use.UNUSED)
         if not (is_decided and os.path.lexists(trees.new / name)):
-            claim = min(claim, old.claim(trees.old / name), key=_rank)
+            claim = min(claim, before, key=_rank)
         if claim.use is not Use.READ and not _may_be_input(trees, name, claim):
             claim = Claim(Use.NO_MANIFEST)
-        found[name] = claim
+        found[name] = evolve(claim, is_known_gap=_is_known_gap(claim, before))
     return found
+
+
+def _is_known_gap(claim: Claim, before: Claim) -> bool:
+    """A change that edits a deployed file and also excludes it must not hide a flaw."""
+    if claim.skipped is Skipped.EXCLUDED:
+        return before.use not in (Use.READ, Use.IN_PART)
+    return claim.use in _UNRENDERED and before.use is claim.use
+
+
+def _is_news(best: Claim, claims: Collection[Claim]) -> bool:
+    """A file that one environment has read in full is no news for an older gap in another."""
+    if any(each.use is Use.READ for each in claims):
+        return any(each.use in _UNRENDERED and not each.is_known_gap for each in claims)
+    if best.skipped is Skipped.EXCLUDED:
+        return any(each.use is Use.SKIPPED and not each.is_known_gap for each in claims)
+    return best.use in (*_UNRENDERED, Use.SKIPPED, Use.UNUSED)
 
 
 def _may_be_input(trees: Trees, name: Path, claim: Claim) -> bool:
@@ -232,9 +255,10 @@ def ledger_of(changed: Collection[Path], claims: Mapping[str, Mapping[Path, Clai
     assert all(each.keys() == {*changed} for each in claims.values()), "a changed file is unaccounted for"
     entries: list[Entry] = []
     for file in changed:
-        best = _combined([each[file] for each in claims.values()])
+        own = [each[file] for each in claims.values()]
+        best = _combined(own)
         names = [name for name, each in claims.items() if name and belongs(each[file])]
-        entries.append(Entry(file=file, claim=best, environments=names))
+        entries.append(Entry(file=file, claim=best, environments=names, is_news=_is_news(best, own)))
     return entries
 
 

@@ -1,12 +1,12 @@
 """The second line about a change: the environments, files and fields that were not checked."""
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 
 from attrs import evolve
 
 from clusterproof.checker.drill.change.environments import Review, Scope
 from clusterproof.checker.drill.change.headline import tried_in
-from clusterproof.checker.drill.change.ledger import Claim, Use
+from clusterproof.checker.drill.change.ledger import Claim, Entry, Use
 from clusterproof.checker.drill.change.run import ChangeResult
 from clusterproof.checker.inputs.targets.omissions import sentence
 from clusterproof.checker.mistakes.changes.deployers import ref_to
@@ -25,7 +25,7 @@ def not_checked(review: Review, limit: int) -> list[str]:
     scope = review.scope
     parts = [f"environment {name} (neither version can be read: {why})" for name, why in scope.unreadable.items()]
     parts += (f"environment {name} (removed)" for name in scope.removed)
-    parts += _files(scope, {*Use} - {Use.READ, Use.NO_MANIFEST}, limit)
+    parts += _files(scope, (each for each in scope.ledger if each.claim.use not in (Use.READ, Use.NO_MANIFEST)), limit)
     for found in review.shown.values():
         parts += (*_units(found, limit), *_fields(found, limit))
     return [*dict.fromkeys(parts)]
@@ -36,7 +36,7 @@ def touched_unread(review: Review) -> list[str]:
 
     Unlike `not_checked`, it has nothing that every change would bring, and no field that only a container can test.
     """
-    parts = [*_files(review.scope, (Use.IN_PART, Use.NOT_RENDERED, Use.SKIPPED, Use.UNUSED), MAX_LISTED)]
+    parts = [*_files(review.scope, (each for each in review.scope.ledger if each.is_news), MAX_LISTED)]
     for found in review.shown.values():
         change = found.change
         if found.result.new_refusals or change.errors.new:  # their diagnostics say why one version lacks objects
@@ -45,8 +45,7 @@ def touched_unread(review: Review) -> list[str]:
     return [*dict.fromkeys(parts)]
 
 
-def _files(scope: Scope, uses: Collection[Use], limit: int) -> Iterator[str]:
-    entries = (each for each in scope.ledger if each.claim.use in uses)
+def _files(scope: Scope, entries: Iterable[Entry], limit: int) -> Iterator[str]:
     files = grouped((why_unread(each.claim, scope), each.file.as_posix()) for each in entries)
     return (f"{listed(names, limit)} ({why})" for why, names in files.items())
 

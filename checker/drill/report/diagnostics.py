@@ -68,7 +68,7 @@ class Describer:
         """The first of some findings with its typical effects, and the titles of the others."""
         first = group[0]
         others = {each.name: each for each in map(self._other, group[1:]) if each.name != self._other(first).name}
-        keys = tuple(FlawKey((each.cause.code,), (each.cause.workload, str(each.cause.about))) for each in group)
+        keys = tuple(key for each in group for key in _keys_of(each))
         return attrs.evolve(self._diagnostic(first, is_full=False), also=tuple(others.values()), keys=keys)
 
     def _other(self, finding: Finding) -> OtherSubject:
@@ -264,3 +264,12 @@ def _acceptance(row: ServiceResult) -> str:
     """The option that accepts all outages of a row."""
     longest = max(FOREVER if each.stuck else each.seconds for each in row.outcomes.values())
     return f'--accept "{row.name}: any<={duration(longest) if longest < HOUR else FOR_GOOD}"'
+
+
+def _keys_of(finding: Finding) -> list[FlawKey]:
+    """A check reports a Service that never answers under its own name, and not under that of its workload."""
+    cause = finding.cause
+    objects = (cause.workload, str(cause.about))
+    rows = dict.fromkeys(each.row for each in finding.harms if not each.inherited_from)
+    services = [each for each in rows if cause.code == "never-answers" and Ref.named(each).kind == "Service"]
+    return [FlawKey((cause.code,), (*objects, each)) for each in services] or [FlawKey((cause.code,), objects)]
