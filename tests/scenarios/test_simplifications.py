@@ -103,6 +103,17 @@ PAIRS = {
         (scaled_object(maxReplicaCount=2), REFUTED),
         scaled_object(maxReplicaCount=2, advanced={"horizontalPodAutoscalerConfig": {"behavior": NEVER_DOWN}}),
     ),
+    "KEDA has paused scaling in": (
+        "upgrade",
+        [workload(replicas=2), budget(minAvailable=1)],
+        (
+            with_metadata(
+                scaled_object(maxReplicaCount=2), annotations={"autoscaling.keda.sh/paused-scale-in": "false"}
+            ),
+            REFUTED,
+        ),
+        with_metadata(scaled_object(maxReplicaCount=2), annotations={"autoscaling.keda.sh/paused-scale-in": "true"}),
+    ),
     "KEDA is paused at zero": (
         "upgrade",
         [workload(), budget(minAvailable=1)],

@@ -45,7 +45,7 @@ def autoscaled_sizes(manifests: api.Manifests, release: Release) -> dict[str, Si
     found = dict(_of_autoscalers(manifests, replicas))
     if release >= Release.V0_6:
         found.update(_of_ambiguous_autoscalers(manifests, replicas))
-        found.update(_of_scaled_objects(manifests, replicas))
+        found.update(_of_scaled_objects(manifests, replicas, release))
     return found
 
 
@@ -73,7 +73,9 @@ def _of_ambiguous_autoscalers(manifests: api.Manifests, replicas: Mapping[str, i
             yield name, Sizes(size, size, size)
 
 
-def _of_scaled_objects(manifests: api.Manifests, replicas: Mapping[str, int]) -> Iterator[tuple[str, Sizes]]:
+def _of_scaled_objects(
+    manifests: api.Manifests, replicas: Mapping[str, int], release: Release
+) -> Iterator[tuple[str, Sizes]]:
     """KEDA also scales from and to zero. No event strikes zero pods, so the smallest size is one unless it stays there.
 
     Source: https://keda.sh/docs/latest/concepts/scaling-deployments/
@@ -85,6 +87,8 @@ def _of_scaled_objects(manifests: api.Manifests, replicas: Mapping[str, int]) ->
         least = max(scaler.min_replicas, 1) if scaler.max_replicas else 0
         most = max(scaler.max_replicas, least)
         written = min(max(replicas[name], least), most)
+        if scaler.keeps_pods and release >= Release.V0_7:
+            least = written
         if is_paused(objects[name]) or objects[name].value(f"{_BEHAVIOR}.scaleDown.selectPolicy") == "Disabled":
             least = written
         if is_paused(objects[name]) or objects[name].value(f"{_BEHAVIOR}.scaleUp.selectPolicy") == "Disabled":

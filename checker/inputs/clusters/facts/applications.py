@@ -291,7 +291,8 @@ def with_min_replicas(manifests: api.Manifests, scaled: Mapping[str, Scaler]) ->
         is_off = scaler.kind == "ScaledObject" and not scaler.max_replicas
         has_demand = scaler.kind == "HorizontalPodAutoscaler" or bool(services[full_name(workload)])
         needed = int(has_demand and not is_off)
-        return attrs.evolve(workload, replicas=max(scaler.min_replicas, scaler.size, needed))
+        kept = min(workload.replicas, scaler.max_replicas) if scaler.keeps_pods else 0
+        return attrs.evolve(workload, replicas=max(scaler.min_replicas, scaler.size, needed, kept))
 
     return with_each_workload(attrs.evolve(manifests, autoscalers=()), sized)
 

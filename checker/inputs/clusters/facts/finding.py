@@ -94,7 +94,7 @@ def _sizes(manifests: api.Manifests) -> Iterator[Fact]:
         kind = FactKind.SCALED_OBJECT if scaler.kind == "ScaledObject" else FactKind.AUTOSCALER
         least, written = max(scaler.min_replicas, 1), replicas_of(each) or 0
         assumed = f"keep {counted(written, 'pod')}, although {scaler.kind}/{scaler.name} may scale it to {least}"
-        if least < written:
+        if least < written and not (scaler.keeps_pods and written <= scaler.max_replicas):
             stake = Stake.SERVICES | Stake.COUNTS
             if any(selects(budget, each) and _keeps_all(budget, least) for budget in manifests.pod_disruption_budgets):
                 stake |= Stake.DRAINS

@@ -18,6 +18,11 @@ def is_paused(scaler: WrittenObject) -> bool:
     return scaler.metadata.annotations.get("autoscaling.keda.sh/paused", "").lower() == "true"
 
 
+def is_scale_in_paused(scaler: WrittenObject) -> bool:
+    """Whether KEDA only adds pods."""
+    return scaler.metadata.annotations.get("autoscaling.keda.sh/paused-scale-in", "").lower() == "true"
+
+
 def open_counts(manifests: Manifests) -> dict[str, UnreadField]:
     """The field that may change the number of each such workload's pods. A dump shows the real numbers."""
     scaled = dict(_unread_scalers(manifests))

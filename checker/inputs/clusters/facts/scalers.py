@@ -8,6 +8,7 @@ from typing import Any
 
 import attrs
 
+from clusterproof.checker.inputs.clusters.facts.open_counts import is_scale_in_paused
 from clusterproof.checker.inputs.targets.request import is_number
 from clusterproof.models.kubernetes import api
 from clusterproof.models.kubernetes.api.autoscalers import HorizontalPodAutoscaler
@@ -118,6 +119,7 @@ def _scaler_of_keda(written: WrittenObject) -> Scaler:
         min_replicas=least if isinstance(least, int) else 0,
         max_replicas=most if isinstance(most, int) else MAX_PODS,
         may_grow=most not in (0, 1) and not paused,
+        keeps_pods=is_scale_in_paused(written),
     )
 
 

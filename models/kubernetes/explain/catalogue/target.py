@@ -55,6 +55,8 @@ class Scaler:
     """The maximum. It equals the minimum if the scaler never removes pods."""
     may_grow: bool
     """Whether it allows more than one pod."""
+    keeps_pods: bool = False
+    """Whether scaling in is paused, so that it removes only the pods above its maximum."""
     size: int = 0
     """The replicas that a dump shows; 0 without one."""
     reset_to: int | None = None

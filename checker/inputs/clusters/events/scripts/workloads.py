@@ -64,7 +64,7 @@ def shrinking(site: Site) -> list[api.Deployment]:
     return [
         each
         for each in site.deployments
-        if (s := site.scalers.get(full_name(each))) and s.max_replicas > s.min_replicas
+        if (s := site.scalers.get(full_name(each))) and s.max_replicas > s.min_replicas and not s.keeps_pods
     ]
 
 
