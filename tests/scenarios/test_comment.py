@@ -37,6 +37,7 @@ Commented = Callable[..., tuple[int, str]]
 WEB = {"k8s/web.yaml": as_text(app())}
 NEEDY = as_text(*(app(name, {"envFrom": [{"configMapRef": {"name": "settings"}}]}) for name in ("web", "cart")))
 SETTINGS = as_text(thing("ConfigMap", "settings"))
+WRONG_PORT = {"k8s/web.yaml": as_text(app(service={"ports": [{"port": 80, "targetPort": "https"}]}))}
 BLOCKING = {"k8s/budget.yaml": as_text(budget(minAvailable="100%"))}
 ENVIRONMENTS = {
     "clusterproof.yaml": "{sources: [k8s], environments: {staging: {sources: [a]}, production: {sources: [b]}}}",
@@ -82,6 +83,7 @@ def commented(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Ca
         (WEB, WEB | BLOCKING, "error[eviction-refused]"),
         (WEB, {"k8s/web.yaml": as_text(app(service={"selector": {"app": "wbe"}}))}, "error[wrong-selector]"),
         ({"k8s/web.yaml": NEEDY, "k8s/settings.yaml": SETTINGS}, {"k8s/web.yaml": NEEDY}, "error[lost-name]"),
+        (WEB, WRONG_PORT, "error[never-answers]"),
         (WEB, WEB | {"k8s/cart.yaml": as_text(app("cart", replicas=-2))}, "error[refused]"),
         (WEB, {"k8s/web.yaml": as_text(app(pod=apart(key="kubernetes.io/os")))}, "error[unschedulable]"),
         (WEB, {"k8s/web.yaml": as_text(app(pod=apart(key="kubernetes.io/os"), replicas=3))}, "error[missing-replicas]"),
@@ -135,6 +137,33 @@ def test_environments_are_named(commented: Commented, folder: str, says: list[st
 
     assert text.count("[eviction-refused]") == 1
     assert [each for each in says if each not in text] == []
+
+
+def test_environments_with_own_namespaces_share_a_flaw(commented: Commented) -> None:
+    """One line to edit is one error, although the object has another name in each environment."""
+    environments = ", ".join(f"{each}: {{sources: [{{path: k8s, namespace: {each}}}]}}" for each in ("eu", "us"))
+    check_file = {"clusterproof.yaml": f"environments: {{{environments}}}"}
+    _, text = commented(WEB | check_file, WRONG_PORT | check_file)
+
+    assert (text.count("[never-answers]"), "(in eu, us)" in text) == (1, True)
+
+
+def test_a_broken_selector_brings_no_old_warning_back(commented: Commented) -> None:
+    """The workload loses its Service, and keeps its image."""
+    old, new = (app("web", {"image": "web"}, service={"selector": {"app": each}}) for each in ("web", "wbe"))
+    _, text = commented({"k8s/web.yaml": as_text(old)}, {"k8s/web.yaml": as_text(new)})
+
+    assert [each in text for each in ("wrong-selector", "moving-tag", "pull-always")] == [True, False, False]
+
+
+@pytest.mark.parametrize("was_excluded", [True, False])
+def test_an_excluded_file_is_no_news(commented: Commented, *, was_excluded: bool) -> None:
+    """Neither a change of an excluded file nor the exclusion of an unchanged one is a reason to post."""
+    check_file = {"clusterproof.yaml": "{sources: [k8s], exclude: [k8s/debug.yaml]}"}
+    debug = {"k8s/debug.yaml": as_text(app("debug"))}
+    old = check_file | {"k8s/debug.yaml": SETTINGS} if was_excluded else debug
+
+    assert commented(WEB | old, WEB | check_file | debug) == (0, "**clusterproof: no new finding.**\n")
 
 
 def test_a_new_image_is_no_news(commented: Commented) -> None:
@@ -283,7 +312,7 @@ def test_users_text_stays_text(commented: Commented) -> None:
     _, text = commented(WEB, WEB | {"x/<img> @all [a](b)\n# c.yaml": SETTINGS})
 
     assert "c.yaml" in text
-    assert [each for each in ("<img", "@all", "\n#") if each in text] == []
+    assert [each for each in ("<img", "@all", "\n#") if each in text.replace("`@all`", "")] == []
 
 
 @pytest.mark.parametrize(

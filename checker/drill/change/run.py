@@ -26,7 +26,7 @@ from clusterproof.checker.drill.outcomes.replays import with_questions
 from clusterproof.checker.drill.planning import plan_of
 from clusterproof.checker.drill.report.answers import drill_answers
 from clusterproof.checker.drill.result import DrillResult
-from clusterproof.checker.drill.rules.events import drain_pace, moving_tag, pull_always, services_without_budget
+from clusterproof.checker.drill.rules.events import drain_pace, known_image_risks, services_without_budget
 from clusterproof.checker.drill.rules.invented import disk_kind
 from clusterproof.checker.drill.rules.table import notes_of_change
 from clusterproof.checker.drill.run import DrillPlan
@@ -147,9 +147,7 @@ class ChangePlan:
         """The rules and objects of the old notes. A budget that was missing before is no news after a second pod."""
         exposed = services_without_budget(attrs.evolve(self.old.facts, rows=earlier.by_name))
         known = [(each.rule, [*map(str, each.objects)]) for each in earlier.notes]
-        for note in (each for each in earlier.notes if each.rule in (moving_tag.name, pull_always.name)):
-            if row := earlier.by_name.get(str(note.objects[0])):  # a workload that loses its Service gets its own row
-                known += ((note.rule, [each]) for each in row.workloads)
+        known += ((rule, [name]) for rule, name in known_image_risks(self.old.facts))
         return [*known, *((drain_pace.name, [row.name]) for row in exposed)]
 
     def _result(

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from clusterproof.checker.drill.model.outcome import ServiceResult
 from clusterproof.checker.drill.model.story import Why
 from clusterproof.checker.drill.rules.facts import Facts
-from clusterproof.checker.inputs.clusters.events.catalogue import Kind
+from clusterproof.checker.inputs.clusters.events.catalogue import BY_NAME, Kind
 from clusterproof.checker.inputs.clusters.facts.quorums import is_protected
 from clusterproof.checker.mistakes.notes import WHOLE_CLUSTER, Basis, Note, note_on
 from clusterproof.checker.mistakes.rule import assumption, warning
@@ -57,6 +57,13 @@ def drain_pace(facts: Facts) -> Iterator[Note]:
     for row in () if facts.present.only_nodes else services_without_budget(facts):
         if row.survives_with_several_pods("upgrade"):
             yield note_on(row.name)
+
+
+def known_image_risks(facts: Facts) -> Iterator[tuple[str, str]]:
+    """The rules about images, each with a workload that it fits. They are no news when that loses its Service."""
+    for rule, name in ((moving_tag, "upgrade-during-bad-release"), (pull_always, "registry-away")):
+        suspect = BY_NAME[name].suspect
+        yield from ((rule.name, full_name(each)) for each in facts.workloads if suspect and suspect(each))
 
 
 def services_without_budget(facts: Facts) -> list[ServiceResult]:
