@@ -32,7 +32,7 @@ def searched_overlaps(
 ) -> Report:
     """Search, and write the files of `--out`. properties: the report for those that the user has named."""
     assert search.bounds.seconds is not None
-    earlier = read_baseline(options.baseline).findings
+    earlier = read_baseline(options.baseline).for_folders(request.rendered.values()).findings
     with closing(ProgressLine(started=options.began)) as progress:
         plan = planned_overlaps(request)
         is_interrupted = properties is not None and properties.is_interrupted

@@ -7,6 +7,7 @@ from itertools import chain
 
 from attrs import evolve
 
+from clusterproof.checker.inputs.targets.omissions import needed_values
 from clusterproof.checker.render.fixes import FIX, fix_rows
 from clusterproof.checker.reports.answers import Answer, is_expected
 from clusterproof.checker.reports.cell_answers import Answered
@@ -124,6 +125,7 @@ def _why_undecided(answers: Sequence[Answer]) -> str:
 
 
 def _remarks(outcome: ReportData, environment: str) -> Iterator[str]:
+    yield from needed_values(outcome.subject.request.rendered.values())
     yield from omitted_recovery(outcome)
     if outcome.simulated_count:
         yield f"In the check, {outcome.simulated_count}, which is no proof."

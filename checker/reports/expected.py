@@ -129,6 +129,7 @@ def expected_findings(
 ) -> ExpectedFindings:
     """Read the options, the check file and the manifests. Raises UsageError, so call it before a long search."""
     accepted, earlier = accepted_of(subject, known), read_baseline(options.baseline)
+    earlier = earlier.for_folders(subject.inputs.folders if subject.inputs else ())
     return ExpectedFindings(
         accepted=accepted,
         earlier=earlier.findings,

@@ -86,6 +86,17 @@ class Source:
         """The source that reads its files again, as an earlier release did."""
         return attrs.evolve(self, request=attrs.evolve(self.request, stored_by=release), inputs=None)
 
+    def guessed_as_in_0_6(self) -> Source | None:
+        """The source with the namespaces and values that release 0.6 guessed; None if it has them already."""
+        from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test  # loads the model
+
+        has_moved = any(unit.earlier_namespace for each in self.request.rendered.values() for unit in each.units)
+        if self.request.rendered_by <= Release.V0_6 or not (has_moved or self.request.sources.values):
+            return None
+        with InOneLine(), chdir(self.directory):
+            rendered = rendered_for_test(attrs.evolve(self.asked, stored_by=Release.V0_6)).rendered
+        return attrs.evolve(self, request=attrs.evolve(self.request, rendered=rendered)).stored_by(Release.V0_6)
+
     def with_settings(self, **settings: str) -> Source:
         """The source with other values for some settings."""
         request = attrs.evolve(self.request, settings={**self.request.settings, **settings})
@@ -217,6 +228,9 @@ def build_system(
         if (request.group or request.actions) and not request.events:  # they may name a hook or an assumed node
             with suppress(UsageError):
                 return system_of(source.stored_by(Release.V0_4).with_inputs())
+            with suppress(UsageError):  # or an object in a namespace that is no longer made up
+                if earlier := source.guessed_as_in_0_6():
+                    return system_of(earlier.with_inputs())
         if request.group and not request.events and unread is None and _has_own_published_chart(request):
             with suppress(UsageError), InOneLine():  # an earlier `pin` has named the objects of the chart's defaults
                 request = rendered_for_test(attrs.evolve(asked, stored_by=Release.V0_5))
@@ -245,6 +259,13 @@ def as_built_by(system: System[Any], release: Release) -> System[Any] | None:
         return system_of(earlier)
     # The files would be read in the same way, and the test may have changed them since.
     return None if release is Release.V0_4 else system_of(attrs.evolve(earlier, inputs=source.inputs))
+
+
+def as_guessed_in_0_6(system: System[Any]) -> System[Any] | None:
+    """A cluster from `system_from` with the guesses of release 0.6; None if they are the same."""
+    source = source_of(system)
+    earlier = source.guessed_as_in_0_6() if source else None
+    return system_of(earlier.with_inputs()) if earlier else None
 
 
 def as_pinned(system: System[Any], steps: Sequence[str] = (), *, simulated: bool = False) -> System[Any]:
@@ -283,6 +304,8 @@ def as_asked(system: System[Any], asked: Request, *, is_drawn: bool) -> System[A
     """
     if (source := source_of(system)) is None:
         return system
+    if asked.rendered_by <= Release.V0_6:
+        source = source.guessed_as_in_0_6() or source
     kept = {name: getattr(asked, name) for name in ("faults", "actions", "settings", "group", "reductions")}
     request = attrs.evolve(source.request, events=(), properties=asked.properties, **kept)
     source = attrs.evolve(source, request=request)

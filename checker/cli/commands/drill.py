@@ -108,6 +108,7 @@ def _drill(
     if options.out:
         refuse_large(plan.cluster)
     found = _drilled(plan, options, explained, progress)
+    baseline = baseline and baseline.for_folders(found.coverage.folders)
     result = attrs.evolve(found if baseline is None else since_baseline(found, baseline), is_strict=options.strict)
     result = with_weaknesses(result, request.drill)
     summary = None if baseline is None else baseline_summary(result, baseline, options.baseline)

@@ -21,6 +21,7 @@ from clusterproof.checker.inputs.targets.resolving import expanded
 from clusterproof.checker.mistakes.changes.comparison import Change, compare
 from clusterproof.checker.mistakes.changes.version import REVISION, Version
 from clusterproof.data_classes import frozen
+from clusterproof.groups import grouped
 from clusterproof.models.kubernetes.api import Manifests
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.api.refs import Ref
@@ -183,6 +184,9 @@ def in_environment_of(new: Request, old: Request) -> Request | None:
 
     Each version has its own default. If the old default is gone, it is taken to be renamed.
     """
+    guesses = [(e.unit.path_in(each.path), e.guessed_namespace) for each in new.rendered.values() for e in each.units]
+    by_path = grouped((path, guess) for path, guess in guesses if guess)  # several folders may have the same path
+    old = with_rendering(old, namespaces={path: own[0] for path, own in by_path.items() if len({*own}) == 1})
     found = expanded(old)
     default, wanted = _environment(found), _environment(new)
     if not wanted or default in ("", wanted):

@@ -25,7 +25,7 @@ from clusterproof.checker.drill.report.coverage import assumed_sources, coverage
 from clusterproof.checker.drill.report.notes import says
 from clusterproof.checker.drill.result import DrillResult
 from clusterproof.checker.drill.rules.table import RULES
-from clusterproof.checker.inputs.targets.omissions import sentence, unread_count
+from clusterproof.checker.inputs.targets.omissions import needed_values, sentence, unread_count
 from clusterproof.checker.mistakes.changes.appliers import Delivery
 from clusterproof.checker.mistakes.changes.comparison import Change
 from clusterproof.checker.mistakes.notes import Severity
@@ -110,6 +110,7 @@ def _review_news(review: Review) -> News:
 
 
 def _remarks(found: ChangeResult) -> Iterator[str]:
+    yield from needed_values(found.result.coverage.folders)
     yield from assumed_sources(found.result.coverage, verbose=False)
     yield from _assumed(found)
 
@@ -134,7 +135,7 @@ def review_summary(review: Review, *, verbose: bool) -> Summary:
     if unread := unread_count({one for each in review.results.values() for one in each.result.coverage.omitted}):
         footer.append(f"{unread}.")
     return Summary(
-        headline=headline(review),
+        headline=" ".join([*needed_values(review.first.result.coverage.folders), headline(review)]),
         unchecked=f"Not checked: {'; '.join(parts)}." if parts else "",
         context=" ".join([*_extent(review), *_by_environment(review, _context)]),
         diagnostics=review_diagnostics(review),

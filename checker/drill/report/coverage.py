@@ -15,6 +15,7 @@ from clusterproof.checker.inputs.targets import omissions
 from clusterproof.checker.inputs.targets.omissions import (
     choices,
     fixtures,
+    needed_values,
     rendering_assumptions,
     sentence,
     summary,
@@ -67,6 +68,7 @@ def read_text(result: DrillResult) -> str:
     text = f"Read {counted(coverage.drilled, 'workload')}"
     if result.is_interrupted:
         text = f"Interrupted: {'answers are' if result.not_drilled else 'outages and fixes may be'} missing. {text}"
+    text = " ".join([*needed_values(coverage.folders), text])
     if result.request is not None and not result.request.manifests and not coverage.folders:
         return f"{text} of the built-in example. For your own, run `clusterproof init` or add -f FOLDER."
     units = [each for folder in coverage.folders for each in folder.units if each.resources]

@@ -19,6 +19,7 @@ from clusterproof.checker.inputs.clusters.facts.applications import runs_permane
 from clusterproof.checker.inputs.clusters.facts.argo_rollouts import ROLLOUTS, without_namesakes
 from clusterproof.checker.inputs.clusters.inputs import Inputs, read_files
 from clusterproof.checker.inputs.repository.declared import read_declared, refusal_of
+from clusterproof.checker.inputs.repository.guessing.namespaces import guessed_namespaces, lacks_namespace
 from clusterproof.checker.inputs.repository.guessing.proposal import Entry, Proposal
 from clusterproof.checker.inputs.repository.guessing.reach import workloads_in
 from clusterproof.checker.inputs.repository.sources import Declaration
@@ -86,10 +87,21 @@ def tried(proposal: Proposal, folder: Path, settings: Settings) -> Trial:
     """Try a proposal until all that is left of it can be read."""
     with closing(Workspace(folder, settings)) as workspace:
         entries = [evolve(e, problem=refusal_of(e.source, workspace)) if e.is_active else e for e in proposal.entries]
-    trial = _read(evolve(proposal, entries=entries), folder, settings)
+    trial = _read(_with_namespaces(evolve(proposal, entries=entries), folder, settings), folder, settings)
     while problems := [*_unrendered(trial), *_invalid_guesses(trial)]:
         trial = _read(_without(problems, trial, folder), folder, settings)
     return evolve(trial, proposal=_without_false_doubts(trial, folder))
+
+
+def _with_namespaces(proposal: Proposal, folder: Path, settings: Settings) -> Proposal:
+    """Place the charts that name no namespace, and the sources that belong with a chart."""
+    if all(each.source.kind != CHART for each in proposal.active):
+        return proposal
+    units = read_declared(declaration_of(proposal, folder), settings).units
+    by_source = grouped((each.listed_as, each) for each in units if each.declared_by is None)
+    single = (own[0] for source, own in by_source.items() if source and not source.namespace and len(own) == 1)
+    guesses = {unit.listed_as: e for unit, e in guessed_namespaces(units, [*filter(lacks_namespace, single)]).items()}
+    return evolve(proposal, entries=[each.with_namespace(guesses.get(each.source)) for each in proposal.entries])
 
 
 def declaration_of(proposal: Proposal, folder: Path) -> Declaration:

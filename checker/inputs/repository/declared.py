@@ -27,6 +27,7 @@ from clusterproof.checker.inputs.repository.units import (
     COMMAND,
     FILES,
     KUSTOMIZATION,
+    GuessedNamespace,
     NotRenderedError,
     Rendered,
     Skipped,
@@ -149,6 +150,8 @@ class _Reader:
         for each in found:
             each.resources = [in_default_namespace(one, source.namespace) for one in each.resources]
             each.listed_as = source
+            if source.is_namespace_made_up:
+                each.guessed_namespace = GuessedNamespace(source.namespace, is_made_up=True)
             yield each
 
     def unlisted(self) -> Iterator[Rendered]:

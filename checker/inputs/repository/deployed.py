@@ -9,10 +9,13 @@ from typing import Any
 from attrs import Factory
 
 from clusterproof.checker.inputs.repository.gitops import UnitTree, is_deployer
+from clusterproof.checker.inputs.repository.made_up_namespaces import restore_ties
 from clusterproof.checker.inputs.repository.sources import Declaration
 from clusterproof.checker.inputs.repository.units import BASE, CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
 from clusterproof.data_classes import frozen
+from clusterproof.limits import Limit
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
+from clusterproof.models.kubernetes.api.refs import Ref
 from clusterproof.models.kubernetes.manifests.contents import Contents
 from clusterproof.models.kubernetes.manifests.errors import one_line
 from clusterproof.models.kubernetes.manifests.resources import Resource
@@ -48,6 +51,8 @@ class Deployed:
     """The units whose omissions make the run fail: declared sources, or the main part of a folder."""
     doubtful: Collection[Rendered] = ()
     """The units that may not be deployed at all."""
+    limits: Sequence[Limit] = ()
+    """What the proofs of workloads assume about made-up namespaces."""
     secrets: SecretValues = Factory(SecretValues)
     """The values that no output may show."""
     path: Path = Path()
@@ -105,6 +110,7 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
         units=units,
         empty=[each for each in tree.parents if each not in units],
         skipped=skipped,
+        limits=restore_ties(units),
         warnings=[*map(one_line, (*(line for each in tree.parents for line in each.warnings), *warnings))],
         ran_programs=workspace.ran_programs,
         secrets=workspace.secrets,
@@ -113,6 +119,15 @@ def deployed_of(tree: UnitTree, warnings: Iterable[str] = (), **fields: Any) -> 
         root=workspace.root,
         **fields,
     )
+
+
+def renamed_since_0_6(folders: Iterable[Deployed]) -> dict[str, str]:
+    """The name of each object that the guess of release 0.6 put into another namespace, by its name there."""
+    units = [unit for each in folders for unit in each.units]
+    refs = [(unit, Ref(e.kind, e.name, e.namespace or "default")) for unit in units for e in unit.resources]
+    present = {ref for _, ref in refs}
+    moved = {Ref(ref.kind, ref.name, unit.earlier_namespace): ref for unit, ref in refs if unit.earlier_namespace}
+    return {str(old): str(new) for old, new in moved.items() if old not in present}
 
 
 def _omissions(units: Iterable[Rendered]) -> list[Omission]:

@@ -243,6 +243,13 @@ class UnitTree:
             self._remove(old)
         self.skipped[old.unit] = why
 
+    def follow_again(self, top: Rendered) -> None:
+        """Render anew what a top-level unit deploys, because its objects have changed."""
+        if any(map(is_deployer, top.resources)):
+            self._remove(top)
+            self.accept(top, None)
+            self.follow()
+
     def _remove(self, old: Rendered) -> None:
         """Forget a unit, and all that it deploys."""
         del self.parents[old]

@@ -23,6 +23,7 @@ class DeclaredSource:
     """The path, the name of a remote chart, or the command."""
     place: Source
     namespace: str = ""
+    is_namespace_made_up: bool = False
     release: str = ""
     repository: str = ""
     version: str = ""

@@ -15,6 +15,7 @@ from clusterproof.models.kubernetes.api import Source
 from clusterproof.models.kubernetes.api.omissions import Omission, Reason
 from clusterproof.models.kubernetes.manifests.errors import ManifestError
 from clusterproof.models.kubernetes.manifests.resources import Resource
+from clusterproof.paths import relative_path
 
 FILES, KUSTOMIZATION, CHART, COMMAND = "files", "kustomization", "chart", "command"
 BASE = "base"
@@ -45,6 +46,10 @@ class Unit:
     """The folder or file that it renders; None if that is not in the user's files."""
     namespace: str = ""
     """The namespace of the object, as it is written."""
+
+    def path_in(self, folder: Path) -> str:
+        """Its name in every version of a folder."""
+        return relative_path(self.path, folder) if self.path else self.name
 
     @property
     def applied_by(self) -> Applier:
@@ -136,6 +141,16 @@ class StandIn:
     download_failed: bool
 
 
+@frozen
+class GuessedNamespace:
+    """The namespace for a unit that names none."""
+
+    name: str = ""
+    """Empty for the default one."""
+    is_made_up: bool = False
+    """Whether it only keeps a chart apart from another unit."""
+
+
 @define(eq=False)
 class Rendered:
     """The objects of a unit."""
@@ -151,6 +166,12 @@ class Rendered:
     """The values files that were chosen for a chart."""
     assumed_namespace: str = ""
     """The namespace that objects without one were given, because most of the others name it."""
+    guessed_namespace: GuessedNamespace | None = None
+    """Where the other units suggest that it goes; None if there was nothing to guess."""
+    earlier_namespace: str = ""
+    """The namespace that the guess of release 0.6 gave it, if that is another one."""
+    needed_values: list[str] = Factory(list)
+    """The guessed values files without which a chart does not render with those of the user."""
     destination: str = ""
     """The cluster that an Application names; empty for that of Argo CD itself."""
     is_release: bool = False
@@ -182,6 +203,18 @@ class Rendered:
     """The line of the script that deploys it."""
     is_unreached: bool = False
     """Whether it is only a guess, although Flux, Argo CD or a script deploys other units."""
+
+    @property
+    def made_up_namespace(self) -> str:
+        """Its namespace, if that is made up."""
+        guess = self.guessed_namespace
+        return guess.name if guess and guess.is_made_up else ""
+
+    @property
+    def likely_namespace(self) -> str:
+        """The namespace that its own objects or the other units suggest; empty if they suggest none."""
+        guess = self.guessed_namespace
+        return guess.name if guess and not guess.is_made_up else self.assumed_namespace
 
     @property
     def deployer(self) -> Deployer:

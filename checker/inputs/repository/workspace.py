@@ -18,7 +18,7 @@ from clusterproof.checker.inputs.repository.isolation.processes import (
 )
 from clusterproof.checker.inputs.repository.isolation.renderers import Renderers, download
 from clusterproof.checker.inputs.repository.memo import Memo
-from clusterproof.checker.inputs.repository.units import NotRenderedError, ReleaseName, Unit
+from clusterproof.checker.inputs.repository.units import GuessedNamespace, NotRenderedError, ReleaseName, Unit
 from clusterproof.checker.signals import interrupted_by_signals
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api.omissions import Reason
@@ -75,6 +75,10 @@ class Settings:
     """Gives the version of the cluster; empty for Helm's own. Only charts need it, and reading nodes may take long."""
     has_stand_ins: bool = True
     """Whether a chart of the repository may be rendered in place of its published copy."""
+    guesses_as_in_0_6: bool = False
+    """Whether each of several charts gets its own namespace, and `values` come on top of a guessed file."""
+    namespaces: Mapping[str, GuessedNamespace] = Factory(dict)
+    """The guesses for another version, by `path_in`. A guess that differs would look like a change of all objects."""
     components: Mapping[Path, Path] = Factory(dict)
     """The components to add to kustomizations, by the folder of the kustomization."""
     tried_values: Mapping[Unit, Mapping[str, object]] = Factory(dict)

@@ -95,6 +95,7 @@ SOURCES: Mapping[str, Mapping[str, Key]] = {
         ),
         "release": Key("the name of the release; default: that of the chart", lambda: TEXT),
         "namespace": _NAMESPACE,
+        "made_up_namespace": Key("keeps the chart apart from other sources until you set `namespace`", lambda: TEXT),
         "repository": Key("the URL of a remote chart's repository; needs --fetch", lambda: TEXT),
         "version": Key("the version of a remote chart", lambda: {"type": ["string", "number"]}),
     },

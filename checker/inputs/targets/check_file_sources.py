@@ -53,11 +53,13 @@ def _source(fields: Fields) -> DeclaredSource:
     assignments = () if is_mapping else one_or_more(fields, "set")
     if not all("=" in each for each in assignments):
         fields.fail("set", "write KEY=VALUE, or a mapping such as {image.tag: v1}")
+    namespace, made_up = fields.text("namespace", ""), fields.text("made_up_namespace", "")
     return DeclaredSource(
         kind=kind,
         text=fields.text(kind, "").strip(),
         place=fields.source,
-        namespace=fields.text("namespace", ""),
+        namespace=namespace or made_up,
+        is_namespace_made_up=bool(made_up) and not namespace,
         release=fields.text("release", ""),
         repository=fields.text("repository", ""),
         version=fields.scalar_text("version") or "",

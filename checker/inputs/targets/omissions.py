@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING
 
 from clusterproof.assumption_kinds import SourceAssumption
 from clusterproof.checker.inputs.targets.errors import UsageError, shown
-from clusterproof.wording import counted, listed, some_of
+from clusterproof.groups import grouped
+from clusterproof.wording import counted, limited, listed, some_of
 
 if TYPE_CHECKING:
     from clusterproof.checker.inputs.repository.deployed import Deployed
@@ -89,8 +90,10 @@ def _status(unit: Rendered) -> str:
     parts = ["read"]
     if unit.omitted:
         parts.append(f"without {summary(unit.omitted)}")
-    if unit.assumed_namespace:
-        parts.append(f"assuming the namespace {unit.assumed_namespace}")
+    if unit.likely_namespace:
+        parts.append(f"assuming the namespace {unit.likely_namespace}")
+    if unit.made_up_namespace:
+        parts.append(f"in the made-up namespace {unit.made_up_namespace}")
     parts += (f"assuming that {each.published} is {each.shown}" for each in unit.stand_ins)
     if unit.has_default_values:
         parts.append("with the chart's defaults")
@@ -170,9 +173,29 @@ def choices(deployed: Deployed) -> Iterator[str]:
         yield f"Not read, because nothing that was read deploys them: {listed(unused, 2)} (-f FOLDER)."
 
 
+def needed_values(folders: Iterable[Deployed]) -> Iterator[str]:
+    """The sentences with which a report begins if it is not about the user's values alone."""
+    for unit in (unit for each in folders for unit in each.units if unit.needed_values):
+        yield (
+            f"The guessed values of {listed(unit.needed_values)} were added beneath yours, because "
+            f"{_name(unit.unit)} does not render with --values alone."
+        )
+
+
+def _about_namespaces(units: Sequence[Rendered]) -> Iterator[str]:
+    from clusterproof.checker.inputs.repository.made_up_namespaces import ADVICE
+
+    likely = ((e.likely_namespace, _name(e.unit)) for e in units if e.guessed_namespace and e.likely_namespace)
+    if places := [f"{namespace} for {listed(names, MAX_UNITS)}" for namespace, names in grouped(likely).items()]:
+        yield f"The namespace is {'; '.join(limited(places, MAX_UNITS, 'more'))}, as other objects suggest."
+    if apart := [_name(each.unit) for each in units if each.made_up_namespace]:
+        yield f"A made-up namespace keeps {listed(apart, MAX_UNITS)} apart from other sources. {ADVICE}"
+
+
 def rendering_assumptions(folders: Iterable[Deployed]) -> Iterator[str]:
     """What was assumed to render the charts. The first screen has those that are a SourceAssumption."""
     units = [unit for each in folders for unit in (*each.units, *each.empty)]
+    yield from map(SourceAssumption, _about_namespaces(units))
     if stand_ins := [each for unit in units for each in unit.stand_ins]:
         pairs = dict.fromkeys(f"{each.published} ({each.shown})" for each in stand_ins)
         which = "The published chart" if len(pairs) == 1 else "Each published chart"

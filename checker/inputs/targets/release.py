@@ -27,13 +27,14 @@ class Release(IntEnum):
     """A group keeps the nodes that it can notice, KEDA sets sizes, and nothing that the input denies is invented.
 
     Events also strike the pods of Argo Rollouts. A node whose name is a part of another name can be equal to others.
-    Quotas count pods at the size that a dump shows.
+    Quotas count pods at the size that a dump shows. Charts have stand-ins, and are told the version of the cluster.
     """
     V0_7 = 7
     """The pods of a dump keep their labels, ports and rules, and `-n` removes none of its objects.
 
     Events also strike the control-plane nodes that take pods, and count the static pods that these really have.
     Placements that exchange equal zones count once, and the simulator finds them beside several control-plane nodes.
+    Charts share a namespace unless they collide, typed values replace guessed ones, and KEDA can pause scaling in.
     """
 
 

@@ -223,9 +223,9 @@ class Request:
         return min(self.stored_by, MODELS[self.choice(MODEL, *MODELS)])
 
     @property
-    def is_rendered_as_in_0_5(self) -> bool:
-        """Whether it comes from a trace or a pinned test whose charts had no stand-ins, and Helm's own version."""
-        return (self.release if MODEL in self.settings else self.stored_by) <= Release.V0_5
+    def rendered_by(self) -> Release:
+        """The release by whose rules its sources are guessed and rendered."""
+        return self.release if MODEL in self.settings else self.stored_by
 
     @property
     def names_a_question(self) -> bool:

@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.targets.named_sources import NamedSources
 from clusterproof.checker.inputs.targets.programs import refuse_unused_options, render, texts_of
 from clusterproof.checker.inputs.targets.python_targets import loaded_subject, python_subject
 from clusterproof.checker.inputs.targets.ranges import refuse_ranges
+from clusterproof.checker.inputs.targets.release import Release
 from clusterproof.checker.inputs.targets.request import Request, merged, paths_in
 from clusterproof.checker.inputs.targets.subject import Preparation, Subject
 from clusterproof.paths import relative_path
@@ -113,7 +114,8 @@ def with_rendered(request: Request, typed: Sequence[str]) -> Request:
         settings,
         namespace=request.namespace,
         kube_version=partial(given_version, request),
-        has_stand_ins=not (settings.values or request.is_rendered_as_in_0_5),  # typed values are for the local chart
+        has_stand_ins=request.rendered_by > Release.V0_5 and not settings.values,  # these are for the local chart
+        guesses_as_in_0_6=request.rendered_by <= Release.V0_6,
     )
     declared = [each for each in request.declarations if each.sources]
     # The cache stays out of the request, which has to be pickled for other processes.

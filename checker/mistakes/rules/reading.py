@@ -35,6 +35,7 @@ def notes_of_remarks(facts: ManifestFacts, flaw: Flaw) -> Iterator[Note]:
         "": QUOTED,
         "port": QUOTED,
         "namespace": QUOTED,
+        "made up": "{0:kind} sends requests to Service/{1}. Are both deployed in one namespace?",
         "unread": "{0:kind} sends requests to Service/{1}. Is that among what was not read?",
         "operator": "{0:kind} leads to a port that Service/{1} is not known to have. Does its operator add it?",
     },
@@ -59,7 +60,9 @@ def missing_backend(facts: ManifestFacts) -> Iterator[Note]:
         spaces = {each.metadata.namespace for each in facts.manifests.services if each.metadata.name == name}
         is_open = spaces and "default" in (route.namespace, *spaces)  # which stands for any that is not written down
         case = "unread" if note.origin is Basis.ASSUMED and not spaces else ""
-        if all((each.kind, each.name) != ("Service", name) for each in facts.coverage.omitted):  # else that is reported
+        if spaces and not facts.manifests.made_up_namespaces.isdisjoint((route.namespace, *spaces)):
+            yield evolve(note, case="made up", origin=Basis.ASSUMED)
+        elif all((e.kind, e.name) != ("Service", name) for e in facts.coverage.omitted):  # else that is reported
             yield _in_other_namespace(note, spaces) if is_open else evolve(note, case=case)
 
 

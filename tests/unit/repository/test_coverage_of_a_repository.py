@@ -78,8 +78,8 @@ def test_a_chart_beside_its_manifests_is_a_variant():
     write({**chart("charts/shop"), **installed("deploy", "live", "shop"), "../mine.yaml": "web: {replicas: 3}"})
 
     assert replicas(read({})) == {"live/shop": 1}
-    assert replicas(read({}, environment="charts/shop"))["shop/shop-shop"] == 1
-    assert replicas(read({}, values=("../mine.yaml",)))["shop/shop-shop"] == 3
+    assert replicas(read({}, environment="charts/shop"))["shop-shop"] == 1
+    assert replicas(read({}, values=("../mine.yaml",)))["shop-shop"] == 3
 
 
 @pytest.mark.slow
@@ -88,7 +88,7 @@ def test_a_name_alone_makes_no_variant():
     """A chart whose workload has another image is another application."""
     files = {name: text.replace("main:1", "other:1") for name, text in installed("deploy", "live", "shop").items()}
 
-    assert sorted(replicas(read({**chart("charts/shop"), **files}))) == ["live/shop", "shop/shop-shop"]
+    assert sorted(replicas(read({**chart("charts/shop"), **files}))) == ["live/shop", "shop-shop"]
 
 
 @pytest.mark.parametrize(
@@ -154,4 +154,4 @@ def test_a_loose_service_yields_to_a_chart():
     service = workload("shop-shop").partition("---\n")[2].replace("metadata:", "metadata:\n  namespace: shop")
     found = read({**chart("charts/shop"), "cloud/lb.yaml": service.replace("8080", "80")})
 
-    assert (replicas(found), len(found.services)) == ({"shop/shop-shop": 1}, 1)
+    assert (replicas(found), len(found.services)) == ({"shop-shop": 1}, 1)

@@ -115,10 +115,10 @@ def test_remote_charts_are_fetched_only_on_request(server):
     }
     found = read(files)
 
-    assert replicas(found) == {"shop/shop-shop": 3}
+    assert replicas(found) == {"shop-shop": 3}
     assert (omitted(found), server.requests) == ([("HelmRelease", "b", "remote"), ("chart", "db", "remote")], [])
     found = read({}, fetch=True)
-    assert (replicas(found), omitted(found)) == ({"apps/b-db": 2, "shop/shop-db": 1, "shop/shop-shop": 3}, [])
+    assert (replicas(found), omitted(found)) == ({"apps/b-db": 2, "shop-db": 1, "shop-shop": 3}, [])
     assert place(found, "b-db", replicas=3) == "web.replicas flux/b.yaml:5"
 
 

@@ -63,10 +63,10 @@ def test_defaults_are_drilled_only_if_nothing_supplies_values(files, is_drilled)
 @pytest.mark.slow
 @needs_helm
 def test_values_add_to_those_of_the_environment():
-    """--values comes on top of the chart's file for production."""
+    """With --environment, --values comes on top of the chart's file for production."""
     files = {**chart("shop"), "shop/values-prod.yaml": "web: {replicas: 3}", "../image.yaml": "image: a"}
 
-    assert replicas(read(files, values=("../image.yaml",))) == {"shop-shop": 3}
+    assert replicas(read(files, environment="prod", values=("../image.yaml",))) == {"shop-shop": 3}
 
 
 @pytest.mark.slow

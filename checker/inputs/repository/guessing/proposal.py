@@ -7,7 +7,7 @@ import os
 import shlex
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import closing, suppress
+from contextlib import closing
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -22,8 +22,15 @@ from clusterproof.checker.inputs.repository.guessing.recipes import Recipe
 from clusterproof.checker.inputs.repository.guessing.search import Search
 from clusterproof.checker.inputs.repository.plain_files import TEMPLATE
 from clusterproof.checker.inputs.repository.sources import UNKNOWN_VALUES, DeclaredSource
-from clusterproof.checker.inputs.repository.standalone_charts import release_name
-from clusterproof.checker.inputs.repository.units import CHART, FILES, KUSTOMIZATION, Rendered, Skipped, Unit
+from clusterproof.checker.inputs.repository.units import (
+    CHART,
+    FILES,
+    KUSTOMIZATION,
+    GuessedNamespace,
+    Rendered,
+    Skipped,
+    Unit,
+)
 from clusterproof.checker.inputs.repository.workspace import Settings, Workspace
 from clusterproof.data_classes import define, frozen
 from clusterproof.models.kubernetes.api import Source
@@ -60,13 +67,23 @@ class Entry:
         """Its path or command."""
         return str(next(iter(self.fields.values())))
 
+    def with_namespace(self, guess: GuessedNamespace | None) -> Entry:
+        """The entry with a guessed namespace, which the user is asked to confirm."""
+        if not (guess and guess.name):
+            return self
+        key, to_do = "namespace", "The namespace is a guess. Make sure that it is the right one."
+        if guess.is_made_up:
+            key, to_do = "made_up_namespace", "This chart collides with another source. Set its real `namespace`."
+        return evolve(self, fields={**self.fields, key: guess.name}, to_do=f"{self.to_do} {to_do}".strip())
+
     @cached_property
     def source(self) -> DeclaredSource:
         """The source that a check file with this entry declares."""
         return DeclaredSource(
             kind=next(iter(self.fields)),
             text=self.name.strip(),
-            namespace=self.fields.get("namespace", ""),
+            namespace=self.fields.get("namespace") or self.fields.get("made_up_namespace", ""),
+            is_namespace_made_up="made_up_namespace" in self.fields,
             values=self.fields.get("values", ()),
             assignments=self.fields.get("set", ()),
             place=Source(self.name, 1),
@@ -140,8 +157,10 @@ class _Proposer:
         """The units that were read, the commands for other tools, and the units that were skipped."""
         for each in self._roots:
             doubt = self._doubt(each)
-            for entry in self._entries_of(each.unit, whole_folders=not (doubt or each.assumed_namespace)):
-                fields = {**entry.fields, **({"namespace": each.assumed_namespace} if each.assumed_namespace else {})}
+            # The trial places the charts, because only it renders them with the values of their recipes.
+            namespace = each.assumed_namespace if each.unit.kind == CHART else each.likely_namespace
+            for entry in self._entries_of(each.unit, whole_folders=not (doubt or namespace)):
+                fields = {**entry.fields, **({"namespace": namespace} if namespace else {})}
                 yield evolve(entry, fields=fields, doubt=entry.doubt or doubt, is_question=bool(doubt))
         yield from self._commands()
         yield from self._skipped()
@@ -244,7 +263,7 @@ class _Proposer:
     @cached_property
     def _plain_folders(self) -> dict[Path, Sequence[Path]]:
         """The files of the units of plain files that are not in doubt and need no `namespace`, by their folder."""
-        units = (e for e in self._roots if e.unit.kind == FILES and not (self._doubt(e) or e.assumed_namespace))
+        units = (e for e in self._roots if e.unit.kind == FILES and not (self._doubt(e) or e.likely_namespace))
         found: dict[Path, Sequence[Path]] = {}
         for files in (self.search.read[each].files for each in units):
             found[files[0].parent] = [*found.get(files[0].parent, ()), *files]
@@ -266,7 +285,7 @@ class _Proposer:
         if not files and recipe is not None and (not recipe.is_command or recipe.has_values_files):
             files = [UNKNOWN_VALUES]
         more = {
-            "namespace": (recipe and recipe.option("-n", "--namespace")) or self._own_namespace(chart),
+            "namespace": recipe and recipe.option("-n", "--namespace"),
             "values": files,
             "set": [*supplier.assignments] if supplier else [],
         }
@@ -275,13 +294,6 @@ class _Proposer:
         if UNKNOWN_VALUES in files:  # with `set` alone, a drill would not say that the values are the defaults
             unfinished = {key: fields.pop(key) for key in ("values", "set") if key in fields}
         return Entry(fields=fields, unfinished=unfinished, recipe=recipe, to_do=_values_to_do(supplier, own, files))
-
-    def _own_namespace(self, chart: Path) -> str:
-        """Several charts get a namespace each, so that their objects cannot collide."""
-        with suppress(ManifestError):
-            if sum(each.unit.kind == CHART for each in self._roots) > 1:
-                return release_name(self.search.workspace, chart)
-        return ""
 
     def _commands(self) -> Iterator[Entry]:
         """An entry for each file of another tool. Of the commands, only the most likely complete one is switched on."""

@@ -20,6 +20,7 @@ from clusterproof.checker.inputs.repository.gitops import UnitTree, is_read_with
 from clusterproof.checker.inputs.repository.guessing.candidates import SERVING, Candidate, Candidates, values_of
 from clusterproof.checker.inputs.repository.guessing.chart_values import ChartValues
 from clusterproof.checker.inputs.repository.guessing.dumped_cluster import dump_among
+from clusterproof.checker.inputs.repository.guessing.namespaces import DEFAULT, guessed_namespaces, lacks_namespace
 from clusterproof.checker.inputs.repository.guessing.other_tools import Tool, tool_of, unit_of
 from clusterproof.checker.inputs.repository.guessing.reach import mark_deployers
 from clusterproof.checker.inputs.repository.kustomizations import NAMES
@@ -31,6 +32,8 @@ from clusterproof.checker.inputs.repository.units import (
     CHART,
     FILES,
     KUSTOMIZATION,
+    UNREADABLE,
+    GuessedNamespace,
     NotRenderedError,
     Rendered,
     Skipped,
@@ -50,13 +53,13 @@ from clusterproof.wording import listed
 _WORKLOAD = re.compile(rf"^kind: *[\"']?({'|'.join(sorted(WORKLOADS))})\b", re.MULTILINE)
 
 
-def folders_among(paths: Iterable[str], namespace: str) -> dict[str, Deployed]:
+def folders_among(paths: Iterable[str], namespace: str, *, as_in_0_6: bool = False) -> dict[str, Deployed]:
     """Read the folders among some paths without any program. Raises ManifestError."""
     found: dict[str, Deployed] = {}
     for name in paths:
         path = Path(name)
         if is_directory(path):
-            found[name] = read_folder(path, Settings(namespace=namespace))
+            found[name] = read_folder(path, Settings(namespace=namespace, guesses_as_in_0_6=as_in_0_6))
         elif path.name in NAMES:
             raise ManifestError(name, 1, "file", f"is a kustomization; write -k {path.parent}")
     return found
@@ -105,6 +108,7 @@ class Search:
         self.candidates.search(self.values.files)
         self._read_dump()
         self._read_all()
+        self._settle_namespaces()
         self._name_tools(tools)
         self._name_links(found.links)
         self.warnings += [f"{each.file}: not searched, because it cannot be read." for each in found.unreadable]
@@ -273,7 +277,10 @@ class Search:
         return Source(self.workspace.shown(candidate.path / CHART_FILE), 1) if candidate.unit.kind == CHART else None
 
     def _render(self, candidate: Candidate, into: Rendered, *, several: bool) -> None:
-        """Render a candidate. several: whether there are other units, so that each may have a namespace of its own."""
+        """Render a candidate. several: whether there are other units.
+
+        Until all units are known, a chart has a namespace of its own, so that a shared name does not make it a variant.
+        """
         guesses, made_up = several and not self.workspace.settings.namespace, ""
         if candidate.kustomization is not None:
             render_kustomization(self.workspace, candidate.kustomization, into)
@@ -285,13 +292,48 @@ class Search:
             self.plain.render(candidate.files, into)
         if guesses and (namespace := _usual_namespace(into, made_up)) not in ("", made_up or "default"):
             if made_up:  # templates may use the namespace anywhere
-                into.resources, into.omitted, into.errors, into.warnings = [], [], [], []
                 self._render_chart(candidate.path, into, namespace)
             into.resources = [in_default_namespace(each, namespace) for each in into.resources]
             into.assumed_namespace = namespace
 
+    def _settle_namespaces(self) -> None:
+        """Move the units that name no namespace to where the other units suggest."""
+        settings, tree = self.workspace.settings, self.tree
+        if settings.namespace or settings.guesses_as_in_0_6:
+            return
+        tops = (each for each in self.read if each in tree.parents and self.read[each] is not self.dump)
+        earlier = {each: _namespace_of(each) for each in tops if lacks_namespace(each) and not each.assumed_namespace}
+        known = {each: settings.namespaces.get(each.unit.path_in(self.workspace.folder)) for each in earlier}
+        for unit, guess in known.items():
+            self._move(unit, guess or GuessedNamespace())
+        undecided = [each for each in earlier if not (known[each] or each.made_up_namespace)]
+        for unit, guess in guessed_namespaces([*tree.parents], undecided).items():
+            self._move(unit, guess)
+        for unit, namespace in earlier.items():
+            if namespace != (unit.likely_namespace or unit.made_up_namespace or DEFAULT) and unit in tree.parents:
+                unit.earlier_namespace = namespace
+                tree.follow_again(unit)
+
+    def _move(self, unit: Rendered, guess: GuessedNamespace) -> None:
+        chart, before = self.read[unit].path, _namespace_of(unit)
+        if unit.unit.kind != CHART:
+            unit.resources = [in_default_namespace(each, guess.name) for each in unit.resources]
+        elif before != (guess.name or DEFAULT):
+            try:
+                self._render_chart(chart, unit, guess.name)
+            except (NotRenderedError, *UNREADABLE):  # some charts refuse the default namespace
+                self._render_chart(chart, unit, before)
+                guess = GuessedNamespace(before, is_made_up=True)
+        unit.guessed_namespace = guess
+
+    @property
+    def _has_only_typed_values(self) -> bool:
+        """Whether the user has named values, and has not asked for those of an environment, too."""
+        settings = self.workspace.settings
+        return bool(settings.values) and not (settings.environment or settings.guesses_as_in_0_6)
+
     def _render_chart(self, chart: Path, into: Rendered, namespace: str) -> None:
-        """Render a chart with the values of the environment, or with its defaults if nothing else supplies any."""
+        """Render a chart with the user's values, those of the environment, or its defaults if nothing supplies any."""
         workspace, own = self.workspace, self.values.own(chart)
         if not (own or workspace.settings.values) and (supplier := self.values.supplier(chart)):
             files = listed([*map(workspace.shown, supplier.files)])
@@ -299,12 +341,37 @@ class Search:
             raise NotRenderedError(
                 Reason.VALUES, f"its default values are not used, because {where} seems to override them"
             )
+        if not (own and self._has_only_typed_values):
+            self._render_with(own, chart, into, namespace)
+            return
+        try:
+            self._render_with((), chart, into, namespace)
+        except NotRenderedError as error:
+            try:
+                self._render_with(own, chart, into, namespace)
+            except (NotRenderedError, *UNREADABLE):
+                raise error from None  # the user has not asked for the guessed file
+            into.needed_values = [*map(workspace.shown, own)]
+
+    def _render_with(self, values: Iterable[Path], chart: Path, into: Rendered, namespace: str) -> None:
+        """Replace what an earlier attempt has given."""
+        workspace = self.workspace
+        for earlier in (
+            into.resources,
+            into.omitted,
+            into.errors,
+            into.warnings,
+            into.releases,
+            into.looked_up,
+            into.silent,
+        ):
+            earlier.clear()
         source = DeclaredSource(
             kind=CHART,
             text=str(chart),
             place=Source(workspace.shown(chart / CHART_FILE), 1),
             namespace=namespace,
-            values=[os.fspath(each) for each in own],
+            values=[os.fspath(each) for each in values],
         )
         try:
             render_chart(workspace, source, into)
@@ -326,7 +393,8 @@ class Search:
         tree, environments, weights = self.tree, self.tree.environments, self.weights()
         units = [each for each in tree.parents if each.resources or each.omitted or each.errors]
         paths = [each.unit.path for each in units if each.unit.path is not None]
-        has_choice = any(environments.name_of(each) or environments.chosen_in(each) for each in paths)
+        has_values = not self._has_only_typed_values or any(each.needed_values for each in units)
+        has_choice = any(environments.name_of(e) or (has_values and environments.chosen_in(e)) for e in paths)
         has_choice = has_choice or Skipped.ENVIRONMENT in tree.skipped.values()  # the chosen one may be empty
         # A folder that is one kustomization, or has only manifests, leaves nothing to guess.
         is_plain = all(e.unit.path == self.workspace.folder and e.unit.kind in (FILES, KUSTOMIZATION) for e in units)
@@ -348,6 +416,11 @@ class Search:
             doubtful=_doubtful_units(tree, weights),
             is_repository=self.workspace.folder == self.workspace.root,
         )
+
+
+def _namespace_of(unit: Rendered) -> str:
+    """The namespace for which a unit was rendered."""
+    return unit.releases[0].name[0] if unit.unit.kind == CHART else DEFAULT
 
 
 def _usual_namespace(unit: Rendered, made_up: str) -> str:

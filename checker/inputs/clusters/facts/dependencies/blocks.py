@@ -24,7 +24,7 @@ from clusterproof.models.kubernetes.api.traffic import Backend
 from clusterproof.models.kubernetes.api.written import WrittenObject
 from clusterproof.models.kubernetes.decisions.network_policy import Decision, End, KnownLabels, Truth, connection
 from clusterproof.models.kubernetes.decisions.service_ports import Port
-from clusterproof.models.kubernetes.decisions.webhooks import namespace_labels
+from clusterproof.models.kubernetes.decisions.webhooks import NAME_LABEL, namespace_labels
 from clusterproof.models.kubernetes.manifests.network_policies import NETWORK_POLICY, network_policies
 from clusterproof.models.kubernetes.manifests.routes import routes
 from clusterproof.models.kubernetes.setup.workloads import Workload, full_name, template_of, workloads_of
@@ -181,6 +181,7 @@ class _Network:
         found = best(targets)
         if found.policy is not None:
             is_certain = found.is_allowed is Truth.NO and best(detours).is_allowed is Truth.NO
+            is_certain &= not self._rests_on_made_up_namespace(found, [*clients, *(end for end, _ in targets)])
             yield Block(
                 client=client,
                 server=server,
@@ -189,6 +190,16 @@ class _Network:
                 ports=tuple(dict.fromkeys(number for _, (number, _) in targets)),
                 doubt=Doubt.NONE if is_certain else Doubt.LABELS,
             )
+
+    def _rests_on_made_up_namespace(self, refusal: Decision, ends: Sequence[End]) -> bool:
+        """Whether a policy admits some peers, among which the real namespace of a chart may be."""
+        assert refusal.policy is not None
+        namespaces = {each.namespace.labels.get(NAME_LABEL) for each in ends} - {None}
+        rules = refusal.policy.egress if refusal.is_egress else refusal.policy.ingress
+        peers = [peer for rule in rules or () for peer in rule.peers]
+        is_open = any(len(namespaces) > 1 or each.namespaces for each in peers)
+        is_known = all(each.namespace.labels for each in ends)  # an unknown end has had the benefit of the doubt
+        return is_open and is_known and not namespaces.isdisjoint(self._manifests.made_up_namespaces)
 
     def _behind(self, service: str) -> list[Workload]:
         return selected(self._services[service], self._index) if service in self._services else []

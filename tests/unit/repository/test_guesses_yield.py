@@ -1,0 +1,189 @@
+"""A guess of values or of a namespace neither overrules the user nor decides a verdict."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+from support.kubernetes.builder import app, as_text, budget, mounts, quota, thing
+from unit.repository.repositories import chart, needs_helm, read, replicas, write
+
+from clusterproof.checker.inputs.repository.workspace import Settings
+from clusterproof.checker.inputs.targets.reading_sources import rendered_for_test
+from clusterproof.checker.inputs.targets.release import Release
+from clusterproof.checker.inputs.targets.request import Request
+
+pytestmark = [pytest.mark.slow, needs_helm]
+
+PRODUCTION = chart("a") | {"a/values-production.yaml": "{web: {replicas: 2}, key: a}", "mine.yaml": "other: 1"}
+SAME_NAME = thing("ConfigMap", "settings")
+CLAIM = {"storageClassName": "manual", "accessModes": ["ReadWriteMany"], "resources": {"requests": {"storage": "1Gi"}}}
+RESERVED = {
+    "storageClassName": "manual",
+    "accessModes": ["ReadWriteMany"],
+    "capacity": {"storage": "1Gi"},
+    "nfs": {"server": "files.invalid", "path": "/"},
+}
+
+
+def _text(*objects):
+    """Return objects and lists of them without their namespace."""
+    flat = [each for one in objects for each in (one if isinstance(one, list) else [one])]
+    items = filter(None, yaml.safe_load_all(as_text(*flat)))
+    return as_text(*(each | {"metadata": {"name": each["metadata"]["name"]}} for each in items))
+
+
+def _chart(name, *objects):
+    return {
+        f"{name}/Chart.yaml": f"apiVersion: v2\nname: {name}\nversion: 1.0.0",
+        f"{name}/templates/all.yaml": _text(*objects),
+        f"{name}/templates/empty.yaml": "{{ if false }}{{ end }}",  # without it, the folder counts as plain files
+    }
+
+
+def _with_volume(name, **volume):
+    """Return a workload whose volume is reserved in the namespace shop."""
+    return [
+        app(name, replicas=1, pod=mounts(name)),
+        thing("PersistentVolumeClaim", name, spec=CLAIM),
+        thing("PersistentVolume", name, spec=RESERVED | {"claimRef": {"name": name, "namespace": "shop"}} | volume),
+        thing("StorageClass", "manual", "storage.k8s.io/v1", provisioner="kubernetes.io/no-provisioner"),
+    ]
+
+
+@pytest.fixture
+def check(run):
+    """Return a function that checks the current folder, and gives the exit code and whether a proof has a limit."""
+
+    def command(*words, event="container-crash"):
+        code, text = run("check", "-f.", "--event", event, "--cores=1", "--try-fixes=off", *words)
+        return code, "PROVED, but" in text
+
+    return command
+
+
+@pytest.mark.parametrize(
+    ("settings", "count"), [({}, 1), ({"environment": "prod"}, 2), ({"guesses_as_in_0_6": True}, 2)]
+)
+def test_typed_values_replace_the_guessed_file(settings, count):
+    """Only an environment, or an old trace, asks for both."""
+    assert [*replicas(read(PRODUCTION, values=("mine.yaml",), **settings)).values()] == [count]
+
+
+@pytest.mark.parametrize("command", ["check", "drill"])
+def test_a_needed_guess_comes_first(run, command):
+    """A chart that does not render with the typed values gets the guessed file, and the report begins with that."""
+    write(PRODUCTION | {"a/templates/key.yaml": "# {{ required `set it` .Values.key }}"})
+
+    assert "values-production.yaml" in run(command, "-fa", "--values=mine.yaml", "--event=rollout", "--cores=1")[1][:60]
+
+
+@pytest.mark.parametrize(
+    ("web", "db", "names"),
+    [
+        (app(), app("db"), {"web", "db"}),
+        ([app(), SAME_NAME], [app("db"), SAME_NAME], {"web/web", "db/db"}),
+        ([app(), quota({"pods": 3})], app("db"), {"web/web", "db/db"}),
+        (app(), _with_volume("db"), {"shop/web", "shop/db"}),
+        ([app(), SAME_NAME], [*_with_volume("db"), SAME_NAME], {"web", "shop/db"}),
+        ([app(), thing("Namespace", "db")], app("db"), {"web", "db/db"}),
+    ],
+)
+def test_only_a_collision_makes_up_a_namespace(web, db, names):
+    """Other charts go where the objects suggest."""
+    assert {*replicas(read(_chart("web", web) | _chart("db", db)))} == names
+
+
+@pytest.mark.parametrize(("more", "name"), [({}, "shop/web"), ({"c/all.yaml": _text(quota({"pods": 1}))}, "web")])
+def test_plain_files_follow_what_they_name(more, name):
+    """They do not escape from a quota in this way."""
+    settings = SAME_NAME | {"metadata": {"name": "settings", "namespace": "shop"}}
+    web = app("web", {"envFrom": [{"configMapRef": {"name": "settings"}}]})
+
+    assert [*replicas(read({"a/all.yaml": _text(web), "b/all.yaml": as_text(settings)} | more))] == [name]
+
+
+@pytest.mark.parametrize(("size", "code"), [("1Gi", 0), ("1Mi", 1)])
+def test_a_made_up_namespace_refutes_nothing(run, check, size, code):
+    """A reserved volume only limits the proof, also after `init`, and one that is too small still fails."""
+    write(
+        _chart("web", _with_volume("web"), SAME_NAME)
+        | _chart("db", _with_volume("db", capacity={"storage": size}), SAME_NAME)
+    )
+
+    assert check() == (code, True)
+    run("init")
+    assert [each["made_up_namespace"] for each in yaml.safe_load(Path("clusterproof.yaml").read_text())["sources"]] == [
+        "db",
+        "web",
+    ]
+    assert check() == (code, True)
+
+
+def _declare(key, web, others):
+    sources = f"sources: [{{chart: web, {key}: web}}, k8s]"
+    write(_chart("web", web) | {"k8s/all.yaml": _text(others), "clusterproof.yaml": sources})
+
+
+@pytest.mark.parametrize(("key", "answer"), [("made_up_namespace", (0, True)), ("namespace", (1, False))])
+def test_an_affinity_crosses_a_made_up_namespace(check, key, answer):
+    """It does not cross one that the user has named."""
+    term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "db"}}}
+    pod = {"affinity": {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
+    _declare(key, app(replicas=1, pod=pod), app("db", replicas=1))
+
+    assert check() == answer
+
+
+@pytest.mark.parametrize(("key", "is_certain"), [("made_up_namespace", False), ("namespace", True)])
+def test_a_policy_may_admit_the_real_namespace(run, key, is_certain):
+    """The block is certain only in a namespace that the user has named."""
+    spec = {"podSelector": {}, "ingress": [{"from": [{"podSelector": {}}]}]}
+    _declare(
+        key, app(replicas=1), [app("db", replicas=1), thing("NetworkPolicy", "own", "networking.k8s.io/v1", spec=spec)]
+    )
+    with Path("clusterproof.yaml").open("a") as file:
+        file.write("\nneeds: {Deployment/web/web: {Service/default/db: requests}}")
+    _, text = run("drill", "--event=rollout", "--cores=1", "-v")
+
+    assert ("[blocked-dependency]" in text, "question[blocked-dependency]" in text) == (True, not is_certain)
+
+
+def test_a_budget_of_another_unit_is_not_lost(check):
+    """It blocks the drain of a chart, and limits the proof if that has a made-up namespace."""
+    _declare("made_up_namespace", app(replicas=1), budget(minAvailable=1))
+
+    assert check(event="upgrade") == (0, True)
+    Path("clusterproof.yaml").unlink()
+    assert check(event="upgrade")[0] == 1
+
+
+def test_another_guess_makes_no_finding_new(check):
+    """A baseline with the namespaces of release 0.6 still fits, and so does a version in which the charts collided."""
+    web = _chart("web", app(replicas=1), budget(minAvailable=1), SAME_NAME)
+    old = web | _chart("db", SAME_NAME)
+    write(old | {f"../old/{name}": text for name, text in old.items()})
+
+    assert check("--json=../old.json", event="upgrade")[0] == 1
+    assert json.loads(Path("../old.json").read_text())["cells"][0]["workload"] == "Deployment/web/web"
+    write(_chart("db", thing("ConfigMap", "other")))
+    assert [check(each, event="upgrade")[0] for each in ("--baseline=../old.json", "--from=../old")] == [0, 0]
+
+
+def test_an_old_trace_keeps_its_namespaces():
+    """Its steps name them."""
+    write(_chart("web", app()) | _chart("db", app("db")))
+    request = rendered_for_test(Request(manifests=(".",), stored_by=Release.V0_6, rendering=Settings(programs=True)))
+
+    assert {each.namespace for each in request.rendered["."].resources} == {"web", "db"}
+
+
+def test_init_drops_no_environment(run):
+    """A change of a dropped one would count as not read."""
+    names = {"production", "dev", "qa", "sandbox", "staging"}
+    write({f"envs/{name}/web.yaml": _text(app()) for name in names})
+    run("init")
+
+    assert yaml.safe_load(Path("clusterproof.yaml").read_text())["environments"].keys() == names
