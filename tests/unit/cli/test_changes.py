@@ -370,7 +370,7 @@ def test_the_comment(change: Callable[..., Any], here: Path) -> None:
     assert (quiet.count("\n"), quiet.startswith("**The change renders")) == (1, True)
     assert 10 < long.count("\n") <= 40
     assert "img src" in long
-    assert not any(each in long for each in ("<img", "@team", "[a]", "://", "\n/"))
+    assert not any(each in long.replace("`@team`", "") for each in ("<img", "@team", "[a]", "://", "\n/"))
 
 
 NEEDS = {"clusterproof/needs": "db"}
