@@ -54,7 +54,14 @@ def unknown_parts(manifests: Manifests, declared: Collection[tuple[str, str]] = 
         UnknownPart(ref=each.owner, destinations=frozenset([each.owner.namespace]), is_read=True)
         for each in fields_with_other_pods(manifests)  # the workloads of their objects have a limit of their own
     )
-    return [*map(_unread_part, manifests.omitted), *_unknown_objects(manifests, declared), *partly_known]
+    parts = (*map(_unread_part, manifests.omitted), *_unknown_objects(manifests, declared), *partly_known)
+    return [_beside_made_up(each, manifests.made_up_namespaces) for each in parts]
+
+
+def _beside_made_up(part: UnknownPart, made_up: frozenset[str]) -> UnknownPart:
+    """A made-up namespace may stand for any real one."""
+    is_known = bool(part.destinations) and part.destinations.isdisjoint(made_up)
+    return evolve(part, destinations=part.destinations | made_up if is_known else frozenset())
 
 
 def parts_with_pods(applied: Iterable[Manifests], request: Request) -> list[UnknownPart]:
