@@ -13,6 +13,7 @@ from clusterproof.checker.search.walks.starts import Starts
 MIN_STEPS = 120
 """Runs begin until they have taken this many steps, and one more for every `STATES_PER_STEP` states of the proof."""
 STATES_PER_STEP = 20
+"""The states that ways have skipped count, too."""
 
 RUNS_PER_START = 3
 """Runs share an initial state, because drawing one takes longer than a run."""
@@ -47,7 +48,7 @@ class RandomRuns:
     def take(self) -> None:
         """Raises MissedStartError, DeclinedError for any other miss, and Cut."""
         search = self._search
-        allowance = MIN_STEPS + len(search.seen) // STATES_PER_STEP
+        allowance = MIN_STEPS + (len(search.seen) + search.ways.skipped) // STATES_PER_STEP
         while self.count + self.steps < allowance:
             start = self._starts.drawn(self._chance.getrandbits(30))
             if start is None or search.reduced.key(start) not in search.rests:
