@@ -45,9 +45,9 @@ class _Signature(NamedTuple):
 class _Owner:
     """The slots of one object, place or region."""
 
-    def __init__(self, name: Any, first: Hashable, slots: Sequence[_Slot]) -> None:
+    def __init__(self, name: Any, first: Hashable, slots: Sequence[_Slot], unread: Collection[int]) -> None:
         self.name, self.first, self.slots = name, first, slots
-        self.text = itemgetter(*(each.slot for each in slots))
+        self.text = itemgetter(*_stretches((each.slot for each in slots), unread))
         self.known: dict[object, _Signature] = {}
 
 
@@ -67,7 +67,7 @@ class StateKeys:
                 slots[owner].append(_Slot(slot, self._number(meaning), place))
         owners = defaultdict[Any, list[_Owner]](list)
         for (of, name), own in slots.items():
-            owners[of].append(_Owner(name, self.class_of(of, name), own))
+            owners[of].append(_Owner(name, self.class_of(of, name), own, unread))
         self._objects = [*owners[equal.object_type], *owners[None]]
         self._places, self._regions = owners[equal.place_type], owners[equal.region_type]
         owned = {each.slot for own in slots.values() for each in own}
@@ -88,10 +88,11 @@ class StateKeys:
         if self._regions:
             places = self._with_regions(row, places, objects, forgets=forgets)
         names = places if forgets else _distinct_names(places, objects)
-        placed = [
-            self._number((own, *sorted([(kind, names[at]) for kind, at in links]))) if links else own
-            for own, links in objects
-        ]
+        numbers = {
+            (own, links): self._number((own, *sorted([(kind, names[at]) for kind, at in links]))) if links else own
+            for own, links in dict.fromkeys(objects)  # most replicas are alike
+        }
+        placed = map(numbers.__getitem__, objects)
         return self._number("".join(self._rest(row))), *_counted(places.values(), forgets=forgets), *sorted(placed)
 
     def _type_of(self, hint: Any) -> Any:
@@ -167,6 +168,15 @@ class StateKeys:
         order = sorted(regions, key=lambda region: (regions[region], sorted(held[region]), sorted(spread[region])))
         names = {region: (number, regions[region]) for number, region in enumerate(order)}
         return {at: self._number(("in", names.get(region_of.get(at)), signature)) for at, signature in places.items()}
+
+
+def _stretches(slots: Iterable[int], unread: Collection[int]) -> list[slice]:
+    """Slices with these slots and the unread ones between them. A few slices are faster than many characters."""
+    found: list[slice] = []
+    for slot in sorted(slots):
+        goes_on = found and all(each in unread for each in range(found[-1].stop, slot))
+        found.append(slice(found.pop().start if goes_on else slot, slot + 1))
+    return found
 
 
 def _counted(signatures: Iterable[int], *, forgets: bool) -> list[int]:
