@@ -23,7 +23,13 @@ from clusterproof.checker.recovery.excuse_search import (
 )
 from clusterproof.checker.recovery.guarantees import with_allowance
 from clusterproof.checker.recovery.impossible import limits_of_event
-from clusterproof.checker.recovery.large_searches import allowance_of, as_simulated, is_too_large, only_simulated
+from clusterproof.checker.recovery.large_searches import (
+    allowance_of,
+    as_simulated,
+    is_too_large,
+    only_simulated,
+    with_allowed_work,
+)
 from clusterproof.checker.recovery.plan import EventPlan, Promise, WorkloadGroup
 from clusterproof.checker.recovery.planning import with_its_guards
 from clusterproof.checker.recovery.playback import is_real
@@ -53,6 +59,7 @@ from clusterproof.limits import Effect, Limit, LimitKind
 from clusterproof.models.kubernetes.api.manifests import is_workload
 from clusterproof.models.kubernetes.one_way_needs import Delay, with_delays, without_uncordon
 from clusterproof.models.kubernetes.state.scope import ClusterScope
+from clusterproof.properties.needed_excuses import NEEDS_NO_EXCUSE
 from clusterproof.properties.own import workload_of
 from clusterproof.properties.workloads import CONVERGE
 from clusterproof.system import Bounds
@@ -170,6 +177,10 @@ class EventSearch:
         preparation = Preparation(bounds=bounds, separate_groups=separate, known_models=self.plan.known_models)
         subject = with_time_left(self.plan.subject_for(request, preparation), bounds, preparation)
         system = subject.system if self.has_uncordon else without_uncordon(subject.system)
+        # No simulation answers for a search of excuses, and separate groups each have fewer pods.
+        is_exempt = request.properties == (NEEDS_NO_EXCUSE,) or subject.groups
+        if self.limit_if_large is LimitKind.LARGE_SEARCH and not is_exempt:
+            system = with_allowed_work(self.plan.request, system)
         subject = attrs.evolve(subject, system=with_delays(system, delays))
         check = attrs.evolve(check, audit=False)
         if self.group.judged_elsewhere:  # their refutations are dropped, so they must not end the search

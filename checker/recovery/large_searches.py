@@ -1,4 +1,4 @@
-"""Lets a search that passes its allowance of states end without a verdict, so that size alone fails no run.
+"""Lets a search that passes its allowance end without a verdict, so that size alone fails no run.
 
 Only the report sees such a result. Whatever rests on a search, such as the drain of another group, sees UNDETERMINED.
 """
@@ -27,6 +27,11 @@ from clusterproof.system import Bounds, System
 
 MAX_STATES = 20_000
 """The allowance of each search with `large_searches: simulate`."""
+MAX_WORK = 280_000
+"""The same in states times pods, because each pod makes a state more expensive.
+
+Up to 14 pods keep all their states. That is about the largest Deployment whose rollout or reboot fits in them.
+"""
 MAX_ADDED_STATES = 100_000
 """Without that setting, the allowance of a search that `--event all` adds for a circular wait."""
 
@@ -56,6 +61,17 @@ def allowance_of(request: Request, question: Question, bounds: Bounds) -> tuple[
     if question.is_added and states > MAX_ADDED_STATES:
         return attrs.evolve(bounds, states=MAX_ADDED_STATES), LimitKind.ONLY_SIMULATED
     return bounds, None
+
+
+def with_allowed_work(request: Request, system: System[Any]) -> System[Any]:
+    """The system of a search that the setting may end, with fewer states if it has many pods.
+
+    A bound on states that the user has given stays. The placements are found before, because all events share them.
+    """
+    if request.bounds.get("states") or system.bounds.states != MAX_STATES:
+        return system
+    states = min(MAX_STATES, MAX_WORK // max(1, len(system.initial_states[0].pods)))
+    return attrs.evolve(system, bounds=attrs.evolve(system.bounds, states=states))
 
 
 def is_too_large(one: PropertyResult) -> bool:

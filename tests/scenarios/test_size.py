@@ -104,6 +104,22 @@ def test_the_allowance_needs_the_setting(check, words, lines, code, word):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
+    ("words", "lines", "word"),
+    [("", SETTING, "simulated"), ("--bound states=5000", SETTING, "PROVED"), ("", "", "PROVED")],
+)
+def test_more_pods_get_fewer_states(check, monkeypatch, words, lines, word):
+    """The allowance counts states times the pods of each group, unless the user has given a bound."""
+    monkeypatch.setattr(large_searches, "MAX_STATES", 5000)
+    monkeypatch.setattr(large_searches, "MAX_WORK", 6 * 20)
+
+    run = check(words, LARGE, SMALL, lines=lines)
+
+    assert (run.code, run.cell("web", "rollout"), run.cell("cart", "rollout")) == (0, word, "PROVED")
+    assert (20 in [each["states"] for each in run.data["explorations"]]) == (word == "simulated")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
     "further",
     ["actions: [{scale: deployment/web, replicas: 9}]", "faults: {crash-container: 1}", "scope: {timing: untimed}"],
 )
