@@ -88,7 +88,7 @@ def differences(system: System, counts: Counter) -> list[str]:
         patch.setattr(search.reduced, "begin", lambda: None)  # both searches need the same numbers in their keys
         try:
             search.run(Watchdog(Options(), []))
-        except WrongWayError:
+        except (WrongWayError, DeclinedError):
             return ["ways"]
     counts.update(searches=1, refuted=bool(search.bad_ends), before=states, after=len(search.seen))
     shorter = ["audit"] if len(search.seen) + search.ways.skipped < states else []
@@ -109,6 +109,17 @@ def test_drawn_clusters_lose_nothing() -> None:
     compare()
     assert counts["searches"] >= 4
     assert counts["after"] < 0.8 * counts["before"]
+
+
+@pytest.mark.parametrize(
+    ("workload", "start"),
+    [("deployment 1 lenient", "drain"), ("ordered 2 quorum", "lose-all-pods")],
+)
+def test_flawed_clusters_keep_their_counterexamples(workload: str, start: str) -> None:
+    """Drawn clusters seldom have a bad end."""
+    counts = Counter()
+    assert differences(next(systems_of(small(workload), [start])), counts) == []
+    assert counts["refuted"]
 
 
 def test_later_declarations_get_no_ways() -> None:
